@@ -96,8 +96,14 @@ def config_of(cluster: Cluster, name: str) -> Config:
 def is_voter(cluster: Cluster, node: Node) -> bool:
     """Return whether a picture shows a node as a voter.
 
-    The lists of the leaders and the newest candidates decide. Without them, the list from `configuration` decides.
-    But a node keeps its own list if this list comes later in the log, or if it is a voter there and is cut off.
+    During a membership change, the nodes have different lists of voters. So we ask the leaders, and the candidates
+    of the highest term. If there are none, we ask the nodes that use the list from `configuration`.
+    One "yes" is enough. Each asked node answers from its own list. In two cases, the list of `node` answers instead:
+
+    - The list of `node` has a higher log index. Example: n3 has entry 5, which removes n3. Leader n1 lacks this entry
+      and still lists n3. The picture shows n3 without a vote.
+    - `node` lists itself as a voter, and the link from the asked node to `node` is cut. Example: leader n1 removes n3,
+      but n3 is cut off and can't know this. The picture still shows n3 as a voter.
     """
 
     def keeps_own_list(other: Node) -> bool:
@@ -160,18 +166,18 @@ def loses_all(link: Link) -> bool:
     return link.cut or (link.model is not None and link.model.loss_ppm >= 1_000_000)
 
 
-def has_both_links(cluster: Cluster, one: str, other: str) -> bool:
+def _has_both_links(cluster: Cluster, one: str, other: str) -> bool:
     """Return whether at least some messages get through in each direction between two nodes."""
     return not (loses_all(cluster.link(one, other)) or loses_all(cluster.link(other, one)))
 
 
 def reached(cluster: Cluster, name: str) -> list[str]:
-    """Return the running members that a node reaches in both directions. If it is a member, it reaches itself."""
+    """Return the running members that a node reaches in both directions. If it is a member, it reaches itself.
 
-    def is_reached(other: str) -> bool:
-        return runs(cluster, other) and not (cluster.is_cut(name, other) or cluster.is_cut(other, name))
-
-    return [it for it in config_of(cluster, name).members() if it == name or is_reached(it)]
+    A link is broken if it is cut, or if it loses all messages.
+    """
+    listed = config_of(cluster, name).members()
+    return [it for it in listed if it == name or (runs(cluster, it) and _has_both_links(cluster, name, it))]
 
 
 def longer_logs(cluster: Cluster) -> list[str]:
@@ -217,6 +223,8 @@ def sides(cluster: Cluster, *, only_running: bool = False) -> list[list[str]]:
 
     Two nodes are in the same part if a chain of links joins them.
     This chain can include links that work in only one direction.
+    Only a cut separates two parts. A link that loses all messages doesn't: captions would tell of a partition that
+    nobody made. To find out who gets answers from whom, use `reached`.
     """
     left = [name for name in members(cluster) if not only_running or runs(cluster, name)]
     if left and not cluster.links:

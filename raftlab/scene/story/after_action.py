@@ -29,7 +29,7 @@ def waits_for_new_entry(cluster: Cluster) -> bool:
     leader = cluster.leader()
     if leader is None or cluster.off or not runs(cluster, leader.name):
         return False
-    reachable = [name for name in reached(cluster, leader.name) if runs(cluster, name)]
+    reachable = reached(cluster, leader.name)
     return (
         leader.log.last_term < leader.current_term
         and all(it.commit_index < leader.log.last_index for it in cluster.nodes.values())

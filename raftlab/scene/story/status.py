@@ -9,7 +9,6 @@ from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import (
     config_of,
     conflicting_logs,
-    has_both_links,
     has_majority,
     is_voter,
     longer_logs,
@@ -50,7 +49,7 @@ def status(cluster: Cluster) -> str:
 
 def _missing_voters(cluster: Cluster, leader: str, voters: tuple[str, ...]) -> str:
     """Return the summary for a leader that gets no answers from some voters. If all can answer, return ""."""
-    reachable = [it for it in reached(cluster, leader) if it == leader or has_both_links(cluster, leader, it)]
+    reachable = reached(cluster, leader)
     down = [name for name in voters if not runs(cluster, name)]
     silent = [name for name in voters if name in down or name not in reachable]
     if silent != down:

@@ -8,7 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
 from raftlab.language import listed, tr, tr_count
-from raftlab.scene.reach import config_of, has_both_links, reached, share_in_words, weakest
+from raftlab.scene.reach import config_of, reached, share_in_words, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import WaitingEntries
 from raftlab.scene.words import entry_name, list_or_count
@@ -38,7 +38,7 @@ class BlockedLeaders:
         walk, name, entry = self.walk, str(event.node), appended_by(event)[-1]
         if walk.before.role is not LEADER or entry.kind != "normal":
             return
-        reachable = [it for it in reached(walk.cluster, name) if it == name or self._can_answer(it, name)]
+        reachable = [it for it in reached(walk.cluster, name) if it == name or self._has_working_disk(it)]
         if is_quorum(config_of(walk.cluster, name), reachable):
             return
         # Beats about the leader's older entries can come in between. They don't end a row of waiting entries.
@@ -55,10 +55,9 @@ class BlockedLeaders:
         )  # fmt: skip
         walk.note_once_per_situation(beat, name)
 
-    def _can_answer(self, follower: str, leader: str) -> bool:
-        """Return whether the follower's disk works, and its links to and from the leader deliver some messages."""
-        cluster = self.walk.cluster
-        return cluster.nodes[follower].stalled_us <= self.walk.now_us and has_both_links(cluster, leader, follower)
+    def _has_working_disk(self, follower: str) -> bool:
+        """Return whether the follower's disk works. While the disk hangs, the follower can't confirm an entry."""
+        return self.walk.cluster.nodes[follower].stalled_us <= self.walk.now_us
 
 
 def names_or_count(names: Sequence[str]) -> str:
