@@ -22,7 +22,7 @@ def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[i
     """Return the numbers of the lines that contain the lower-case `text`. "n2.log:100" also finds line 100."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
-    digits = text.rpartition(":")[2]
+    digits = text.rpartition(":")[2][:20]  # `int` refuses thousands of digits.
     named = int(digits) if digits.isdecimal() and place(path, int(digits)).lower() == text else None
     try:
         source = Source(path)

@@ -657,6 +657,27 @@ def test_the_list_of_scenes_gives_back_the_place() -> None:
     assert it.player.beat == beat > 0
 
 
+def test_a_search_without_a_result_opens_no_scene() -> None:
+    it = presenter()
+
+    press(it, "s", "q", "q", "pagedown", "enter")
+
+    assert not it.view().titles
+    assert it.part.name == "healthy-cluster"
+
+
+def test_the_list_of_scenes_turns_back_to_its_first_page() -> None:
+    it = lecture()
+    press(it, "s")
+    first_page = it.view().titles
+
+    it.top.turn_page(1)
+    assert it.view().titles != first_page
+    it.top.turn_page(-1)
+
+    assert it.view().titles == first_page
+
+
 def test_a_second_cut_keeps_the_first_one() -> None:
     it = presenter()
     press(it, *["pagedown"] * 5, "4", "/", "1", "/")
