@@ -667,15 +667,14 @@ def test_a_search_without_a_result_opens_no_scene() -> None:
 
 
 def test_the_list_of_scenes_turns_back_to_its_first_page() -> None:
-    it = lecture()
+    it = presenter(*["healthy-cluster"] * 13)
     press(it, "s")
-    first_page = it.view().titles
 
-    it.top.turn_page(1)
-    assert it.view().titles != first_page
-    it.top.turn_page(-1)
+    it.turn_page(1)
+    assert it.view().first > 0
+    it.turn_page(-1)
 
-    assert it.view().titles == first_page
+    assert it.view().first == 0
 
 
 def test_a_second_cut_keeps_the_first_one() -> None:
