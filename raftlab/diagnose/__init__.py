@@ -3,7 +3,7 @@
 1. `signs` picks the events that matter, called signs. The files in `playbook` say what a system's warnings mean.
 2. `inference` works out which nodes were leaders, were down or had no leader. `history` looks up all these signs.
 3. `cases` looks for each kind of trouble in `playbook/kinds.yaml`. `conditions` checks each case, and
-   stores its `details`. An effect of other trouble gets no report of its own.
+   stores its details. An effect of other trouble gets no report of its own.
 4. `outcome` says how each case ended, and `ending` finds the cluster's state at the end of the files.
    `evidence` keeps these results together.
 5. `case_words` fills the `values` into the playbook's sentences, `advice` chooses what to do, and `additions` adds

@@ -50,7 +50,7 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     changes.sort(key=lambda it: it.node not in finding.nodes)
     steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
     # If the case has found the wrong address, its own advice says how to undo this change.
-    if not known.outcomes[last].works_again and not (last.details.new_address or last.has("other_refusal")):
+    if not known.outcomes[last].works_again and not (last.addresses.new_address or last.has("other_refusal")):
         finding = with_change_check(known, finding, changes, main_us)
     # Every node logs a membership change, so the finding can already have this step from another file.
     events = {it.event for it in finding.steps}

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from functools import cached_property
 from math import inf
 from typing import Any, Final
 
 from msgspec.structs import asdict, replace
 
-from raftlab.diagnose.details import Details
+from raftlab.diagnose import details
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.names import Mark
 from raftlab.diagnose.playbook import Kind, kinds
@@ -19,11 +20,12 @@ from raftlab.view.quorum import majority
 _FAILED_AT_A_PLACE: Final = re.compile(r"(fail|cannot|could not|unable).*([\s\"]/\w|\w:\d{2,5}\b)")
 _LONGEST_WARNING: Final = 500
 """`_FAILED_AT_A_PLACE` sees only this many characters of a line, because it is slow on very long lines."""
-_NO_DETAILS: Final = asdict(Details())
 
 
 class Case:
     """A case is one occurrence of trouble. The functions in `conditions` add their evidence to it.
+
+    The module `details` explains the attributes for single subjects, such as `lost_data` and `election`.
 
     Attributes:
         node: This node has the trouble. It is "" if the whole cluster has the trouble.
@@ -33,9 +35,19 @@ class Case:
         signs: These events have started the case. They have the same name, and are close in time.
         marks: This gives names to related events, such as "stop" or "back" (the trouble ends).
         logged: The sentences quote this log line. At first, it is the line of the first sign.
-        details: This has all other facts that the conditions find.
         later_error: If another error of the node has replaced this one, this is the case about that error.
     """
+
+    # A big trace has many cases, and each one needs only a few subjects. So a case makes these at their first use.
+    lost_data = cached_property(lambda _: details.LostData())
+    wrong_id = cached_property(lambda _: details.WrongId())
+    clusters = cached_property(lambda _: details.SeparateClusters())
+    membership = cached_property(lambda _: details.Membership())
+    addresses = cached_property(lambda _: details.Addresses())
+    connection = cached_property(lambda _: details.Connection())
+    stops = cached_property(lambda _: details.Stops())
+    timeout = cached_property(lambda _: details.ElectionTimeout())
+    raft_groups = cached_property(lambda _: details.RaftGroups())
 
     def __init__(self, kind: str, node: str, signs: list[Sign], history: ClusterHistory) -> None:
         self.kind, self.node, self.signs, self.history = kind, node, signs, history
@@ -48,7 +60,9 @@ class Case:
         worst = max(signs, key=lambda it: it.took_us)
         self.marks: dict[Mark, Sign] = {"first": self.first, "worst": worst, **self.first.marks}
         self.logged = self.first.logged
-        self.details = Details(took_us=worst.took_us, tries=self.first.tries, can_be_earlier=self.first.unseen)
+        self.general = details.General(can_be_earlier=self.first.unseen)
+        self.slowness = details.Slowness(took_us=worst.took_us)
+        self.election = details.Election(tries=self.first.tries)
         self.mark("ends", next((it for it in signs if it.logged.fatal), None))
         if len(signs) > 1:
             self.marks["last"] = self.last
@@ -95,8 +109,11 @@ class Case:
 
     def placeholders(self) -> dict[str, Any]:
         """Return the values of the first sign and the details that are set. `values_of` adds all other values."""
-        details = {name: value for name, value in asdict(self.details).items() if value != _NO_DETAILS[name]}
-        return replace(self.first, logged=self.logged).placeholders() | details
+        values = replace(self.first, logged=self.logged).placeholders()
+        for subject, empty in details.EMPTY.items():
+            if (found := vars(self).get(subject, empty)) != empty:
+                values |= {name: it for name, it in asdict(found).items() if it != getattr(empty, name)}
+        return values
 
     def mark_new_leader(self, old: str, early_us: int = 0) -> None:
         """If another node replaced the leader `old` during this case, add the events of this change to `marks`.

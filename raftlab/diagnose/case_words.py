@@ -83,7 +83,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     if effect and first.kind == "not-listening":  # Its headline names two things, so "this trouble" is unclear.
         effect = tr("Several connections fail, for example at {time}.", time=steps[0].when)
     lasts = [cases[-1] for cases in groups]
-    if all(it.details.connects_itself for it in lasts):
+    if all(it.addresses.connects_itself for it in lasts):
         effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
     effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts), how_all_ended(known, lasts))
     return replace(
@@ -116,7 +116,7 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
     return Finding(
         case.kind, _headline(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
         tuple(steps), next((it.event for it in steps), case.first.position),
-        actions, can_be_earlier=case.details.can_be_earlier or case.kind == "paused-voter",
+        actions, can_be_earlier=case.general.can_be_earlier or case.kind == "paused-voter",
         named_times=named_times, leaderless_us=leaderless_us, last_when=_last_when(known, case, values, steps),
         cases_us=tuple((it.start_us, it.end_us) for it in cases),
     )  # fmt: skip

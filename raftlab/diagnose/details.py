@@ -1,27 +1,36 @@
-"""List what the conditions can find out about a case. The playbook's sentences use these names as placeholders."""
+"""List what the conditions can find out about a case, with one struct for each subject.
+
+A `Case` has one of each, as in `case.election.tries`. Most details stay empty, because they belong to other trouble.
+"The node" is the node with the trouble.
+
+The playbook uses the names of the fields as placeholders, as in `{tries}`. So no two fields can have the same name.
+A sentence gets a duration such as `took_us` as text, in `{took}`.
+"""
 
 from __future__ import annotations
+
+from typing import Final
 
 from msgspec import Struct
 
 from raftlab.diagnose.signs import Sign
 
 
-class Details(Struct):
-    """The details of one case. Most of them belong to a single kind of trouble, and stay empty in all other cases.
+class General(Struct):
+    """These details matter for several subjects."""
 
-    "The node" is the node with the trouble. A sentence gets a duration such as `took_us` as text, in `{took}`.
-    """
-
-    # Several subjects
     weak_evidence: bool = False  # The evidence is weak, so the headline must be careful.
     can_be_earlier: bool = False  # The trouble began at an unknown time before its first sign.
     log_is_missing: bool = False  # A log file that could confirm this case is missing.
     are_needed: bool = False  # Without the nodes that have the trouble, there is no majority.
     other_voters: list[str] = []  # The voters that don't have the trouble.
     observer: str = ""  # A third node that reaches both ends of a broken link.
+    longest_us: int = 0  # The length of the longest case among several merged ones.
 
-    # Lost data and restores
+
+class LostData(Struct):
+    """Nodes have started without their data, or from a restored snapshot."""
+
     empty_nodes: list[str] = []  # The nodes whose log files show a start without data.
     without_file: list[str] = []  # The nodes without log files that have probably lost their data, too.
     has_new_directory: bool = False  # All empty nodes have started with a changed `--data-dir`.
@@ -32,7 +41,10 @@ class Details(Struct):
     also_restored: list[str] = []  # The nodes that were restored later, as a repair.
     partner: str = ""  # The node works with this node again, after a repair.
 
-    # A process with the ID of another node. That process is the copy, and that other node is the owner.
+
+class WrongId(Struct):
+    """A process runs with the ID of another node. That process is the copy, and that other node is the owner."""
+
     file: str = ""  # The log file of the second process.
     other_file: str = ""  # The log file of the first process.
     stops_at: str = ""  # The process at this node's address stops.
@@ -46,7 +58,10 @@ class Details(Struct):
     owner_worked: bool = False  # The owner had a leader before it panicked.
     owner_can_be_down: bool = False  # Nothing shows that the owner still runs.
 
-    # Separate clusters
+
+class SeparateClusters(Struct):
+    """The nodes are in separate clusters, for example after a start with `--force-new-cluster`."""
+
     strangers: list[str] = []  # The nodes with log files that are in another cluster than the node.
     token: str = ""  # The node's `--initial-cluster-token`, if it differs from `other_token`.
     other_token: str = ""  # The token of `token_peer`.
@@ -61,7 +76,10 @@ class Details(Struct):
     refusals: list[Sign] = []  # In these events, a node of the old cluster restarts and must stop again.
     no_later_start: bool = False  # The node hasn't restarted after the forced start.
 
-    # Membership changes
+
+class Membership(Struct):
+    """A membership change has added a node that doesn't answer."""
+
     unused_id: str = ""  # The cluster has added the node with this ID, but the node never logs it.
     new_voter: list[str] = []  # The added voter that doesn't answer. The list has at most one node.
     new_id: str | None = None  # The ID of this voter. With "", a command gets the placeholder NEW_ID.
@@ -71,7 +89,10 @@ class Details(Struct):
     only_stopped: bool = False  # A signal has stopped each node in `also_silent`, and none has started again.
     stopped_first: bool = False  # Each node in `also_silent` was already down when the new voter was added.
 
-    # Addresses and connections
+
+class Addresses(Struct):
+    """The other nodes look for the node at a wrong address."""
+
     url: str | None = None  # The peer URL that a repair should store. With "", a command gets the placeholder URL.
     new_url: str = ""  # Somebody has set this peer URL with `member update`.
     is_last_update: bool = False  # Nobody has set another URL after `new_url`.
@@ -85,19 +106,27 @@ class Details(Struct):
     old_address: str = ""  # The other nodes look for the node at this address.
     other_port: bool = False  # The node listens at the right IP address, but has never used the right port.
     connects_itself: bool = False  # The node opens connections itself, although the others can't connect to it.
+    host: str = ""  # The first name that DNS doesn't find.
+    hosts: list[str] = []  # All names that DNS doesn't find.
+
+
+class Connection(Struct):
+    """Connections between nodes fail, or a partition cuts them."""
+
     refused: bool = False  # The address refuses connections.
     was_open: bool = False  # The connection was open, but brought no data.
     no_answer: bool = False  # The connection was open and brought no data, or the line names no error.
     tls: bool = False  # The error comes from TLS.
     steady_leader: str = ""  # This node leads from before the trouble until the end of the files.
-    host: str = ""  # The first name that DNS doesn't find.
-    hosts: list[str] = []  # All names that DNS doesn't find.
     interval_us: int = 0  # The average time between two breaks of a connection.
     near: str = ""  # One side of a simulated partition, such as "n1".
     far: str = ""  # The other side, such as "n2+n3".
     links: str = ""  # The cut links, if they don't form two sides.
 
-    # Stops and failed starts
+
+class Stops(Struct):
+    """Nodes have stopped, or can't start."""
+
     down_earlier: list[str] = []  # These voters were already down when the others ended together.
     down: list[str] = []  # These voters were down when somebody removed the node.
     commanded: list[str] = []  # A command in raftlab has stopped these voters.
@@ -115,9 +144,11 @@ class Details(Struct):
     changed: list[str] = []  # These nodes have got the new version.
     unchanged: list[str] = []  # These running voters still have the old version.
     new_flags: list[str] = []  # A rolling restart has changed these flags.
-    longest_us: int = 0  # The length of the longest case among several merged ones.
 
-    # Pauses and slowness
+
+class Slowness(Struct):
+    """The node pauses, or is slow."""
+
     took_us: int = 0  # The longest delay or slow operation of the case.
     request_us: int = 0  # The duration of a slow request just before the node's election.
     reads_wait: bool = False  # Several reads wait until a majority confirms the leader.
@@ -129,7 +160,10 @@ class Details(Struct):
     alone_for_us: int = 0  # Another node has found no majority for this long, because of the pause or the slow disk.
     alone_led: bool = False  # That node was the leader.
 
-    # Elections
+
+class Election(Struct):
+    """Nodes ask for votes, or wait for a leader."""
+
     tries: int = 0  # The number of the node's elections. If too few voters answer, only the failed ones count.
     silent: list[str] = []  # These voters don't answer the node.
     silent_node: str = ""  # The advice tests the connection to this silent voter.
@@ -151,15 +185,38 @@ class Details(Struct):
     is_ignored: bool = False  # The candidate ignores this answer, because it is already in a higher term.
     brief_leaders: bool = False  # New leaders step down soon after they win.
 
-    # Election timeouts
+
+class ElectionTimeout(Struct):
+    """An election timeout is too long or too short."""
+
     timeout_us: int = 0  # A follower's unusually long election timeout.
     all_wait: bool = False  # Because of this timeout, no follower has started an election yet.
     ignoring: list[str] = []  # Because of this timeout, these followers ignore their restarted leader.
     old_timeout: str = ""  # The node's election timeout in ms before it got a short one.
     rounds: int = 0  # The number of elections that rare heartbeats have caused, if there are several.
 
-    # Many Raft groups
+
+class RaftGroups(Struct):
+    """Many Raft groups have an election at the same time."""
+
     groups: int = 0  # The number of groups with an election.
     own_vote: bool = False  # The node's last election event in the shown group is a vote.
     only_votes: bool = False  # The node votes in each group.
     only_candidate: str = ""  # All these events name this candidate.
+
+
+EMPTY: Final[dict[str, Struct]] = {
+    "general": General(),
+    "lost_data": LostData(),
+    "wrong_id": WrongId(),
+    "clusters": SeparateClusters(),
+    "membership": Membership(),
+    "addresses": Addresses(),
+    "connection": Connection(),
+    "stops": Stops(),
+    "slowness": Slowness(),
+    "election": Election(),
+    "timeout": ElectionTimeout(),
+    "raft_groups": RaftGroups(),
+}
+"""This has an empty struct for each subject, under the name of its attribute in `Case`."""

@@ -60,7 +60,7 @@ class Evidence:
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
         self.voters = set(voters)
         # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
-        unused = {case.details.unused_id for case in outcomes}
+        unused = {case.membership.unused_id for case in outcomes}
         self.missing = [node for node in voters if node not in history.files and node not in unused]
         self.region = timeline.header.group if "raft-rs" in timeline.header.source else ""
         self.ending = state_at_the_end(history)
@@ -197,7 +197,7 @@ class Evidence:
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
         can_last = any(kinds()[it.kind].until == "unknown" or it.kind in kinds_with("can-return") for it in lasts)
         # A node that returns disturbs the cluster only until the next election.
-        rest = (it for it in lasts if not (it.details.was_cut_off and it.has("new_leader")))
+        rest = (it for it in lasts if not (it.election.was_cut_off and it.has("new_leader")))
         return not can_last and all(map(self.has_ended, rest))
 
     def still_troubled(self, finding: Finding) -> set[str]:

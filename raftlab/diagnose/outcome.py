@@ -187,7 +187,7 @@ def _replacement(case: Case) -> Sign | None:
     is_forced_again = history.first("forced-new-cluster", start_us=after_us + 1)
     if is_forced_again or new_name == case.node or new_name in history.gone():
         return None
-    if not case.details.only_one or not comeback(history, new_name, after_us):
+    if not case.clusters.only_one or not comeback(history, new_name, after_us):
         return None
     old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
     return next((it for it in history.all("follows", new_name, after_us) if it.peer in old), None)

@@ -114,8 +114,8 @@
   old: if it and not self.first("down", it.node, it.at_us)]
   new: if it]
 - file: raftlab/diagnose/conditions/separate_clusters.py
-  old: case.details.restored = all(
-  new: case.details.restored = any(
+  old: case.lost_data.restored = all(
+  new: case.lost_data.restored = any(
 - file: raftlab/diagnose/conditions/lost_data.py
   old: 'new.node in case.nodes and len(case.nodes) >= case.majority and'
   new: 'new.node in case.nodes and'

@@ -10,8 +10,9 @@ from typing import get_args
 
 import pytest
 
+from raftlab.diagnose.case import Case
 from raftlab.diagnose.conditions import CONDITIONS
-from raftlab.diagnose.details import Details
+from raftlab.diagnose.details import EMPTY
 from raftlab.diagnose.logged import Logged
 from raftlab.diagnose.names import Mark, SignName
 from raftlab.diagnose.playbook import Advice, effects, kinds, pattern_of, system_of
@@ -24,6 +25,7 @@ from tests.diagnose.test_playbook import PACKAGE, SOURCES
 from tests.diagnose.test_repairs import texts
 
 OF_A_SIGN = {*Logged.__struct_fields__, *SIGN_PLACEHOLDERS}
+DETAILS = [name for it in EMPTY.values() for name in it.__struct_fields__]
 FACTS = [name for it in (CaseFacts, RepairFacts, DataFacts) for name in placeholders_of(it)]
 CODE = "".join(it.read_text("utf-8") for it in PACKAGE.rglob("*.py"))
 
@@ -43,7 +45,7 @@ def used_in_the_playbook() -> set[str]:
 
 def test_each_placeholder_of_the_playbook_is_defined() -> None:
     # A misspelt name in `{?!name}` would let dangerous advice through.
-    plain = {name.removesuffix("_us") for name in (*OF_A_SIGN, *Details.__struct_fields__, *FACTS, *get_args(Mark))}
+    plain = {name.removesuffix("_us") for name in (*OF_A_SIGN, *DETAILS, *FACTS, *get_args(Mark))}
     of_marks = {f"{mark}.{name}" for mark in get_args(Mark) for name in (*OF_A_SIGN, "time", "is_earliest")}
 
     assert used_in_the_playbook() - plain - of_marks == set()
@@ -58,14 +60,25 @@ def test_each_defined_value_is_used() -> None:
     read = {"renamed", *re.findall(r"\(\?P=(\w+)", patterns)}
     for node in ast.walk(ast.parse(CODE)):
         if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Load):
-            read |= {node.attr} if ast.unparse(node.value).endswith(("logged", "details")) else set()
+            owner = ast.unparse(node.value)
+            read |= {node.attr} if owner.endswith(("logged", *(f".{it}" for it in EMPTY))) else set()
 
-    defined = {*OF_A_SIGN, *Details.__struct_fields__, *FACTS}
+    defined = {*OF_A_SIGN, *DETAILS, *FACTS}
     assert {it for it in defined if it.removesuffix("_us") not in in_sentences and it not in read} == set()
 
 
 def test_no_two_classes_define_the_same_fact() -> None:
     assert len(set(FACTS)) == len(FACTS)
+
+
+def test_no_two_subjects_have_a_detail_with_the_same_name() -> None:
+    assert len(set(DETAILS)) == len(DETAILS)
+
+
+def test_the_details_of_each_subject_become_placeholders() -> None:
+    in_a_case = dict(re.findall(r"(\w+) = .*details\.(\w+)\(", inspect.getsource(Case)))
+
+    assert {name: type(it).__name__ for name, it in EMPTY.items()} == in_a_case
 
 
 def test_the_patterns_fill_exactly_the_fields_of_logged() -> None:

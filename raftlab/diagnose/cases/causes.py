@@ -37,7 +37,7 @@ def unexplained(kind: Kind, signs: Iterable[tuple[str, Sign]], causes: list[Case
 def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     """Return whether `cause` explains a sign which would otherwise show that `node` has trouble of this kind."""
     effect = effects().get(sign.name, _USUAL)
-    if effect.is_failed_connection and node and node == cause.details.unused_id and not cause.is_back:
+    if effect.is_failed_connection and node and node == cause.membership.unused_id and not cause.is_back:
         return True  # Nobody can reach the ID of a new node that has failed to start.
     is_named = cause.kind in kind.unless
     is_about = _is_about(cause, node, sign, effect)
@@ -59,7 +59,7 @@ def _is_about(cause: Case, node: str, sign: Sign, effect: Effect) -> bool:
     if node in cause.nodes:
         return True
     if effect.is_failed_connection:
-        return node in cause.details.quiet_followers or (sign.node in cause.nodes and not _can_connect(cause, sign))
+        return node in cause.slowness.quiet_followers or (sign.node in cause.nodes and not _can_connect(cause, sign))
     return effect.can_be_old_request and sign.node in cause.nodes and cause.kind in kinds_with("reads-old-requests")
 
 

@@ -21,11 +21,11 @@ _RECOVERY_TIME: Final = 5 * SECOND
 def without_effects(found: list[Case]) -> list[Case]:
     """Drop each case that another case explains. A dropped case can't explain a case in a later filter."""
     # If a new node fails before it uses its ID, it is no news that nobody reaches this ID.
-    unused_until_us = {it.details.unused_id: it.end_us + SAME_TROUBLE for it in found if it.details.unused_id}
+    unused_until_us = {it.membership.unused_id: it.end_us + SAME_TROUBLE for it in found if it.membership.unused_id}
     silent = ("unreachable", "learner-missing")
     found = [it for it in found if it.kind not in silent or it.start_us > unused_until_us.get(it.node, -EVER)]
     # The case about `--force-new-cluster` already names the nodes that the cluster refuses afterwards.
-    refusals = {sign for it in found for sign in it.details.refusals}
+    refusals = {sign for it in found for sign in it.clusters.refusals}
     found = [it for it in found if it.last not in refusals]
     searches = [it for it in found if it.kind == "no-majority"]
     found = [it for it in found if not (_is_only_silent(it) and _is_a_missing_voter(it, searches))]
@@ -52,7 +52,7 @@ def _is_only_silent(case: Case) -> bool:
 def _is_a_missing_voter(case: Case, searches: list[Case]) -> bool:
     """Return whether a "no-majority" case soon says that the same node doesn't answer."""
     near = (it for it in searches if 0 <= it.start_us - case.start_us < _ELECTION_AFTER_ERROR)
-    return any(case.node in it.details.silent and case.end_us <= it.end_us for it in near)
+    return any(case.node in it.election.silent and case.end_us <= it.end_us for it in near)
 
 
 def _answers_soon(case: Case, answers: list[Case]) -> bool:
@@ -78,7 +78,7 @@ def _stalls_behind(search: Case, stalls: list[Case]) -> list[Case]:
     if search.kind not in ("cut-off", "no-majority") or not search.voters:
         return []
     causes = [it for it in stalls if it.node != search.node and _covers(it, search)]
-    stalled = {node for it in causes for node in (it.node, *it.details.quiet_followers)}
+    stalled = {node for it in causes for node in (it.node, *it.slowness.quiet_followers)}
     return causes if len(set(search.voters) - stalled) < search.majority else []
 
 
@@ -86,10 +86,10 @@ def _add_lost_majority(cause: Case, search: Case) -> None:
     """Add to a pause or a slow disk that another node has found no majority because of it."""
     if cause.kind == "paused":  # For a paused leader, `periods` measures the time in which nobody could write.
         if search.marks.get("first_try") is cause.marks.get("election"):
-            cause.details.tries, cause.details.silent = search.details.tries, search.details.silent
-    elif search.end_us - search.start_us >= cause.details.alone_for_us:
-        cause.marks["alone"], cause.details.alone_for_us = search.first, search.end_us - search.start_us
-        cause.details.alone_led = search.has("lost_majority")
+            cause.election.tries, cause.election.silent = search.election.tries, search.election.silent
+    elif search.end_us - search.start_us >= cause.slowness.alone_for_us:
+        cause.marks["alone"], cause.slowness.alone_for_us = search.first, search.end_us - search.start_us
+        cause.slowness.alone_led = search.has("lost_majority")
 
 
 def _covers(stall: Case, search: Case) -> bool:

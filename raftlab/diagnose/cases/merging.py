@@ -69,29 +69,30 @@ def _as_one(group: list[Case]) -> Case:
     kind = _merged_kind(group[0])
     signs = [it.marks["new_leader" if kind == "leaders-lost" else "first"] for it in group]
     case = Case(kind, "", signs, group[0].history)
-    case.nodes, details = sorted({it.node for it in group}), case.details
+    case.nodes = sorted({it.node for it in group})
     if kind in ("connections-rejected", "slow-disks"):
-        details.took_us = max(it.details.took_us for it in group)
+        case.slowness.took_us = max(it.slowness.took_us for it in group)
         case.marks["last"] = max((it.last for it in group), key=lambda it: it.at_us)
         case.end_us = case.marks["last"].at_us
     if kind == "paused-together":
         case.start_us, case.end_us = min(it.start_us for it in group), max(it.end_us for it in group)
         one, other, *_ = sorted(group, key=lambda it: it.end_us)
-        details.reads_old_requests = one.kind == "paused-voter"
-        details.also_reads_old_requests = other.kind == "paused-voter"
-        case.mark("wakes", one.first if details.reads_old_requests else one.marks.get("wakes"))
+        case.slowness.reads_old_requests = one.kind == "paused-voter"
+        case.slowness.also_reads_old_requests = other.kind == "paused-voter"
+        case.mark("wakes", one.first if case.slowness.reads_old_requests else one.marks.get("wakes"))
         case.mark("before_wakes", one.marks.get("before_wakes"))
-        case.mark("also_wakes", other.first if details.also_reads_old_requests else other.marks.get("wakes"))
+        case.mark("also_wakes", other.first if case.slowness.also_reads_old_requests else other.marks.get("wakes"))
         case.mark("before_also_wakes", other.marks.get("before_wakes"))
     if case.mark("alone", group[0].marks.get("alone")):
-        details.alone_for_us, details.alone_led = group[0].details.alone_for_us, group[0].details.alone_led
+        case.slowness.alone_for_us = group[0].slowness.alone_for_us
+        case.slowness.alone_led = group[0].slowness.alone_led
         case.start_us = min(case.start_us, case.marks["alone"].at_us)
     if kind == "rolling-restart":
         if found := upgrade(case.history, case.start_us, group[-1].end_us):
-            details.version, details.changed, details.unchanged = found.version, found.changed, found.unchanged
-        details.new_flags = changed_flags(case.history, case.start_us, group[-1].end_us)
+            case.stops.version, case.stops.changed, case.stops.unchanged = found.version, found.changed, found.unchanged
+        case.stops.new_flags = changed_flags(case.history, case.start_us, group[-1].end_us)
     case.marks |= zip(("second", "third"), case.signs[1:], strict=False)
     case.mark("flags", group[0].marks.get("flags"))
     case.mark("back", group[-1].marks.get("back"))
-    details.longest_us = max(it.end_us - it.start_us for it in group)
+    case.general.longest_us = max(it.end_us - it.start_us for it in group)
     return case

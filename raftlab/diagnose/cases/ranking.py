@@ -69,10 +69,10 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
     if case.kind not in kinds_with("restart"):
         return False
     if not case.is_back:  # The node stays down, but `other` already reports this.
-        return case.node in other.details.also_silent or (other.kind == "no-majority" and _lasts(other))
+        return case.node in other.membership.also_silent or (other.kind == "no-majority" and _lasts(other))
     # A planned stop during `other` or soon after it can be a try to repair `other`.
     is_near = case.kind != "killed" and other.end_us > case.start_us - SAME_TROUBLE
-    return is_near or _lasts(other) or other.kind == "first-request-fails" or case.node in other.details.also_silent
+    return is_near or _lasts(other) or other.kind == "first-request-fails" or case.node in other.membership.also_silent
 
 
 def _has_ended_before(case: Case, other: Case) -> bool:

@@ -23,15 +23,15 @@ def without_repeats(cases: list[Case]) -> list[Case]:
 def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
     """Return whether a case says nothing new after the main case. With `stops_once`, its node has only one stop."""
     if case.kind == "majority-lost":  # The remarks already say that nobody can write.
-        return set(case.details.ended_with_error) >= set(case.nodes) and not case.is_back
+        return set(case.stops.ended_with_error) >= set(case.nodes) and not case.is_back
     if main.marks.get("refusal") in case.signs or main.marks.get("still_slow") in case.signs:
         return True  # The main finding already has a step with this line.
     match main.kind, case.kind:
         case "rare-heartbeats", "returning-node" if case.first.node == main.node:
             # The impatient follower makes the leader step down.
-            return main.start_us <= case.first.at_us <= main.end_us and not case.details.was_cut_off
+            return main.start_us <= case.first.at_us <= main.end_us and not case.election.was_cut_off
         case "short-timeout", "returning-node" if case.first is main.marks.get("old_leader"):
-            return not case.details.was_cut_off
+            return not case.election.was_cut_off
         case "late-answers", "many-elections":
             return main.start_us - REPORT_DELAY <= case.start_us and case.end_us <= main.end_us + REPORT_DELAY
         case "returning-node", "many-elections" if main.has("failed"):
@@ -41,15 +41,15 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
         case "log-behind", "unreachable" if main.marks.get("failure") in case.signs:
             return not case.has("new_leader")
         case "new-voter-missing", "unreachable" if never_answered(case.history, case.node):
-            return case.node in (*main.nodes, *main.details.new_voter)
+            return case.node in (*main.nodes, *main.membership.new_voter)
         case "new-voter-missing", "stopped" if main.marks.get("stopped") is case.first:
-            return main.details.all_signalled and stops_once
+            return main.membership.all_signalled and stops_once
     is_included = case.kind == kinds()[main.kind].includes
     if is_included and _leader_misses_only(main, case):
         return True
     troubled = main.nodes or [main.logged.owner]  # The "owner" of a cluster's alarm has raised this alarm.
-    is_second_cause = case.node in main.details.also_silent
-    if is_second_cause or not {*troubled, *main.details.new_voter} >= set(case.nodes):
+    is_second_cause = case.node in main.membership.also_silent
+    if is_second_cause or not {*troubled, *main.membership.new_voter} >= set(case.nodes):
         return False
     if case.kind == "stopped" and stops_once:  # This restart can be the start of the main trouble.
         return main.first.name != "down" and case.start_us <= main.first.at_us <= case.end_us + _TROUBLE_AFTER_A_START
@@ -63,4 +63,4 @@ def _leader_misses_only(main: Case, case: Case) -> bool:
     """
     if case.kind != "no-majority" or not case.has("lost_majority") or not main.start_us <= case.start_us <= main.end_us:
         return False
-    return {it for it in case.details.silent if not case.history.period("down", it, case.start_us)} == {main.node}
+    return {it for it in case.election.silent if not case.history.period("down", it, case.start_us)} == {main.node}

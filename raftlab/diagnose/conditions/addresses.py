@@ -27,8 +27,8 @@ def find_failing_update(case: Case) -> bool:
     flags = history.last("flags", case.node, end_us=case.marks["first"].at_us)
     _add_urls(case, url)
     later = history.about("address-updated", case.node, update.at_us)
-    case.details.is_last_update = {it.logged.url for it in later} == {url}
-    case.mark("corrected", _address_correction(case, case.details.url or ""))
+    case.addresses.is_last_update = {it.logged.url for it in later} == {url}
+    case.mark("corrected", _address_correction(case, case.addresses.url or ""))
     errors = (it for it in history.signs if it.name == "unreachable" and it.position > update.position)
     first = next((it for it in errors if it.logged.error == case.logged.error), case.marks["first"])
     case.marks["first"], case.start_us = first, min(case.start_us, first.at_us)
@@ -55,14 +55,13 @@ def _add_urls(case: Case, new_url: str) -> None:
     def other_url(sign: Sign | None) -> str:
         return sign.logged.url if sign and sign.logged.url not in (new_url, DEFAULT_PEER_URL) else ""
 
-    details = case.details
-    details.new_url = new_url
+    case.addresses.new_url = new_url
     if url := other_url(case.history.last("flags", case.node)):
-        details.url = details.own_url = url
+        case.addresses.url = case.addresses.own_url = url
     elif url := other_url(case.history.last("place", case.node)):
-        details.url = details.first_url = url
+        case.addresses.url = case.addresses.first_url = url
     else:
-        details.no_other_url = True
+        case.addresses.no_other_url = True
 
 
 def add_failed_snapshot(case: Case) -> None:
@@ -85,7 +84,7 @@ def find_unused_port(case: Case) -> bool:
     if not old or history.about("unreachable", case.node, case.start_us):
         return False
     case.logged = replace(case.logged, url="")  # The advice must not offer the new URL as the right one.
-    case.details.old_url = old.logged.url
+    case.addresses.old_url = old.logged.url
     _add_urls(case, url)
     known = " ".join([old.logged.url, *(it.logged.value for it in history.all("setting", case.node))])
     port = url.rpartition(":")[2]
@@ -99,7 +98,7 @@ def find_other_address_in_flags(case: Case) -> bool:
     tried = re.search(r"dial tcp ([\d.]+:\d+)", case.logged.error)
     if not (own and tried) or own[1] == tried[1]:
         return False
-    case.details.url, case.details.address, case.details.tried_address = own[0], own[1], tried[1]
+    case.addresses.url, case.addresses.address, case.addresses.tried_address = own[0], own[1], tried[1]
     case.mark("corrected", _address_correction(case, own[0]))
     # If the node never had the address from `member update`, this command is the cause, and not the node's start.
     update = None if case.has("corrected") else _failing_update(case)
@@ -121,7 +120,7 @@ def _address_correction(case: Case, url: str) -> Sign | None:
 def find_proof_that_it_runs(case: Case) -> bool:
     """Find proof that the node runs, although its address refuses connections: a later line, or an open connection."""
     history, node, at_us = case.history, case.node, case.marks["first"].at_us
-    if not (case.details.refused and history.first("line", node, end_us=at_us - _PORT_OPENS)):
+    if not (case.connection.refused and history.first("line", node, end_us=at_us - _PORT_OPENS)):
         return False
     case.start_us -= REPORT_DELAY
     if after := history.first("line", node, at_us + MOMENT):
@@ -142,19 +141,18 @@ def _open_connection(case: Case) -> Sign | None:
 
 def add_listen_address(case: Case) -> None:
     """Add the node's listen address, if other nodes try its old address or another port of this host."""
-    details = case.details
     settings = case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
     addresses = [it.logged.value for it in settings]
     tried = re.search(r"dial tcp (?P<address>(?P<ip>[\d.]+):\d+)", case.logged.error)
     if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried['address'])}", addresses[-1]):
         earlier = next((it for it in addresses if tried["address"] in it), "")
-        details.other_port = not earlier and f"{tried['ip']}:" in re.findall(r"[\d.]+:", addresses[-1])
-        details.new_address = addresses[-1] if earlier or details.other_port else ""
+        case.addresses.other_port = not earlier and f"{tried['ip']}:" in re.findall(r"[\d.]+:", addresses[-1])
+        case.addresses.new_address = addresses[-1] if earlier or case.addresses.other_port else ""
         scheme = re.match(r"https?://", earlier or addresses[-1])
-        details.old_address = (scheme[0] if scheme else "") + tried["address"]
-        details.url = _as_peer_url(case, addresses[-1])
+        case.addresses.old_address = (scheme[0] if scheme else "") + tried["address"]
+        case.addresses.url = _as_peer_url(case, addresses[-1])
         case.mark("listens", settings[-1] if len({*addresses}) == 1 else None)  # A change has its own step.
-    details.connects_itself = case.has("connected") or _connects_from_new_address(case)
+    case.addresses.connects_itself = case.has("connected") or _connects_from_new_address(case)
 
 
 def _as_peer_url(case: Case, address: str) -> str:
@@ -169,7 +167,7 @@ def _as_peer_url(case: Case, address: str) -> str:
 def _connects_from_new_address(case: Case) -> bool:
     """Return whether the node gets a connection although the others try a wrong address. So it has opened this one."""
     start = case.history.last("started", case.node, end_us=case.marks["first"].at_us)
-    if not (start and case.details.new_address):
+    if not (start and case.addresses.new_address):
         return False
     signs = case.history.all("connected", case.node, start.at_us, case.last.at_us)
     return any(it.peer in case.others for it in signs)
@@ -180,6 +178,6 @@ def find_failed_lookups(case: Case) -> bool:
     hosts = {it: found[1] for it in case.signs if (found := re.search(r"lookup ([\w.-]+)", it.logged.error))}
     if signs := list(hosts):
         case.nodes = sorted({it.peer for it in signs})
-        case.details.hosts, case.details.host = sorted(set(hosts.values())), hosts[signs[0]]
+        case.addresses.hosts, case.addresses.host = sorted(set(hosts.values())), hosts[signs[0]]
         case.marks["lookup"], case.start_us, case.end_us = signs[0], signs[0].at_us, signs[-1].at_us
     return bool(signs)

@@ -91,7 +91,7 @@ def find_plain_http(case: Case) -> bool:
     history = case.history
     leader = history.last("new-leader")
     if leader and leader.at_us < case.start_us and leader.node == state_at_the_end(history).leader in history.files:
-        case.details.steady_leader = leader.node
+        case.connection.steady_leader = leader.node
     return _find_refusals_of_plain_http(case) or _find_https_address(case)
 
 
@@ -103,7 +103,7 @@ def _find_https_address(case: Case) -> bool:
     found = next(filter(None, tried), None)
     if not found or "http:" in urls or not re.search(rf"https://\S+:{found['port']}\b", urls):
         return False
-    case.details.url = found[0].replace("http:", "https:").removesuffix("/version")
+    case.addresses.url = found[0].replace("http:", "https:").removesuffix("/version")
     return True
 
 

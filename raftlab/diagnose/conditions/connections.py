@@ -35,7 +35,7 @@ _AT_ONCE: Final = SECOND
 
 def find_failed_connection(case: Case) -> bool:
     """Find a connection that fails although both nodes started a while ago. Failures around a start are normal."""
-    history, details = case.history, case.details
+    history = case.history
     signs = [it for it in case.signs if not _is_near_a_start(case, it)]
     if not signs:
         return False
@@ -43,10 +43,10 @@ def find_failed_connection(case: Case) -> bool:
     case.marks["first"] = next((it for it in signs[:_FIRST_ERRORS] if it.logged.error), signs[0])
     error = case.marks["first"].logged.error
     case.logged = replace(case.logged, error=error)
-    details.refused = "refused" in error
-    details.was_open = bool(re.match("read tcp .*timeout", error))
-    details.no_answer = details.was_open or not error
-    details.tls = bool(re.search("tls: |x509: ", error))
+    case.connection.refused = "refused" in error
+    case.connection.was_open = bool(re.match("read tcp .*timeout", error))
+    case.connection.no_answer = case.connection.was_open or not error
+    case.connection.tls = bool(re.search("tls: |x509: ", error))
     if broke := _earlier_break(case):
         case.marks["broke"], case.start_us = broke, broke.at_us
         case.mark_new_leader(case.node)
@@ -123,7 +123,7 @@ def add_time_of_the_error(case: Case) -> None:
     """
     if not case.has("broke"):
         case.start_us = case.marks["first"].at_us
-        if case.details.was_open and not case.has("new_leader") and case.node not in case.history.files:
+        if case.connection.was_open and not case.has("new_leader") and case.node not in case.history.files:
             case.mark_new_leader(case.node, READ_TIMEOUT)
 
 
@@ -140,9 +140,9 @@ def find_single_broken_link(case: Case) -> bool:
     case.end_us = max(case.end_us, case.marks.get("back", other).at_us)
     searches = (history.period("search", it, first.at_us) for it in case.nodes)
     if search := next(filter(None, searches), None):
-        case.marks["asks"], case.details.leaderless_us = search, search.end_us - search.at_us
-    case.details.observer = _reaches_both(case, first.at_us)
-    return bool(case.details.observer) and near[0].node == first.node  # Both ends report it, and the first one counts.
+        case.marks["asks"], case.election.leaderless_us = search, search.end_us - search.at_us
+    case.general.observer = _reaches_both(case, first.at_us)
+    return bool(case.general.observer) and near[0].node == first.node  # Both ends report it, and the first one counts.
 
 
 def _reaches_both(case: Case, at_us: int) -> str:
@@ -176,7 +176,7 @@ def find_repeated_breaks(case: Case) -> bool:
     breaks = max(links.values(), key=len)
     case.marks |= {"first": breaks[0].error, "connected": breaks[0].back, "last": breaks[-1].error}
     case.start_us, case.end_us = breaks[0].error.at_us, breaks[-1].error.at_us
-    case.details.interval_us = (case.end_us - case.start_us) // (len(breaks) - 1)
+    case.connection.interval_us = (case.end_us - case.start_us) // (len(breaks) - 1)
     return not any(case.history.first("started", it, case.start_us, case.end_us) for it in case.nodes)
 
 
@@ -187,18 +187,18 @@ class _Break(NamedTuple):
 
 def add_end_of_cut(case: Case) -> None:
     """Add the simulated cut's links, and extend the case until all of them work again, or to the end of the run."""
-    history, details = case.history, case.details
+    history = case.history
     ends = {(it.source, it.peer): it for it in reversed(history.all("healed", start_us=case.end_us + 1))}
     links = {(it.source, it.peer) for it in case.signs}
     back = max((ends[link] for link in links), key=lambda it: it.position) if links <= ends.keys() else None
-    details.near, details.far = _two_sides(links)
-    details.links = "" if details.near else _arrows(links)
+    case.connection.near, case.connection.far = _two_sides(links)
+    case.connection.links = "" if case.connection.near else _arrows(links)
     case.mark("back", back)
     case.end_us = back.at_us if back else history.end_us
     leader = history.last("new-leader", end_us=case.start_us)
     case.mark_new_leader(leader.node if leader else "")
     if (new := case.marks.get("new_leader")) and case.start_us < new.at_us <= case.end_us:
-        details.until_leader_us = new.at_us - case.start_us
+        case.election.until_leader_us = new.at_us - case.start_us
 
 
 def _two_sides(links: set[tuple[str, str]]) -> tuple[str, str]:

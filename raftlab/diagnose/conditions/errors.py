@@ -36,15 +36,15 @@ def add_time_until_restart(case: Case) -> None:
 def add_failed_starts(case: Case) -> None:
     """Add how many starts failed at the same address, if more than one did."""
     starts = count_moments(it for it in case.signs if it.logged.fatal and it.logged.address == case.logged.address)
-    case.details.starts = starts if starts > 1 else 0
+    case.stops.starts = starts if starts > 1 else 0
 
 
 def add_old_directory(case: Case) -> None:
     """Add the node's earlier data directory if the error names another, and whether the path has a wrong file."""
     known = (case.history.last(name, case.node, end_us=case.first.at_us) for name in ("flags", "place"))
     old = next((it.logged.directory for it in known if it), "")
-    case.details.old_directory = "" if case.logged.directory in ("", old) else old
-    case.details.wrong_type = bool(re.search("(is|not) a directory", case.logged.text))  # not translated
+    case.stops.old_directory = "" if case.logged.directory in ("", old) else old
+    case.stops.wrong_type = bool(re.search("(is|not) a directory", case.logged.text))  # not translated
 
 
 def add_jwt_error(case: Case) -> None:

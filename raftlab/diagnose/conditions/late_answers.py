@@ -21,7 +21,7 @@ def find_late_answers(case: Case) -> bool:
 
     After a partition or a pause, the waiting answers would all arrive together.
     """
-    history, details = case.history, case.details
+    history = case.history
     brief = _brief_leaders(case)
     if brief:
         _add_brief_leaders(case, brief)
@@ -35,9 +35,9 @@ def find_late_answers(case: Case) -> bool:
     is_common = len(searching) >= case.majority or searching.issuperset(history.files)
     leaders = history.all("new-leader", ANY_NODE, case.start_us + SLACK, min(own[-1].at_us, case.end_us - 1))
     # The candidate doesn't log whether a late answer was a yes. So the headline can't say why an election failed.
-    details.late_nodes = sorted({it.node for it in late})
+    case.election.late_nodes = sorted({it.node for it in late})
     slowest = max(own, key=lambda it: _least_wait_us(case, it))
-    details.wait_us, details.is_ignored = _least_wait_us(case, slowest), slowest.name == "late-answer"
+    case.election.wait_us, case.election.is_ignored = _least_wait_us(case, slowest), slowest.name == "late-answer"
     return is_common and {*leaders} <= {*brief} and case.mark("late", slowest)
 
 
@@ -71,7 +71,7 @@ def _add_brief_leaders(case: Case, brief: list[Sign]) -> None:
     case.marks = {name: it for name, it in case.marks.items() if name in ("first", "lost_majority")}
     losses = (history.first("lost-majority", it.node, it.at_us, it.at_us + ELECTION_TIME) for it in brief)
     case.mark("brief", next(filter(None, losses), None))
-    case.details.brief_leaders = True
+    case.election.brief_leaders = True
     if lasting := _next_win(history, brief[-1]):
         case.marks["back"] = case.marks["lasting"] = lasting
         case.end_us = lasting.at_us

@@ -73,11 +73,11 @@ def add_lost_elections(case: Case) -> None:
         has_healed = history.first("healed", ANY_NODE, search.at_us + 1, sign.at_us)
         can_be_cut = has_healed or (history.is_etcd and has_led_for_a_while)  # etcd's files don't show a cut.
         had_contact = case.has("heard") or _has_just_reconnected(case, search)
-        case.details.was_cut_off = bool(can_be_cut) and not had_contact and _terms_ahead(case) > 1
+        case.election.was_cut_off = bool(can_be_cut) and not had_contact and _terms_ahead(case) > 1
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
         if len(history.files) >= case.majority:
-            case.details.leaderless_us = new.at_us - sign.at_us
+            case.election.leaderless_us = new.at_us - sign.at_us
 
 
 def _has_just_reconnected(case: Case, search: Sign) -> bool:
@@ -98,7 +98,7 @@ def add_earlier_trouble(case: Case) -> None:
         slow = history.all("slow-requests", case.node, asks.at_us - SLACK, sign.at_us)
         case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SLACK)), None))
     if request := case.marks.get("slow"):
-        case.details.request_us = request.took_us
+        case.slowness.request_us = request.took_us
 
 
 def find_unplanned_change(case: Case) -> bool:
@@ -115,11 +115,11 @@ def find_unplanned_change(case: Case) -> bool:
     if down and down.how != "unknown":
         return False
     case.mark("election", election_before(history, new))
-    case.details.log_is_missing = case.node not in history.files
+    case.general.log_is_missing = case.node not in history.files
     if case.mark("lost_majority", history.first("lost-majority", case.node, won.at_us if won else -EVER, new.at_us)):
         case.start_us = case.marks["lost_majority"].at_us
     else:
-        case.details.can_be_earlier = True  # The node lost its role at an unknown time before the election ended.
+        case.general.can_be_earlier = True  # The node lost its role at an unknown time before the election ended.
     return True
 
 
@@ -150,17 +150,17 @@ def find_replacement_of_running_leader(case: Case) -> bool:
 
 def find_many_groups(case: Case) -> bool:
     """Find elections in at least 2 other Raft groups. Also add the elections of the group that the trace shows."""
-    details, groups = case.details, {it.logged.group for it in case.signs}
+    groups = {it.logged.group for it in case.signs}
     period = case.start_us - SAME_TROUBLE, case.end_us + SAME_TROUBLE
     own = [it for name in ("voted", "leads", "follows") for it in case.history.all(name, case.node, *period)]
     # The election of term 1 only starts a new group.
     own = sorted((it for it in own if it.term != 1), key=lambda it: it.position)
     if own:
-        case.marks["own"], details.own_vote = own[-1], own[-1].name == "voted"
+        case.marks["own"], case.raft_groups.own_vote = own[-1], own[-1].name == "voted"
         case.start_us, case.end_us = min(case.start_us, own[0].at_us), max(case.end_us, own[-1].at_us)
-    details.groups = len(groups) + 1 if own else len(groups)
+    case.raft_groups.groups = len(groups) + 1 if own else len(groups)
     voted_in = {it.logged.group for it in case.signs if it.logged.voted_for}
     candidates = {it.logged.voted_for for it in case.signs} | {it.peer for it in own}
-    details.only_candidate = candidates.pop() if len(candidates) == 1 else ""
-    details.only_votes = voted_in == groups and (not own or details.own_vote)
+    case.raft_groups.only_candidate = candidates.pop() if len(candidates) == 1 else ""
+    case.raft_groups.only_votes = voted_in == groups and (not own or case.raft_groups.own_vote)
     return len(groups) > 1

@@ -16,12 +16,13 @@ _PUBLISH_TIMEOUT: Final = 30 * SECOND
 
 def find_empty_majority(case: Case) -> bool:
     """Find a majority that starts without data, and the win of one of these nodes."""
-    history, details = case.history, case.details
+    history = case.history
     if not (new := history.first("new-leader", start_us=case.start_us)):
         return False
     case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
-    details.empty_nodes, details.without_file = sorted({it.node for it in case.signs}), _empty_without_a_file(case, new)
-    case.nodes = sorted(details.empty_nodes + details.without_file)
+    case.lost_data.empty_nodes = sorted({it.node for it in case.signs})
+    case.lost_data.without_file = _empty_without_a_file(case, new)
+    case.nodes = sorted(case.lost_data.empty_nodes + case.lost_data.without_file)
     return new.node in case.nodes and len(case.nodes) >= case.majority and case.mark("new_leader", new)
 
 
@@ -37,15 +38,15 @@ def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
 
 def add_the_old_cluster(case: Case) -> None:
     """Add the old leader, and the voters that can still have the old data. The case lasts until the files end."""
-    history, details = case.history, case.details
-    details.is_etcd = history.is_etcd
-    details.other_voters = [name for name in case.voters if name not in case.nodes]
+    history = case.history
+    case.lost_data.is_etcd = history.is_etcd
+    case.general.other_voters = [name for name in case.voters if name not in case.nodes]
     changes = changes_before(history, case.start_us, case.end_us)
-    details.has_new_directory = {it.node for it in changes if it.flag == "data-dir"}.issuperset(case.nodes)
+    case.lost_data.has_new_directory = {it.node for it in changes if it.flag == "data-dir"}.issuperset(case.nodes)
     case.mark("before", history.last("new-leader", end_us=case.start_us))
     first_starts = {it.node: it for it in reversed(case.signs)}
     case.mark("last_start", max(first_starts.values(), key=lambda it: it.at_us))
-    for name in details.other_voters:
+    for name in case.general.other_voters:
         case.mark("joins", history.first("follows", name, case.marks["new_leader"].at_us))
     case.end_us = history.end_us
 
@@ -59,11 +60,11 @@ def find_second_win_of_a_term(case: Case) -> bool:
     if not new.term or new.term != old.term or start is not history.last("started", node, end_us=new.at_us):
         return False
     case.marks |= {"old": old, "new": new}
-    case.details.has_data = start.term == new.term
+    case.lost_data.has_data = start.term == new.term
     broke = history.first("connection-broke", node, max(old.at_us, start.at_us - SAME_TROUBLE), start.at_us)
     case.start_us, case.end_us = (broke or start).at_us, new.at_us
     votes_again = start.has_no_data and history.first("voted", node, start.at_us, new.at_us)
-    return bool(votes_again or (case.details.has_data and new.peer != old.peer))
+    return bool(votes_again or (case.lost_data.has_data and new.peer != old.peer))
 
 
 def find_failed_first_request(case: Case) -> bool:
@@ -120,4 +121,4 @@ def add_new_directory(case: Case) -> None:
     for change in changes_before(case.history, case.start_us, case.first.at_us):
         is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - SAME_TROUBLE
         if is_this_start and change.flag in ("data-dir", "wal-dir"):
-            case.details.directory_flag = change.flag
+            case.lost_data.directory_flag = change.flag

@@ -32,9 +32,9 @@ def add_unused_id(case: Case) -> None:
     added_since_removal = voters.difference(next((it for it in lists if case.node in it), voters))
     is_old_voter = case.node in case.voters and case.node not in just_added
     if len(just_added) == 1 and not is_old_voter:
-        case.details.unused_id = just_added.pop()
+        case.membership.unused_id = just_added.pop()
     elif len(added_since_removal) == 1 and added_since_removal.isdisjoint(history.have_run()):
-        case.details.unused_id = added_since_removal.pop()
+        case.membership.unused_id = added_since_removal.pop()
 
 
 def find_empty_start_after_add(case: Case) -> bool:
@@ -51,7 +51,7 @@ def find_empty_start_after_add(case: Case) -> bool:
         new = set(added.voters).difference(history.voters(leader, added.at_us - 1))
         if new and not any(it.peer in new for it in history.all("connected", leader, added.at_us, start.at_us)):
             case.marks |= {"start": start, "added": added}
-            case.details.unused_id = min(new) if len(new) == 1 else ""
+            case.membership.unused_id = min(new) if len(new) == 1 else ""
             if case.mark("lost_majority", history.first("lost-majority", leader, added.at_us, case.end_us)):
                 case.nodes += [leader]
             return True
@@ -67,17 +67,17 @@ def add_refused_member(case: Case) -> None:
 
 def find_silent_new_voter(case: Case) -> bool:
     """Find a new voter that doesn't answer, if the leader steps down only because the majority now needs this voter."""
-    history, details = case.history, case.details
+    history = case.history
     added = history.last("voters", case.node, case.start_us - _CHANGE_TO_STEP_DOWN, case.start_us)
     if not (added and case.has("lost_majority") and history.first("leads", case.node, end_us=added.at_us)):
         return False
-    silent = details.silent or _out_of_reach(case)
+    silent = case.election.silent or _out_of_reach(case)
     old = set(history.voters(case.node, added.at_us - 1))
-    details.new_voter = [it for it in silent if it not in old]
-    details.also_silent = [it for it in silent if it in old]
-    if len(details.new_voter) != 1 or history.about("connected", details.new_voter[0], added.at_us, case.start_us):
+    case.membership.new_voter = new = [it for it in silent if it not in old]
+    case.membership.also_silent = [it for it in silent if it in old]
+    if len(new) != 1 or history.about("connected", new[0], added.at_us, case.start_us):
         return False
-    details.reached, details.needed = len(set(case.voters).difference(silent)), majority(len(case.voters))
+    case.election.reached, case.election.needed = len(set(case.voters).difference(silent)), majority(len(case.voters))
     return is_majority(old.difference(silent), old) and case.mark("added", added)
 
 
@@ -91,21 +91,20 @@ def _out_of_reach(case: Case) -> list[str]:
 
 def add_address_of_new_voter(case: Case) -> None:
     """Add the new voter's ID, and an error that shows its address. This address can have a typing mistake."""
-    (new,) = case.details.new_voter
-    case.details.new_id = new if is_etcd_id(new) else ""
+    (new,) = case.membership.new_voter
+    case.membership.new_id = new if is_etcd_id(new) else ""
     errors = case.history.about("unreachable", new, case.marks["added"].at_us, case.end_us, by=case.node)
     case.mark("failed", next((it for it in errors if it.logged.error), None))
     addresses = (re.search(r"dial tcp (\S+:\d+):", it.logged.error) for it in errors)
-    case.details.new_address = next((it[1] for it in addresses if it), "")
+    case.addresses.new_address = next((it[1] for it in addresses if it), "")
 
 
 def add_stops_of_old_voters(case: Case) -> None:
     """Add why the older voters that don't answer are down."""
-    details = case.details
-    downs = [case.history.period("down", name, case.start_us) for name in details.also_silent]
-    details.all_signalled = all(it and it.is_signal for it in downs)
-    details.stopped_first = all(it and it.at_us < case.marks["added"].at_us for it in downs)
-    details.only_stopped = all(it and it.is_signal and not it.is_back for it in downs)
+    downs = [case.history.period("down", name, case.start_us) for name in case.membership.also_silent]
+    case.membership.all_signalled = all(it and it.is_signal for it in downs)
+    case.membership.stopped_first = all(it and it.at_us < case.marks["added"].at_us for it in downs)
+    case.membership.only_stopped = all(it and it.is_signal and not it.is_back for it in downs)
     case.mark("crashed", next((it for it in downs if it and it.is_crash), None))
     if stop := next((it for it in downs if it and it.is_signal), None):
         case.mark("stopped", stop)
@@ -114,7 +113,7 @@ def add_stops_of_old_voters(case: Case) -> None:
 
 def add_voter_that_never_ran(case: Case) -> None:
     """Add a silent voter that somebody has added to etcd, and that has perhaps never run."""
-    history, details, silent = case.history, case.details, case.details.silent
+    history, silent = case.history, case.election.silent
     added = history.last("voters", case.node, end_us=case.start_us)
     # After a start, a node logs old membership changes again.
     if not (history.is_etcd and added) or history.first("started", case.node, added.at_us - START_TIME, added.at_us):
@@ -124,13 +123,13 @@ def add_voter_that_never_ran(case: Case) -> None:
     if not old or len(new) != 1:
         return
     case.marks["added"] = added
-    details.new_voter, details.silent_old_voters = new, [it for it in silent if it not in new]
+    case.membership.new_voter, case.membership.silent_old_voters = new, [it for it in silent if it not in new]
     leader = history.last("new-leader", end_us=case.start_us)
     # Without the new voter, the other nodes could have replaced this leader.
-    if leader and details.silent_old_voters == [leader.node] and is_majority(set(old).difference(silent), old):
+    if leader and case.membership.silent_old_voters == [leader.node] and is_majority(set(old).difference(silent), old):
         down = history.period("down", leader.node, case.start_us)
         if down and down.at_us > added.at_us and case.mark("ended", down):
-            details.reached = len(set(case.voters).difference(silent))
+            case.election.reached = len(set(case.voters).difference(silent))
 
 
 def learner_never_connects(case: Case) -> bool:
@@ -215,6 +214,6 @@ def find_step_down_after_removal(case: Case) -> bool:
     needed = min(downs, key=lambda it: it.end_us)
     case.marks = {"first": case.first, "stop": needed, "lost_majority": step_down}
     case.mark("back", needed.marks.get("back"))
-    case.details.down = [it.node for it in downs]
-    case.nodes, case.end_us = [name for name in rest if name not in case.details.down], needed.end_us
+    case.stops.down = [it.node for it in downs]
+    case.nodes, case.end_us = [name for name in rest if name not in case.stops.down], needed.end_us
     return step_down.at_us <= needed.end_us

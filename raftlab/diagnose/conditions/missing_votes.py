@@ -50,10 +50,10 @@ def find_too_few_answers(case: Case) -> bool:
     shows_silence = (history.is_etcd or errors) and (case.voters or not answered)
     if len(answered) + 1 >= case.majority or not (shows_silence or case.has("lost_majority")):
         return False
-    case.details.tries = _failed_tries(case, end_us)
+    case.election.tries = _failed_tries(case, end_us)
     case.mark("failed", _clearest_error(errors))
     if history.is_etcd:
-        case.details.silent = _silent_voters(case, answered, end_us)
+        case.election.silent = _silent_voters(case, answered, end_us)
     elif not case.has("failed"):
         _add_late_followers(case, errors)
     return True
@@ -79,7 +79,7 @@ def _add_late_followers(case: Case, errors: list[Sign]) -> None:
     """If the node steps down as the leader, add the followers that it has failed to reach just before."""
     if step_down := case.marks.get("lost_majority"):
         late = [it for it in errors if 0 <= step_down.at_us - it.at_us <= SLACK]
-        case.details.late_nodes = sorted({it.peer for it in late})
+        case.election.late_nodes = sorted({it.peer for it in late})
         case.mark("late", next(iter(late), None))
 
 
@@ -141,7 +141,7 @@ def find_leader_of_the_others(case: Case) -> bool:
         return False
     # If a node's log file is missing, that node can have received the requests.
     needed = {leader} if case.has("lost_majority") else {leader, *case.voters}
-    case.details.leader, case.details.log_is_missing = leader, not needed.issubset(history.files)
+    case.election.leader, case.general.log_is_missing = leader, not needed.issubset(history.files)
     if win and win.peer == case.node and win.at_us > case.start_us - ELECTION_TIME:
         case.marks["new_leader"] = win
     if back and back.peer == leader and back.term == (win or last).term:
@@ -149,7 +149,7 @@ def find_leader_of_the_others(case: Case) -> bool:
     # If no other node logs anything until the trouble ends, nothing shows that these nodes worked.
     lines = (history.first("line", it, case.start_us - REPORT_DELAY) for it in history.files if it != case.node)
     if back and all(not it or it.at_us > back.at_us - SLACK for it in lines):
-        case.details.log_is_missing = True
+        case.general.log_is_missing = True
     return history.last_us.get(leader, -EVER) >= last.at_us - SLACK and not _was_paused_or_down(case, leader, last)
 
 
@@ -198,15 +198,15 @@ def add_time_without_any_leader(case: Case) -> None:
     # The nodes without log files must be too few to elect a leader that the files don't show.
     seen = [it for it in case.voters if history.first("line", it, end_us=step_down.at_us)]
     if sum(history.last_us[it] >= new.at_us - SLACK for it in seen) >= case.majority:
-        case.marks["last_step_down"], case.details.nobody_leads_us = step_down, case.end_us - step_down.at_us
+        case.marks["last_step_down"], case.election.nobody_leads_us = step_down, case.end_us - step_down.at_us
 
 
 def add_silent_voter(case: Case) -> None:
     """Add a silent voter for the advice, a log file that stops before the case, and whether the others can lead."""
-    history, details = case.history, case.details
-    details.others_can_lead = not history.too_few_follow(case.first)
-    details.silent_node = next(iter(details.silent_old_voters or details.silent), "")
-    running = (it for it in details.silent if not history.period("down", it, history.end_us))
+    history = case.history
+    case.election.others_can_lead = not history.too_few_follow(case.first)
+    case.election.silent_node = next(iter(case.membership.silent_old_voters or case.election.silent), "")
+    running = (it for it in case.election.silent if not history.period("down", it, history.end_us))
     quiet = [line for it in running if (line := history.last("line", it)) and line.at_us < case.start_us]
     if len(quiet) == 1 and not case.is_back:  # If several files stop, they were probably copied earlier.
         case.marks["quiet"] = quiet[0]

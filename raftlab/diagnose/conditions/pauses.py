@@ -29,9 +29,9 @@ def logs_nothing_while_late(case: Case) -> bool:
 
 def add_proof_of_the_pause(case: Case) -> None:
     """Add whether the node's log file covers the time of the pause, and whether etcd's warning blames the disk."""
-    case.details.weak_evidence = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
+    case.general.weak_evidence = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
     # The importer gives the old and the new warning the same words. Only the new one has this field and names the disk.
-    case.details.blames_disk = "expected-duration" in case.logged.text
+    case.slowness.blames_disk = "expected-duration" in case.logged.text
 
 
 def add_quiet_followers(case: Case) -> None:
@@ -42,7 +42,7 @@ def add_quiet_followers(case: Case) -> None:
         followers = {it for it in case.voters if it in history.files and it != case.node}
         silent = (it for it in followers if not history.first("line", it, *period))
         quiet = sorted(it for it in silent if not history.period("down", it, case.end_us))
-        case.details.quiet_followers, case.details.all_paused = quiet, sorted([case.node, *quiet]) if quiet else []
+        case.slowness.quiet_followers, case.slowness.all_paused = quiet, sorted([case.node, *quiet]) if quiet else []
 
 
 def _continues(history: ClusterHistory, node: str, at_us: int) -> bool:

@@ -26,7 +26,7 @@ def find_ignored_requests(case: Case) -> bool:
     win = history.last("new-leader", end_us=case.end_us)
     is_earlier = win and win.node != case.node and win.at_us <= case.start_us + MOMENT
     if win and is_earlier and not history.has_stepped_down(win.node, max(case.start_us, win.at_us + 1)):
-        case.details.leader = win.node
+        case.election.leader = win.node
     if search := history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
         case.start_us = search.at_us
@@ -52,15 +52,15 @@ def refusal_matters(case: Case) -> bool:
 
 def add_result_of_the_election(case: Case) -> None:
     """Add the next leader. If there is none, add the failed connections that can explain this."""
-    details = case.details
     if case.mark("new_leader", case.history.first("new-leader", start_us=case.start_us)):
         return
     failures = case.history.all("unreachable", ANY_NODE, case.start_us - JUST_BEFORE, case.end_us)
     failures = [it for it in failures if it.peer not in ("", case.node, *case.others)]
-    details.unreached, details.callers = sorted({it.peer for it in failures}), sorted({it.node for it in failures})
-    details.all_reached = not failures
+    case.election.unreached = sorted({it.peer for it in failures})
+    case.election.callers = sorted({it.node for it in failures})
+    case.election.all_reached = not failures
     if failures:
-        case.marks["failure"], details.refused = failures[0], "refused" in failures[0].logged.error
+        case.marks["failure"], case.connection.refused = failures[0], "refused" in failures[0].logged.error
 
 
 def add_raised_terms(case: Case) -> None:
@@ -69,9 +69,9 @@ def add_raised_terms(case: Case) -> None:
     signs = case.history.about("higher-term", case.node, case.start_us - MOMENT, case.end_us)
     signs = [it for it in signs if it.term == term]
     if signs and not (new and new.term == term):
-        case.marks["raised"], case.details.raised_nodes = signs[0], sorted({it.node for it in signs})
-        if new and len(case.details.raised_nodes) + 1 >= case.majority and new.term == (term or 0) + 1:
-            case.details.leaderless_us = new.at_us - signs[-1].at_us
+        case.marks["raised"], case.election.raised_nodes = signs[0], sorted({it.node for it in signs})
+        if new and len(case.election.raised_nodes) + 1 >= case.majority and new.term == (term or 0) + 1:
+            case.election.leaderless_us = new.at_us - signs[-1].at_us
 
 
 def no_leader_follows(case: Case) -> bool:

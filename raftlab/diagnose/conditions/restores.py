@@ -21,7 +21,7 @@ _OLD_NODE_RETURNS: Final = 60 * MINUTE
 def find_restored_start(case: Case) -> bool:
     """Find the node's last start, if this start was from a restored snapshot."""
     start = case.history.last("started", case.node, end_us=case.first.at_us + SLACK)
-    case.details.weak_evidence = set(case.others).isdisjoint(case.history.files)
+    case.general.weak_evidence = set(case.others).isdisjoint(case.history.files)
     return bool(start and start.restored) and case.mark("start", start)
 
 
@@ -35,9 +35,11 @@ def add_later_repair(case: Case) -> None:
     if back := case.marks.get("back"):
         starts = history.all("started", ANY_NODE, case.first.at_us, back.at_us + SLACK)
         restored = {it.node for it in starts if it.restored} - {case.node}
-        case.details.also_restored = sorted(restored) if restored & {back.node, back.peer} else []
-        case.details.partner = back.peer if back.node == case.node else back.node
-        case.mark("restored_too", next((it for it in reversed(starts) if it.node in case.details.also_restored), None))
+        case.lost_data.also_restored = sorted(restored) if restored & {back.node, back.peer} else []
+        case.lost_data.partner = back.peer if back.node == case.node else back.node
+        case.mark(
+            "restored_too", next((it for it in reversed(starts) if it.node in case.lost_data.also_restored), None)
+        )
 
 
 def find_different_restores(case: Case) -> bool:
@@ -89,9 +91,9 @@ def find_restored_nodes(case: Case) -> bool:
 def find_too_few_restored(case: Case) -> bool:
     """Find elections that fail again and again, because the restored nodes are too few for a majority."""
     case.voters = case.history.voters(case.nodes[0])
-    case.details.other_voters = [name for name in case.voters if name not in case.nodes]
+    case.general.other_voters = [name for name in case.voters if name not in case.nodes]
     elections = case.history.all("election", case.nodes[0], case.start_us)
-    are_too_few = len(case.nodes) <= len(case.details.other_voters)
+    are_too_few = len(case.nodes) <= len(case.general.other_voters)
     return are_too_few and len(elections) >= OFTEN and case.mark("asks", elections[-1])
 
 

@@ -18,7 +18,7 @@ def find_lone_leaders(case: Case) -> bool:
     case.nodes, case.start_us, case.end_us = sorted(it.node for it in leads), leads[1].at_us, case.history.end_us
     case.marks = {"first": leads[0], "other": leads[1]}
     starts = (case.history.last("started", it.node) for it in leads)
-    case.details.restored = all(it and it.restored for it in starts)
+    case.lost_data.restored = all(it and it.restored for it in starts)
     return True
 
 
@@ -30,10 +30,10 @@ def is_the_first_report(case: Case) -> bool:
 
 def add_other_cluster(case: Case) -> None:
     """Add the nodes of the other cluster. Unless they are a majority, it is unsure whose cluster ID is wrong."""
-    case.details.weak_evidence = not is_most_of_cluster(len(case.others), case.voters)
+    case.general.weak_evidence = not is_most_of_cluster(len(case.others), case.voters)
     # Each cluster has its own IDs for the same nodes. So a name without a file can mean one of the nodes with a file.
-    if case.node in case.history.files and not case.details.weak_evidence:
-        case.details.strangers = [it for it in case.others if it in case.history.files]
+    if case.node in case.history.files and not case.general.weak_evidence:
+        case.clusters.strangers = [it for it in case.others if it in case.history.files]
 
 
 def no_cluster_id_differs(case: Case) -> bool:
@@ -55,12 +55,12 @@ def add_different_tokens(case: Case) -> None:
     other = case.first.peer if case.first.node == case.node else case.first.node
     token, other_token = map(case.history.cluster_tokens.get, (case.node, other))
     if token and other_token and token != other_token:
-        case.details.token, case.details.other_token, case.details.token_peer = token, other_token, other
+        case.clusters.token, case.clusters.other_token, case.clusters.token_peer = token, other_token, other
 
 
 def add_start_alone(case: Case) -> None:
     """Add the node's last start without data after which it leads as the only voter."""
-    history, details, node = case.history, case.details, case.node
+    history, node = case.history, case.node
     for start in history.all("started", node, case.start_us - START_TIME, case.end_us):
         following = history.first("started", node, start.at_us + 1)
         until_us = following.at_us - 1 if following else EVER
@@ -72,9 +72,9 @@ def add_start_alone(case: Case) -> None:
         if {name for it in configs for name in it.members} == {node}:
             refusal = history.first("stranger", node, start.at_us + 1, until_us)
             case.marks["starts_alone"] = start
-            details.new_cluster = refusal.logged.own_cluster if refusal else ""
-            is_changed = not refusal or details.new_cluster != case.logged.own_cluster
-            details.is_second_cause = is_changed and start.at_us > case.start_us
+            case.clusters.new_cluster = refusal.logged.own_cluster if refusal else ""
+            is_changed = not refusal or case.clusters.new_cluster != case.logged.own_cluster
+            case.clusters.is_second_cause = is_changed and start.at_us > case.start_us
 
 
 def add_last_harmful_start(case: Case) -> None:
@@ -92,15 +92,15 @@ def add_last_harmful_start(case: Case) -> None:
 
 def add_nodes_forced_out(case: Case) -> None:
     """Add the nodes that stop because the start with `--force-new-cluster` has removed them."""
-    details, expelled = case.details, _stops_at_once(case)
+    expelled = _stops_at_once(case)
     stopped = {it.node for it in expelled}
     old_voters = set(case.history.voters(min(stopped), case.start_us - 1) if stopped else ()) - {case.node}
-    details.refusals = _stops_after_a_restart(case)
-    details.forced_out = sorted(stopped.union(it.node for it in details.refusals))
-    details.all_gone = bool(stopped) and stopped == old_voters
-    details.old_nodes = sorted({*details.forced_out, *old_voters} - {case.node})
-    details.also_expelled = sorted(stopped - {it.node for it in expelled[:1]})
-    case.mark("expelled", next(iter(expelled + details.refusals), None))
+    case.clusters.refusals = _stops_after_a_restart(case)
+    case.clusters.forced_out = sorted(stopped.union(it.node for it in case.clusters.refusals))
+    case.clusters.all_gone = bool(stopped) and stopped == old_voters
+    case.clusters.old_nodes = sorted({*case.clusters.forced_out, *old_voters} - {case.node})
+    case.clusters.also_expelled = sorted(stopped - {it.node for it in expelled[:1]})
+    case.mark("expelled", next(iter(expelled + case.clusters.refusals), None))
 
 
 def _stops_at_once(case: Case) -> list[Sign]:
@@ -123,13 +123,13 @@ def _stops_after_a_restart(case: Case) -> list[Sign]:
 
 def add_leaders_after_the_forced_start(case: Case) -> None:
     """Add who leads after the start with `--force-new-cluster`: the node alone, or a node of the old cluster."""
-    history, details = case.history, case.details
-    details.only_one = len({it.node for it in history.all("forced-new-cluster")}) == 1
-    details.no_later_start = not history.first("started", case.node, case.last.at_us + START_TIME)
+    history = case.history
+    case.clusters.only_one = len({it.node for it in history.all("forced-new-cluster")}) == 1
+    case.clusters.no_later_start = not history.first("started", case.node, case.last.at_us + START_TIME)
     elected = history.first("new-leader", case.node, case.first.at_us)
     if elected and history.voters(case.node, elected.at_us) == [case.node]:
         case.mark("elected", elected)
-    if details.only_one and not _stops_at_once(case):
+    if case.clusters.only_one and not _stops_at_once(case):
         case.mark("rival", rival_of(history, case.node, case.start_us))
     leads, stop = old_side_leader(history, case.node), history.period("down", case.node, history.end_us)
     if leads and stop and not stop.is_back and not history.first("down", leads.node, leads.at_us):

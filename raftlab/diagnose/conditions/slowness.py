@@ -22,7 +22,7 @@ def find_delay_that_matters(case: Case) -> bool:
         del case.marks["new_leader"]  # The node's end explains the election.
         case.marks.pop("election", None)
     goes_on = len(case.signs) >= OFTEN and case.last.at_us - case.first.at_us > MOMENT
-    is_small = case.logged.took and case.details.took_us < _SMALL_DELAY
+    is_small = case.logged.took and case.slowness.took_us < _SMALL_DELAY
     return goes_on or not is_small or case.has("new_leader")
 
 
@@ -39,7 +39,7 @@ def add_earlier_delay(case: Case) -> None:
 def add_waiting_reads(case: Case) -> None:
     """Add whether reads often wait for ReadIndex. These reads are slow because of Raft, not the database."""
     waits = sum("waiting for ReadIndex" in it.logged.text for it in case.signs)  # not translated
-    case.details.reads_wait = waits >= OFTEN
+    case.slowness.reads_wait = waits >= OFTEN
 
 
 def add_lasting_slowness(case: Case) -> None:

@@ -44,7 +44,7 @@ def add_last_line(case: Case) -> None:
     if lines and len(lines) == len(case.nodes):
         first = min(lines, key=lambda it: it.at_us)
         case.mark("alive", first if first.at_us // SECOND < case.start_us // SECOND else None)
-    case.details.begins_later = not case.history.first("line", case.node, end_us=case.start_us)
+    case.stops.begins_later = not case.history.first("line", case.node, end_us=case.start_us)
 
 
 def find_crash_of_all(case: Case) -> bool:
@@ -53,8 +53,8 @@ def find_crash_of_all(case: Case) -> bool:
     if history.simulated or not back:
         return False
     stops = history.down_at(case.voters, case.start_us - SLACK)
-    case.details.down_earlier = [it.node for it in stops if it.at_us < case.start_us - REPORT_DELAY]
-    case.nodes = [it for it in case.voters if it not in case.details.down_earlier]
+    case.stops.down_earlier = [it.node for it in stops if it.at_us < case.start_us - REPORT_DELAY]
+    case.nodes = [it for it in case.voters if it not in case.stops.down_earlier]
 
     def ends_now(down: Sign) -> bool:
         logs_later = history.first("line", down.node, case.start_us + MOMENT, down.at_us - MOMENT)
@@ -125,17 +125,17 @@ def _start_with_other_voters(case: Case, end_us: int) -> Sign | None:
 
 def add_reasons_of_the_stops(case: Case) -> None:
     """Sort the stopped voters by the reason of their stop, and add those that stay down."""
-    history, details, stops = case.history, case.details, _stops_of_voters(case)
+    history, stops = case.history, _stops_of_voters(case)
     errors = [it for name in case.voters if (it := _last_fatal_error(history, name))]
     case.mark("fatal", errors[0] if errors else None)
-    details.ended_with_error = [it.node for it in errors]
-    details.commanded = sorted({it.node for it in stops if it.position in history.commanded})
+    case.stops.ended_with_error = [it.node for it in errors]
+    case.stops.commanded = sorted({it.node for it in stops if it.position in history.commanded})
     others = [it for it in stops if it.position not in history.commanded]
-    details.signalled = sorted({it.node for it in others if it.is_signal})
+    case.stops.signalled = sorted({it.node for it in others if it.is_signal})
     silent = {it.node for it in others if it.how in ("sudden", "unknown")}
-    details.ended_without_reason = sorted(silent.difference(details.ended_with_error))
-    details.to_restart = sorted({it.node for it in stops if not it.is_back}.difference(history.gone()))
-    details.still_down = [it for it in details.to_restart if it not in details.ended_with_error]
+    case.stops.ended_without_reason = sorted(silent.difference(case.stops.ended_with_error))
+    case.stops.to_restart = sorted({it.node for it in stops if not it.is_back}.difference(history.gone()))
+    case.stops.still_down = [it for it in case.stops.to_restart if it not in case.stops.ended_with_error]
 
 
 def _last_fatal_error(history: ClusterHistory, node: str) -> Sign | None:
@@ -149,7 +149,7 @@ def add_the_remaining_nodes(case: Case) -> None:
     """Add why the running nodes are too few: the size of a majority, the learners, a removal, and a failed search."""
     history = case.history
     config = history.last("voters", case.node, end_us=case.start_us)
-    case.details.needed, case.details.learners = majority(len(case.voters)), list(config.learners) if config else []
+    case.election.needed, case.stops.learners = majority(len(case.voters)), list(config.learners) if config else []
     case.mark("removed", _recent_removal(case))
     searches = history.all("search", ANY_NODE, case.start_us, case.end_us)
     if case.first.unseen:  # The node can have ended long before, so an earlier search counts too.

@@ -52,13 +52,13 @@ def find_needless_elections(case: Case) -> bool:
     if len(ignored) < OFTEN or tries < OFTEN:
         return False
     case.marks |= {"asks": searches[0], "ignored": ignored[0]}
-    case.details.tries, case.end_us = tries, searches[-1].end_us
+    case.election.tries, case.end_us = tries, searches[-1].end_us
     higher = history.about("higher-term", case.node, searches[0].at_us, case.end_us + SLACK)
     have_won = (it for it in higher if history.last("leads", it.node, end_us=it.at_us))
     case.mark("old_leader", next((it for it in have_won if not history.has_stepped_down(it.node, it.at_us)), None))
     earlier = history.settings("election-timeout", case.node, case.first.at_us - 1)
     if earlier and _timeout_us(earlier[-1]) != _risky_setting_us(case):
-        case.details.old_timeout = earlier[-1].logged.value
+        case.timeout.old_timeout = earlier[-1].logged.value
     return True
 
 
@@ -71,7 +71,7 @@ def find_elections_between_heartbeats(case: Case) -> bool:
     case.marks["leads"], case.marks["asks"] = rounds[0]
     case.end_us = max(case.end_us, *(asks.end_us for _, asks in rounds))
     case.mark("timeout", _short_timeout(case, case.marks["asks"]))
-    case.details.rounds = len(rounds) if len(rounds) > 1 else 0
+    case.timeout.rounds = len(rounds) if len(rounds) > 1 else 0
     case.mark_new_leader(case.node)
     return True
 
@@ -121,7 +121,7 @@ def add_long_timeout(case: Case) -> None:
         lines = (history.last("line", it) for it in history.voters() if it != case.node)
         setting = min((_timeout_setting(history, it) for it in lines if it), key=_timeout_us)
         if history.end_us - case.first.at_us <= 2 * _timeout_us(setting):
-            case.details.all_wait = _find_long_timeout(case, setting)
+            case.timeout.all_wait = _find_long_timeout(case, setting)
     elif case.is_back:
         _add_ignored_requests(case)
 
@@ -130,7 +130,7 @@ def _find_long_timeout(case: Case, setting: Sign | None) -> bool:
     """Store this election timeout in the case and return True, but only if the timeout is long."""
     if _timeout_us(setting) < _LONG_TIMEOUT:
         return False
-    case.details.timeout_us = _timeout_us(setting)
+    case.timeout.timeout_us = _timeout_us(setting)
     return case.mark("long_timeout", setting)
 
 
@@ -143,7 +143,7 @@ def _add_ignored_requests(case: Case) -> None:
     setting = min((_timeout_setting(case.history, it) for it in ignored), key=_timeout_us)
     if ignored[-1].at_us <= case.start_us + _timeout_us(setting) + SLACK and _find_long_timeout(case, setting):
         case.marks["ignored"], case.end_us = ignored[0], ignored[-1].at_us
-        case.details.ignoring = sorted({it.node for it in ignored})
+        case.timeout.ignoring = sorted({it.node for it in ignored})
 
 
 def find_stuck_followers(case: Case) -> bool:
@@ -161,7 +161,7 @@ def find_stuck_followers(case: Case) -> bool:
             stuck.append(node)
     case.mark("lost_majority", history.last("lost-majority", case.node, case.start_us - REPORT_DELAY, case.first.at_us))
     case.mark("back", history.first("new-leader", start_us=case.last.at_us))
-    case.details.stuck, case.nodes = stuck, [*stuck, case.node]
+    case.election.stuck, case.nodes = stuck, [*stuck, case.node]
     case.start_us = case.marks.get("lost_majority", case.first).at_us
-    case.details.are_needed = bool(case.voters) and not is_majority({*case.voters} - {*stuck}, case.voters)
+    case.general.are_needed = bool(case.voters) and not is_majority({*case.voters} - {*stuck}, case.voters)
     return bool(stuck)

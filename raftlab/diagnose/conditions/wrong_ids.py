@@ -24,7 +24,7 @@ def add_both_files(case: Case) -> None:
     other = next((it for it in files if it and it not in seconds), "")
     if PurePath(file).name != PurePath(other).name:
         file, other = PurePath(file).name, PurePath(other).name
-    case.details.file, case.details.other_file = file, other
+    case.wrong_id.file, case.wrong_id.other_file = file, other
 
 
 def find_swapped_ids(case: Case) -> bool:
@@ -38,11 +38,11 @@ def find_swapped_ids(case: Case) -> bool:
 def add_damage_of_the_swap(case: Case) -> None:
     """Add whether the majority needs the swapped nodes, and the first panic of one of their processes."""
     voters = case.history.voters()
-    case.details.are_needed = bool(voters) and not is_majority({*voters} - {*case.nodes}, voters)
+    case.general.are_needed = bool(voters) and not is_majority({*voters} - {*case.nodes}, voters)
     panics = case.history.all("entries-missing", ANY_NODE, case.start_us - SLACK, case.end_us + REPORT_DELAY)
     addresses = {it.node: it.peer for it in case.signs}
     if case.mark("panic", next((it for it in panics if it.node in addresses), None)):
-        case.details.stops_at = addresses[case.marks["panic"].node]
+        case.wrong_id.stops_at = addresses[case.marks["panic"].node]
 
 
 def add_both_directories(case: Case) -> None:
@@ -72,19 +72,19 @@ def add_damage_of_the_copy(case: Case) -> None:
 
     The copy's log lines can seem to come from the owner, so they prove nothing about the owner.
     """
-    history, details, writer, owner = case.history, case.details, case.first.node, case.logged.owner
+    history, writer, owner = case.history, case.first.node, case.logged.owner
     case.nodes = sorted({case.node, writer if writer != case.node else owner})
     if panic := history.first("entries-missing", writer, case.start_us - SLACK, case.end_us + REPORT_DELAY):
         again = history.first("started", case.node, case.end_us)
         case.marks["panic"], case.end_us = panic, again.at_us if again else history.end_us
-        details.copy_fails = history.is_one_process(case.first, panic)
-        details.owner_can_be_down = not _owner_still_logs(history, panic)
+        case.wrong_id.copy_fails = history.is_one_process(case.first, panic)
+        case.wrong_id.owner_can_be_down = not _owner_still_logs(history, panic)
     elif writer != owner:
         if panic := history.first("entries-missing", owner, case.start_us, case.end_us + REPORT_DELAY):
-            case.marks["owner_panic"], details.owner_worked = panic, _worked_before(history, panic)
+            case.marks["owner_panic"], case.wrong_id.owner_worked = panic, _worked_before(history, panic)
         leads = history.first("leads", writer, case.first.at_us, case.end_us)
         case.mark("copy_leads", leads if leads and history.id_owner(writer, leads.at_us) == owner else None)
-        details.owner_can_be_down = owner not in history.files or bool(history.final_stop(owner))
+        case.wrong_id.owner_can_be_down = owner not in history.files or bool(history.final_stop(owner))
     if not case.has("owner_panic"):  # A finding has room for only a few steps.
         case.mark("lost_majority", history.first("lost-majority", ANY_NODE, case.first.at_us, case.end_us))
 
@@ -111,8 +111,8 @@ def add_start_of_the_copy(case: Case) -> None:
     if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
         case.mark("start", start if history.is_one_process(start, case.first) else None)
     # A wrong address can't explain that the node's own process starts with old data and with another ID.
-    case.details.loaded_id = writer == case.node and case.has("start") and bool(case.marks["start"].term)
-    case.details.can_be_swapped = case.logged.owner not in history.files
+    case.wrong_id.loaded_id = writer == case.node and case.has("start") and bool(case.marks["start"].term)
+    case.wrong_id.can_be_swapped = case.logged.owner not in history.files
 
 
 def add_running_copy(case: Case) -> None:
@@ -123,8 +123,8 @@ def add_running_copy(case: Case) -> None:
         voters = set(case.history.voters(ending.leader))
         is_owner_down = case.logged.owner in voters.intersection(ending.down)
         rest = voters.difference(ending.down, [case.node])
-        case.details.copy_can_run = True
-        case.details.copy_is_needed = is_owner_down and not is_majority(rest, voters)
+        case.wrong_id.copy_can_run = True
+        case.wrong_id.copy_is_needed = is_owner_down and not is_majority(rest, voters)
 
 
 def add_id_from_a_single_file(case: Case) -> None:
@@ -134,4 +134,4 @@ def add_id_from_a_single_file(case: Case) -> None:
     """
     start = case.history.last("started", end_us=case.start_us)
     if start and case.history.files == [case.logged.owner]:
-        case.details.has_one_file, case.details.owner = True, start.id or start.node
+        case.wrong_id.has_one_file, case.wrong_id.owner = True, start.id or start.node

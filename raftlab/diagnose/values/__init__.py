@@ -3,7 +3,7 @@
 Each placeholder is defined in one of these places. If two places have a value with the same name, the later one wins.
 
 1. `Logged` and `SIGN_PLACEHOLDERS` have the values of the case's first sign, such as `{error}` and `{term}`.
-2. `Details` has what the conditions have found, such as `{silent}`.
+2. The structs in `diagnose.details` have what the conditions have found, such as `{silent}`.
 3. `CaseFacts` describes the case. `RepairFacts` and `DataFacts` have what the advice needs.
    A duration such as `length_us` also gives a text, in `{length}`.
 4. Each `Mark` gives the node of its sign, as in `{back}`. The sign's values follow a dot, as in `{back.peer}`.

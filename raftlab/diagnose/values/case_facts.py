@@ -88,7 +88,7 @@ class CaseFacts:
     @property
     def wait_us(self) -> int:
         """The shortest possible wait for the late answer. A time with whole seconds can be too early."""
-        late, wait_us = self._case.marks.get("late"), self._case.details.wait_us
+        late, wait_us = self._case.marks.get("late"), self._case.election.wait_us
         is_rounded = wait_us and late and has_whole_seconds(self._known.timeline, late.position)
         return wait_us - SECOND if is_rounded else wait_us
 
@@ -121,18 +121,18 @@ class CaseFacts:
 
     @property
     def tries(self) -> str:
-        """`Details.tries` as text, such as "once" or "3 times"."""
-        return _times(self._case.details.tries)
+        """`Election.tries` as text, such as "once" or "3 times"."""
+        return _times(self._case.election.tries)
 
     @property
     def one_try(self) -> bool:
         """`tries` counts exactly one election."""
-        return self._case.details.tries == 1
+        return self._case.election.tries == 1
 
     @property
     def elections(self) -> int:
-        """`Details.tries`, if it is more than 1 and the case is about one node. Otherwise 0."""
-        return self._case.details.tries if len(self.nodes) == 1 and self._case.details.tries > 1 else 0
+        """`Election.tries`, if it is more than 1 and the case is about one node. Otherwise 0."""
+        return self._case.election.tries if len(self.nodes) == 1 and self._case.election.tries > 1 else 0
 
     # The log lines
 

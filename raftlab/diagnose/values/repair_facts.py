@@ -86,7 +86,7 @@ class RepairFacts:
     @property
     def url(self) -> str:
         """The peer URL that the cluster should store for the node."""
-        found = self._case.details.url
+        found = self._case.addresses.url
         return (self._case.logged.url or self._own_url or "PEER_URL") if found is None else found
 
     @property
@@ -107,7 +107,7 @@ class RepairFacts:
     @property
     def tested(self) -> str:
         """The node for a connection test: a voter that didn't answer, or else the node."""
-        return self._case.details.silent_node or self._case.node
+        return self._case.election.silent_node or self._case.node
 
     @cached_property
     def _raft_address(self) -> _Address:
@@ -163,7 +163,7 @@ class RepairFacts:
     @property
     def also_url(self) -> str:
         """The peer URL of the other silent voter, if somebody has added it, too, and it has never answered."""
-        silent = self._case.details.also_silent
+        silent = self._case.membership.also_silent
         is_unused = len(silent) == 1 and never_answered(self._history, silent[0])
         return self._history.peer_urls.get(silent[0], "") if is_unused else ""
 
@@ -242,7 +242,7 @@ class RepairFacts:
     @property
     def other_voters_are_down(self) -> bool:
         """All `other_voters` are down."""
-        return {*self._case.details.other_voters} <= {*self._known.ending.down}
+        return {*self._case.general.other_voters} <= {*self._known.ending.down}
 
     @property
     def still_stopped(self) -> str:
