@@ -4,15 +4,19 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
+from importlib.util import find_spec
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from raftlab.cli.bench.figure import Figure, quiet_gc
+from raftlab.cli.output import say
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.scene.show import Show
@@ -31,6 +35,9 @@ def measure() -> Iterator[Figure]:
         "film_s": {"size": size, "nodes": NODES, "seconds": FILM_MS // 1000, "frames_per_s": 30},
         "first_frame_s": {"size": size, "scenario": "healthy-cluster", "from": "a new interpreter"},
     }
+    if shutil.which("ffmpeg") is None and find_spec("imageio_ffmpeg") is None:
+        say(tr("To measure a film, install ffmpeg, or run `pip install imageio-ffmpeg`."), err=True)
+        del params["film_s"]
     for name, about in params.items():
         code = f"from raftlab.cli.bench.projecting import {name}; print({name}())"
         environment = {**os.environ, "SDL_VIDEODRIVER": "dummy"}
