@@ -237,9 +237,9 @@ class Recorder(Builder):
         member.set_trigger(found, fact)
         return found
 
-    def show_end(self, member: Member, term: int, index: int, vote: str | None = None) -> None:
+    def read_end_from_line(self, member: Member, term: int, index: int, vote: str | None = None) -> None:
         self._extend_log(member, index, term)
-        super().show_end(member, term, index, vote)
+        super().read_end_from_line(member, term, index, vote)
 
     def _extend_log(self, member: Member, index: int, term: int) -> None:
         """Make a node's log contain the entry with this index and term. Copy the missing entries from the WALs."""

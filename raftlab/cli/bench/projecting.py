@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from raftlab.cli.bench.figure import Figure, quiet_gc
-from raftlab.cli.output import say
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -29,6 +28,8 @@ FILM_MS = 10_000
 
 def measure() -> Iterator[Figure]:
     """Run each measurement in a new process, so that this process never imports pygame."""
+    from raftlab.cli.output import say  # At the top, this import would make `first_frame_s` look shorter.
+
     size = f"{SIZE[0]}x{SIZE[1]}"
     params: dict[str, dict[str, Any]] = {
         "frame_cpu_ms": {"size": size, "nodes": NODES, "frames": "a whole story, 30 a second"},

@@ -25,8 +25,9 @@ _LOSES_ITS_LEADER: Final = ("lost-leader", "leaderless", "election", "follower",
 class Leadership:
     """Works out who leads when.
 
-    At first, each period in `leads` is as long as possible. Then several passes shorten it, and each pass works on what
-    the previous one has left. A removed part goes to `unsure` if the node can still have led, so it is no gap.
+    At first, each period in `leads` is long. The first one can even begin earlier, if a follower's file shows this.
+    Then several passes shorten the periods, and each pass works on what the previous one has left.
+    A removed part goes to `unsure` if the node can still have led, so it is no gap.
     `gaps` has the times without a leader, and `old` the times in which an old leader still leads.
     """
 

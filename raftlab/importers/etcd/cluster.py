@@ -218,7 +218,7 @@ class Builder:
             member.progress.clear()
             member.trigger = member.trigger_fact = None
 
-    def show_end(self, member: Member, term: int, index: int, vote: str | None = None) -> None:
+    def read_end_from_line(self, member: Member, term: int, index: int, vote: str | None = None) -> None:
         """Emit the last entry and the vote that a line shows, if they are new and no better source shows them."""
         observed: dict[str, Any] = {}
         if self.sees_log(member):
@@ -269,7 +269,7 @@ class Builder:
             of_wal = ("applied",) if member.has_commit_times else ("commit", "applied")
             member.emit(e.NodeObserved, unknown=of_wal if member.has_wal else TAIL)
 
-    def observe_end(self, member: Member, index: int, term: int) -> None:
+    def emit_end(self, member: Member, index: int, term: int) -> None:
         """Emit where the node's log ends."""
         member.emit(e.NodeObserved, last_index=index, last_term=term)
         member.end, member.tail_known = LogEnd(term, index), True

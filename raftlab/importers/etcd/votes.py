@@ -22,7 +22,7 @@ def vote_sent(builder: Builder, member: Member, fact: Fact) -> None:
     member.asked_in = member.term
     line = VoteRequest(*fact.args)
     term, last_index, last_term = int(line.term), int(line.last_index), int(line.last_term)
-    builder.show_end(member, last_term, last_index)
+    builder.read_end_from_line(member, last_term, last_index)
     message: m.AnyMessage
     if line.kind == "MsgPreVote":
         message = m.PreVote(term, last_index, last_term)
@@ -35,7 +35,7 @@ def vote_cast(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a node's vote and its answer to the candidate."""
     line = VoteDecision(*fact.args)
     cause = _receive_request(builder, member, fact, int(line.own_term))
-    builder.show_end(member, int(line.own_last_term), int(line.own_last_index))
+    builder.read_end_from_line(member, int(line.own_last_term), int(line.own_last_index))
     name = builder.names.key(line.candidate)
     position = member.emit(VoteGranted, cause, candidate=name, term=int(line.own_term), pre=line.is_pre)
     _answer(builder, member, fact, position, granted=True)
@@ -52,7 +52,7 @@ def vote_refused(builder: Builder, member: Member, fact: Fact) -> None:
         if not line.is_pre:  # The node has kept its own term.
             term = _logged_request_term(fact)
     cause = _receive_request(builder, member, fact, term)
-    builder.show_end(member, int(line.own_last_term), int(line.own_last_index), line.own_vote)
+    builder.read_end_from_line(member, int(line.own_last_term), int(line.own_last_index), line.own_vote)
     name, known_term = builder.names.key(line.candidate), {} if term is None else {"term": term}
     position = member.emit(VoteRefused, cause, candidate=name, reason=reason, pre=line.is_pre, **known_term)
     if answers:

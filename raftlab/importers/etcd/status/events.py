@@ -159,7 +159,7 @@ def _end(observer: Observer, member: Member, term: int, index: int) -> None:
     if member.has_wal or observer.is_wired:
         return  # A WAL or the captured messages already show the entries.
     if observer.state(member).log.last_index != index:
-        observer.builder.observe_end(member, index, term)
+        observer.builder.emit_end(member, index, term)
     observer.ends_polled.add(member.id)
 
 

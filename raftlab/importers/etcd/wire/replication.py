@@ -76,9 +76,9 @@ class Replicas:
         if new:
             self._append(leader, new, None)
             if last is not UNKNOWN and new[-1].index < last:
-                self.builder.observe_end(leader, last, log.last_term)
+                self.builder.emit_end(leader, last, log.last_term)
         elif last is UNKNOWN and wire.last >= known:
-            self.builder.observe_end(leader, wire.last, wire.last_term)
+            self.builder.emit_end(leader, wire.last, wire.last_term)
         self._commit(leader, wire.commit, None)
 
     # --- the follower ------------------------------------------------------------------------------------------
@@ -165,7 +165,7 @@ class Replicas:
         if new:
             self._append(member, tuple(new), cause)
             if can_be_old and new[-1].index < last:  # The follower had these entries, and keeps its later ones.
-                self.builder.observe_end(member, last, last_term)
+                self.builder.emit_end(member, last, last_term)
             elif last is UNKNOWN and new[-1].term < wire.term:  # Entries of an old term don't show where the log ends.
                 member.emit(e.NodeObserved, cause, unknown=("last_index", "last_term"))
                 member.end, member.tail_known = None, False
@@ -210,7 +210,7 @@ class Replicas:
             self.fill(member, index)
         log = self.observer.state(member).log
         if (log.last_index, log.last_term) != (index, term):
-            self.builder.observe_end(member, index, term)
+            self.builder.emit_end(member, index, term)
 
     def _truncate(self, member: Member, index: int, last: int, cause: int | None) -> None:
         member.emit(e.LogTruncated, cause, from_index=index, last_index=last)
