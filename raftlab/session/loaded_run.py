@@ -11,8 +11,8 @@ from msgspec.structs import replace
 
 from raftlab.core.events import MessageDropped, NodeObserved, SourceNoted
 from raftlab.core.model import is_etcd_id, original_name
+from raftlab.core.notes import PLACE
 from raftlab.diagnose.evidence import UNTIMED, has_whole_seconds
-from raftlab.importers.etcd.processes import is_about_a_directory
 from raftlab.language import tr
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import UNTOLD
@@ -102,7 +102,7 @@ class LoadedRun:
             only_unknown = NodeObserved(event.at_us, event.node, event.cause, event.rule, unknown=event.unknown)
             return bool(event.unknown) and event == only_unknown  # The event only says that values are unknown now.
         if isinstance(event, SourceNoted):  # The diagnosis needs such a note, but nothing happened at that time.
-            return is_about_a_directory(event.text)
+            return PLACE.read(event.text) is not None
         return isinstance(event, MessageDropped) and (event.reason == "unseen" or self.is_inferred(position))
 
     # -- finding events -----------------------------------------------------------------------------------------------

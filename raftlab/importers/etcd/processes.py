@@ -190,8 +190,3 @@ def _has_other_port(builder: Builder, member: Member, setting: str) -> bool:
 def _directory_note(directory: str, url: str) -> str:
     """Return the text of a note with a node's data directory, and with its peer URL if that is known."""
     return notes.PLACE.write(directory=directory, url=url) if url else notes.PLACE.write(directory=directory)
-
-
-def is_about_a_directory(text: str) -> bool:
-    """Return whether a note comes from `_directory_note`."""
-    return text.startswith(_directory_note("", "").removesuffix("`"))
