@@ -170,7 +170,7 @@ class Search:
         return _Choice(place, choice.state, done, choice.covered)
 
     def _open_after(self, start: int, stop: int) -> _Open:
-        """Return the open operations at the place `stop`. Those at the earlier place `start` must be known."""
+        """Return the operations that are open at `stop`. `self._open` must already have those for `start`."""
         answered_later = dict.fromkeys(self._open[start].answered_later)
         unanswered_count = self._open[start].unanswered_count
         for point in self.points[start:stop]:

@@ -81,7 +81,7 @@ class Poll(Struct, frozen=True):
 
 _RESULT_KEYS: Final = (b'"raft":', b'"error":', b'"applied":')
 _LONGEST_POLL_S: Final = 3_600
-"""A longer duration of a poll must be a mistake."""
+"""If a file says that a poll took longer than this, the file is wrong."""
 _decode: Final = msgspec.json.Decoder(Poll, strict=False).decode
 
 

@@ -139,7 +139,10 @@ def _match_arrival(line: Fact, key: Key, captured: Captured) -> Fact | None:
 
 
 def _nearest(delays_us: dict[Fact, int], *, is_unique: bool) -> Fact | None:
-    """Return the message with the best delay, or None. A negative delay means that the effect seems to come first."""
+    """Return the fitting message that is nearest in time, or None.
+
+    A negative delay means that the effect seems to come before its cause.
+    """
     possible = [it for it, delay_us in delays_us.items() if -_COARSE_STAMP_US <= delay_us <= _LONGEST_DELAY_US]
     in_order = [it for it in possible if delays_us[it] >= -_THREAD_DELAY_US]
     return min(delays_us if is_unique else in_order or possible, key=lambda it: abs(delays_us[it]), default=None)

@@ -92,7 +92,7 @@ def is_log(path: str) -> bool:
 
 
 def is_own_raft(path: str) -> bool:
-    """Return whether a recorder has written this file, in the reader's own Raft."""
+    """Return whether this file is a recording of the user's own Raft."""
     from raftlab.importers.own_raft.reader import recognises
     from raftlab.importers.source import Source
 
