@@ -10,6 +10,7 @@ raftlab has read from it. Then raftlab doesn't know where the file's lines belon
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import tempfile
 import weakref
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
 _PIECE: Final = 1 << 20
+_TIME: Final = re.compile(rb"\d:\d\d:\d\d|\d{10}\.\d")
 _TEXT_TEST_BYTES: Final = 64
 """A file counts as binary if it has a zero byte among this many bytes, after the zeros at its beginning."""
 _TAIL_BYTES: Final = 4096
@@ -256,12 +258,11 @@ class _Copy:
         if file.read(len(self._tail)) != self._tail:
             self._start_again()
         while piece := file.read(_PIECE):
-            repeated = self._pass_old_lines(piece) if self._old_lines else 0
-            if self._old_lines:  # The piece has no new line. Read an incomplete last line again later.
-                piece = piece[:repeated]
-                if not piece:
-                    return
-            self._append(piece[repeated:])
+            old_bytes = self._pass_old_lines(piece) if self._old_lines else 0
+            if not self._old_lines:
+                self._append(piece)
+            elif not (piece := piece[:old_bytes]):
+                return  # Read an incomplete last line again later.
             self._offset, self._tail = self._offset + len(piece), (self._tail + piece[-_TAIL_BYTES:])[-_TAIL_BYTES:]
             file.seek(self._offset)
 
@@ -274,20 +275,26 @@ class _Copy:
         self._offset, self._tail = self._file.seek(0), b""
 
     def _pass_old_lines(self, piece: bytes) -> int:
-        """Return how many bytes at the start of `piece` are old lines or zeros. At a new line, clear `_old_lines`.
+        """Return how many bytes at the start of `piece` are old lines or zeros. If none are, clear `_old_lines`.
 
         A node can begin each file with the same lines. So if a new line follows, repeated lines are old only up to the
         last line of a copy. This could be better, because such a beginning is lost if `piece` has nothing else.
+        A repeated line with a time is old. A few unknown lines among such lines are edited lines, so they are old too.
         """
         start = old_bytes = len(piece) - len(piece.lstrip(b"\0"))
+        unknown = 0
         while end := piece.find(b"\n", start) + 1:
-            line = hash(piece[start:end])
-            if line not in self._old_lines:
-                self._old_lines = {}
-                return old_bytes
-            if self._old_lines[line]:
-                old_bytes = end
+            line = piece[start:end]
+            if hash(line) not in self._old_lines:
+                unknown += 1
+            elif _TIME.search(line) or (self._old_lines[hash(line)] and not unknown):
+                unknown = max(0, unknown - 1)  # Each old line excuses one unknown line.
+                old_bytes = old_bytes if unknown else end
             start = end
+        if unknown:
+            if not old_bytes:
+                self._old_lines = {}
+            return old_bytes
         if not start and len(piece) == _PIECE:
             self._old_lines = {}  # Don't wait for ever for the end of a huge line.
         return start
