@@ -17,7 +17,8 @@ _MOST_SAVED_BYTES: Final = 256 << 20
 """No file that raftlab saves for itself is this large. Reading a larger file could fill the memory."""
 _MANY_UNPACKED: Final = 72 << 20
 """Up to this many bytes, any compression is fine. etcd's WAL can have 64 MB of zeros."""
-_MANY_LINES: Final = 1_000_000
+_MANY_LINES: Final = 200_000
+_TINY_LINE_BYTES: Final = 8
 _MOST_TIMES: Final = 200
 
 
@@ -42,7 +43,7 @@ def check_unpacked(unpacked: int, packed: int, file: str, lines: int = 0) -> Non
     `unpacked` is the number of bytes unpacked so far. `packed` is the size of the compressed file.
     `lines` counts the lines so far, because millions of tiny lines need much time.
     """
-    if lines > max(_MANY_LINES, packed):
+    if lines > max(_MANY_LINES, min(packed, unpacked // _TINY_LINE_BYTES)):
         text = tr(
             "this compressed file has very many lines for its size. That is unusual for a log file. "
             "If you trust the file, unpack it yourself"

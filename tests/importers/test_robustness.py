@@ -6,6 +6,7 @@ import gzip
 import resource
 import subprocess
 import sys
+from itertools import islice
 from pathlib import Path
 from random import Random
 
@@ -159,10 +160,10 @@ def test_a_packed_file_that_would_fill_the_memory_is_refused(tmp_path: Path, ful
 
 def test_a_packed_flood_of_empty_lines_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "n1.log.gz"
-    path.write_bytes(gzip.compress(b"a line\n" + b"\n" * 3_000_000))
+    path.write_bytes(gzip.compress(b"a line\n" + b"\n" * 3_000_000) * 1000)
 
     with pytest.raises(TraceError, match="very many lines for its size"):
-        max(Source(path).lines())
+        max(islice(Source(path).lines(), 1_000_000))
 
 
 @pytest.mark.parametrize("number", range(0, 60, 5))
