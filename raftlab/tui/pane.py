@@ -6,9 +6,10 @@ import re
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
+from msgspec.structs import replace
 from rich.cells import cell_len
 
-from raftlab.language import tr_count
+from raftlab.language import tr, tr_count
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.tui.cells import Cells
@@ -28,6 +29,10 @@ class Piece(Struct, frozen=True):
     ink: str = "ink"
     attributes: int = 0
     term: int = 0
+
+
+class ShellCommand(Piece, frozen=True):
+    """A command that the user can copy. A pane shows it whole or not at all, because half a command can do harm."""
 
 
 Line = tuple[Piece, ...]
@@ -95,14 +100,19 @@ class Pane(Cells):
         if len(line) != 1:
             return [line]
         piece = line[0]
+        if isinstance(piece, ShellCommand):
+            rows = piece.text.splitlines()
+            # A terminal can copy the spaces after a backslash. Then the shell would run the first row alone.
+            if all(cell_len(it) <= room and not it.endswith("\\") for it in rows):
+                return [(replace(piece, text=it),) for it in rows]
+            piece = Piece(tr("The command doesn't fit here. To copy it, run `raftlab diagnose` with the same files."))
         # The later rows begin below the first word. A step's number, as in "1  n1 leads", doesn't count as a word.
         inset = " " * (len(piece.text) - len(re.sub(r"^(\d  )? *", "", piece.text)))
-        fits = cell_len(piece.text) <= room
-        first, *rest = wrap(piece.text, room) if fits else wrap(piece.text, max(8, room - len(inset)))
-        return [
-            (Piece(first, piece.ink, piece.attributes),),
-            *((Piece(inset + more, piece.ink, piece.attributes),) for more in rest),
-        ]
+        width = room if cell_len(piece.text) <= room else max(8, room - len(inset))
+        # No-break spaces keep code in one row.
+        text = re.sub("`[^`]*`", lambda it: it[0].replace(" ", "\xa0") if len(it[0]) < width else it[0], piece.text)
+        first, *rest = (it.replace("\xa0", " ") for it in wrap(text, width))
+        return [(Piece(it, piece.ink, piece.attributes),) for it in (first, *(inset + more for more in rest))]
 
     def _mark(self, canvas: Canvas, y: int, row: Line, arrow: str, hidden: int) -> None:
         """Draw a label such as "↓ 3 more lines". If the label would cover text, draw only the arrow, in the margin."""

@@ -10,9 +10,11 @@ import pytest
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.model import CRASHED, UP
 from raftlab.diagnose import diagnose
+from raftlab.diagnose.playbook import Action
 from raftlab.own_raft.rules import RULES
 from raftlab.session import Lane, Session, open_traces
 from raftlab.tui.debug import DebugScreen, details
+from raftlab.tui.pane import Pane, Piece
 from tests.diagnose.test_outages import OUTAGES
 from tests.own_raft.lines import STORED, recording
 from tests.tui.screens import SMALL, WIDE, debugger, showing, words_in, words_on
@@ -160,3 +162,27 @@ async def test_the_picture_has_the_remarks_about_processes(outage: str, remark: 
         _, _, picture = words_in(app, "#scene").split("\n", 2)
 
         assert remark in picture
+
+
+@pytest.mark.parametrize(
+    ("command", "is_shown"),
+    [
+        ("etcdctl member list", True),
+        ("etcdctl member remove 1 &&\netcdctl member add n1", True),
+        ("etcdctl member remove 1 &&\netcdctl member add n1 --peer-urls=http://n1:2380", False),
+        ("etcdctl defrag \\\n  --endpoints=n1", False),
+    ],
+)
+def test_a_command_is_shown_whole_or_not_at_all(command: str, is_shown: bool) -> None:
+    _, *lines = details._advice(Action("Repair n1.", command), "Repair n1.")
+
+    text = "\n".join(row[0].text for line in lines for row in Pane().rows(line, 40))
+
+    assert text == command if is_shown else "etcdctl" not in text and "`raftlab diagnose`" in text
+
+
+@pytest.mark.parametrize("words", ["To test it, run", "要测试它，请运行"])
+def test_a_command_in_a_sentence_stays_in_one_row(words: str) -> None:
+    rows = Pane().rows((Piece(f"{words} `etcdctl endpoint health --cluster`."),), 40)
+
+    assert rows[-1][0].text == "`etcdctl endpoint health --cluster`."

@@ -21,7 +21,7 @@ from raftlab.session.source_lines import line_of
 from raftlab.tui.debug.breaks import break_lines
 from raftlab.tui.debug.notes import note_lines
 from raftlab.tui.debug.watches import watch_lines
-from raftlab.tui.pane import Line, Piece
+from raftlab.tui.pane import Line, Piece, ShellCommand
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.describe import section
 from raftlab.view.node_words import log_words, node_facts, without_guesses
@@ -115,7 +115,7 @@ def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
 def _advice(action: Action, title: str) -> list[Line]:
     lines: list[Line] = [(Piece(title, "gold_text", BOLD),)]
     lines += [(Piece(it, "muted"),) for it in (action.note, action.risk) if it]
-    lines += [(Piece(row, "ink", BOLD),) for row in action.command.splitlines()]
+    lines += [(ShellCommand(action.command, "ink", BOLD),)] if action.command else []
     return lines + (_muted(action.reason) if action.reason else [])
 
 
