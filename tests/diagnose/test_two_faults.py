@@ -104,3 +104,9 @@ def test_the_repair_that_brings_back_the_majority_is_the_first_action() -> None:
 
 def test_a_planned_transfer_does_not_count_as_a_time_without_a_leader() -> None:
     assert "no leader at least 3 times" in diagnosed(OUTAGES / "movethenkill-35").remarks
+
+
+def test_after_a_swap_the_steps_say_that_a_right_path_can_have_the_wrong_data() -> None:
+    steps = diagnosed(OUTAGES / "swapalone-35").findings[0].steps
+
+    assert "`data/swap1`. Even if this path is right, its contents can come from e3." in steps[0].text

@@ -54,8 +54,8 @@ swapped:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process at {stops_at}'s address stops."
-    opens: "The process at {peer}'s address starts with the data directory `{opens.directory}`. A node's ID is a part of its data."
-    other_opens: "The process at {other.peer}'s address starts with the data directory `{other_opens.directory}`."
+    opens: "The process at {peer}'s address starts with the data directory `{opens.directory}`. Even if this path is right, its contents can come from {owner}. These contents include the node's ID."
+    other_opens: "The process at {other.peer}'s address starts with the data directory `{other_opens.directory}`. Its contents can come from {other.owner}."
     stop: [&begins "{?stop.is_signal}{stop} gets a signal, and starts to shut down.", "{?stop.seen}{stop} stops."]
 old-id:
   traits: [removal]
