@@ -8,6 +8,7 @@ no contradiction. A handler can return None if it has certainly emitted an event
 from __future__ import annotations
 
 import re
+from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from raftlab.core import events as e
@@ -35,11 +36,11 @@ SAME_STEP_US: Final = 10_000
 """This is the longest time between an event and a log line that it has caused, in microseconds."""
 
 
-class LogEnd(NamedTuple):
-    """The last entry of a log."""
+class LoggedEnd(NamedTuple):
+    """The last index that a log line has shown. After `until_term`, the node can have more entries from its leader."""
 
-    term: int
     last_index: int
+    until_term: float = inf
 
 
 class SavedVote(NamedTuple):
@@ -67,8 +68,7 @@ class Member(KnownNode):
 
     # The log:
     last_index: int | None = None  # the last index that a WAL or the captured messages have shown
-    end: LogEnd | None = None  # the last known end of the log, which can be out of date
-    led_at: int | None = None  # the last term in which the node had a leader, since `end` was seen
+    logged_end: LoggedEnd | None = None  # used only for a node without a WAL and without captured messages
     tail_known: bool = False  # The trace shows values of TAIL now, so `lose_tail` must mark them as unknown.
     snapshot: int = 0
 
@@ -225,11 +225,11 @@ class Builder:
             assert self.observer is not None
             self.observer.replicas.end_at(member, index, term)
         elif not member.has_wal and member.leader is not None:
-            member.end = LogEnd(term, index)  # Don't emit this end: a leader can add entries that no line shows.
-        elif not member.has_wal and (member.end != (term, index) or not member.tail_known):
-            observed.update(last_index=index, last_term=term)
-            member.end, member.tail_known = LogEnd(term, index), True
-        member.led_at = member.term if member.leader is not None else None
+            member.logged_end = LoggedEnd(index, member.term or inf)  # Don't emit it: the log can grow without a line.
+        elif not member.has_wal:
+            if not (member.tail_known and member.logged_end and member.logged_end.last_index == index):
+                observed.update(last_index=index, last_term=term)
+            member.logged_end, member.tail_known = LoggedEnd(index), True
         if vote is not None and member["vote"] is UNKNOWN:
             observed["vote"] = member.known["vote"] = self.name(vote)
         if observed:
@@ -242,12 +242,10 @@ class Builder:
             return
         member.booting = False
         if self.sees_log(member):
-            member.led_at = member.term
             self.lose_applied(member)
             return
-        if member.led_at is not None and member.led_at != member.term:
-            member.end = None  # The leader of that earlier term can have added entries.
-        member.led_at = member.term
+        if end := member.logged_end:
+            member.logged_end = LoggedEnd(end.last_index, min(end.until_term, member.term or inf))
         self.lose_tail(member)
 
     def sees_log(self, member: Member) -> bool:
@@ -261,9 +259,9 @@ class Builder:
             return
         member.emit(e.NodeObserved, unknown=("applied",))
 
-    def lose_tail(self, member: Member) -> None:
+    def lose_tail(self, member: Member, *, always: bool = False) -> None:
         """Mark the last entry, the commit index and the applied index as unknown, unless a WAL shows them."""
-        if member.tail_known:
+        if member.tail_known or always:
             member.tail_known = False
             # A WAL has the end of the log and the commit index, but not the applied index.
             of_wal = ("applied",) if member.has_commit_times else ("commit", "applied")
@@ -272,7 +270,7 @@ class Builder:
     def emit_end(self, member: Member, index: int, term: int) -> None:
         """Emit where the node's log ends."""
         member.emit(e.NodeObserved, last_index=index, last_term=term)
-        member.end, member.tail_known = LogEnd(term, index), True
+        member.logged_end, member.tail_known = LoggedEnd(index, term), True
 
     def set_progress(
         self, leader: Member, peer: str, match: int, next_index: int, state: str, cause: int | None

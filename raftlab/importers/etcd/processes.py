@@ -9,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.core import notes
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL, ON_COMMAND_LINE
 from raftlab.core.model import FOLLOWER, UNKNOWN, UP
-from raftlab.importers.etcd.cluster import REPEATS, LogEnd
+from raftlab.importers.etcd.cluster import REPEATS, LoggedEnd
 from raftlab.importers.etcd.line_values import RaftStart
 from raftlab.language import stored
 
@@ -49,7 +49,7 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str:
 def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit the state that a starting node has read from its disk. The line doesn't show the vote."""
     start = RaftStart(*fact.args)
-    term, commit, end = int(start.term), int(start.commit), LogEnd(int(start.last_term), int(start.last_index))
+    term, commit, last_index = int(start.term), int(start.commit), int(start.last_index)
     builder.crash(member, earlier=True)
     if member.introduced:
         member.emit(e.NodeRestarted)
@@ -64,10 +64,10 @@ def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
     member.introduced = member.up = True
     member.emit(
         e.NodeObserved, id=member.id, status=UP, role=FOLLOWER, term=term, vote=vote, leader=None, commit=commit,
-        applied=int(start.applied), last_index=end.last_index, last_term=end.term, unknown=tuple(unknown),
+        applied=int(start.applied), last_index=last_index, last_term=int(start.last_term), unknown=tuple(unknown),
     )  # fmt: skip
     member.known = {"term": term, "role": FOLLOWER, "commit": commit, "vote": vote}
-    member.end, member.led_at, member.tail_known = end, None, True
+    member.logged_end, member.tail_known = LoggedEnd(last_index), True
     member.booting = True
 
 

@@ -60,11 +60,11 @@ def conflict(builder: Builder, member: Member, fact: Fact) -> str | None:
         member.emit(e.LogTruncated, member.cause_of(fact), from_index=index, last_index=member.last_index)
         member.last_index = index - 1
         return None
-    end = member.end if member.led_at in (None, member.term) else None  # An earlier leader can have added entries.
-    last = end.last_index if end is not None and end.last_index >= index else UNKNOWN
+    end = member.logged_end
+    last = end.last_index if end and end.last_index >= index and (member.term or 0) <= end.until_term else UNKNOWN
     member.emit(e.LogTruncated, member.cause_of(fact), from_index=index, last_index=last)
-    member.end, member.tail_known = None, True
-    builder.lose_tail(member)  # No line says how many new entries follow.
+    member.logged_end = None
+    builder.lose_tail(member, always=True)  # No line says how many new entries follow.
     return None
 
 
@@ -156,8 +156,8 @@ def snapshot_restored(builder: Builder, member: Member, fact: Fact) -> str | Non
     if builder.sees_log(member):
         builder.lose_applied(member)
         return None
-    member.end, member.tail_known = None, True
-    builder.lose_tail(member)
+    member.logged_end = None
+    builder.lose_tail(member, always=True)
     return None
 
 
@@ -171,8 +171,7 @@ def snapshot_taken(builder: Builder, member: Member, fact: Fact) -> str | None:
         member.emit(e.SnapshotTaken, index=index, compacted_index=0, compacted_term=0)
         return None
     member.emit(e.SnapshotTaken, index=index)
-    member.tail_known = True
-    builder.lose_tail(member)  # No line says how many entries follow the snapshot.
+    builder.lose_tail(member, always=True)  # No line says how many entries follow the snapshot.
     return None
 
 

@@ -2,7 +2,7 @@
 
 from raftlab.core import events as e
 from raftlab.core.model import UNKNOWN, UP, Entry
-from raftlab.importers.etcd.cluster import Builder, LogEnd, Member, SavedVote
+from raftlab.importers.etcd.cluster import Builder, Member, SavedVote
 from raftlab.importers.etcd.wal.records import REPEATS, HardState, Payload, SnapshotMark, State, Stored
 from raftlab.importers.fact import Fact
 from raftlab.language import stored
@@ -78,14 +78,14 @@ def _store(builder: Builder, member: Member, entry: Entry) -> None:
     if member.last_index is not None and entry.index <= member.last_index:
         member.emit(e.LogTruncated, from_index=entry.index, last_index=member.last_index)
     member.emit(e.EntryAppended, entry=entry)
-    member.last_index, member.end = entry.index, LogEnd(entry.term, entry.index)
+    member.last_index = entry.index
     if not member.has_commit_times and not builder.sees_log(member):
         builder.lose_tail(member)  # No file says when this entry is committed.
 
 
 def _snapshot(builder: Builder, member: Member, mark: SnapshotMark) -> None:
     if mark.installed:
-        member.last_index, member.end = mark.index, LogEnd(mark.term, mark.index)
+        member.last_index = mark.index
     if member.snapshot >= mark.index:
         return
     member.snapshot = mark.index

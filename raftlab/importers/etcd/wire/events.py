@@ -87,7 +87,7 @@ class Observer:
             state = self.state(leader)
             if state.role is LEADER and state.log.last_index is not UNKNOWN:
                 leader.emit(NodeObserved, unknown=_TAIL)
-                leader.end, leader.tail_known = None, False
+                leader.tail_known = False
 
     def state(self, member: Member) -> Node:
         """Return the node's state after all events so far."""

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
 from raftlab.core.model import LEADER, UNKNOWN, Entry
-from raftlab.importers.etcd.cluster import LogEnd
 from raftlab.importers.etcd.wire.reader import SnapshotSeen, Wire, entries_of
 from raftlab.language import stored
 
@@ -168,7 +167,7 @@ class Replicas:
                 self.builder.emit_end(member, last, last_term)
             elif last is UNKNOWN and new[-1].term < wire.term:  # Entries of an old term don't show where the log ends.
                 member.emit(e.NodeObserved, cause, unknown=("last_index", "last_term"))
-                member.end, member.tail_known = None, False
+                member.tail_known = False
         commit = min(wire.commit, wire.last)
         state = self.observer.state(member)
         entry = state.log.entry(commit)
@@ -214,15 +213,14 @@ class Replicas:
 
     def _truncate(self, member: Member, index: int, last: int, cause: int | None) -> None:
         member.emit(e.LogTruncated, cause, from_index=index, last_index=last)
-        member.end, member.last_index = None, index - 1
+        member.last_index = index - 1
 
     def _append(self, member: Member, entries: tuple[Entry, ...], cause: int | None) -> None:
         if len(entries) == 1:
             member.emit(e.EntryAppended, cause, entry=entries[0])
         else:
             member.emit(e.EntriesAppended, cause, entries=entries)
-        member.end, member.tail_known = LogEnd(entries[-1].term, entries[-1].index), True
-        member.last_index = entries[-1].index
+        member.last_index, member.tail_known = entries[-1].index, True
 
     def _commit(self, member: Member, index: int, cause: int | None) -> None:
         known = self.observer.state(member).commit_index
