@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core import notes
-from raftlab.core.etcd_flags import DEFAULT_PEER_URL, ON_COMMAND_LINE
+from raftlab.core.etcd_flags import ON_COMMAND_LINE
 from raftlab.core.model import FOLLOWER, UNKNOWN, UP
 from raftlab.importers.etcd.cluster import REPEATS, LoggedEnd
 from raftlab.importers.etcd.line_values import RaftStart
@@ -37,12 +37,12 @@ _NO_FLAG: Final = re.compile("^--(?=etcd-version=|listen-peer-urls=[^/]+$)")
 
 def process_started(builder: Builder, member: Member, fact: Fact) -> str:
     """Handle the start of a process. If the node still counts as running, emit the end of its old process."""
-    description, values = fact.args[1:2], fact.args[2:]  # The name comes first. Older versions log only the name.
+    start_note, *values = fact.args[1:] or ("",)  # The name comes first. Older versions log only the name.
     builder.crash(member, earlier=True)
     member.booting = True
-    if member.introduced and description:
-        member.emit(e.SourceNoted, text=description[0])
-    _note_settings(builder, member, fact, values)
+    if member.introduced and start_note:
+        member.emit(e.SourceNoted, text=start_note)
+    _note_settings(builder, member, values, start_note)
     return _ONLY_SETTINGS
 
 
@@ -140,11 +140,11 @@ def _end_old_process(builder: Builder, member: Member, fact: Fact) -> None:
 def settings(builder: Builder, member: Member, fact: Fact) -> str:
     """Handle a line with settings. If a failed start begins with this line, emit the end of the old process."""
     _end_old_process(builder, member, fact)
-    _note_settings(builder, member, fact, fact.args)
+    _note_settings(builder, member, fact.args)
     return _ONLY_SETTINGS
 
 
-def _note_settings(builder: Builder, member: Member, fact: Fact, values: Sequence[str]) -> None:
+def _note_settings(builder: Builder, member: Member, values: Sequence[str], start_note: str = "") -> None:
     """Emit a note for each risky or unusual setting. A value is `--flag=value`, or a text about a risky timer."""
     for text in values:
         if not text.startswith("--"):
@@ -153,11 +153,17 @@ def _note_settings(builder: Builder, member: Member, fact: Fact, values: Sequenc
         elif _varies(builder, member, text) or _LONG_TIMEOUT.fullmatch(text) or _has_other_port(builder, member, text):
             builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
         if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
-            directory_note = _directory_note(text.partition("=")[2], builder.names.urls(member.id))
-            if not member.introduced:  # A note would show the node before its start.
-                builder.directory_notes[member.id] = directory_note
-            elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
-                builder.trace.emit(e.SourceNoted, member.name, text=directory_note)
+            _note_directory(builder, member, text.partition("=")[2], start_note)
+
+
+def _note_directory(builder: Builder, member: Member, directory: str, start_note: str) -> None:
+    """Emit a note with the node's data directory and peer URL, unless the note about its start already has both."""
+    url = builder.names.urls(member.id)
+    text = notes.PLACE.write(directory=directory, url=url) if url else notes.PLACE.write(directory=directory)
+    if not member.introduced:  # A note would show the node before its start.
+        builder.directory_notes[member.id] = text
+    elif directory not in start_note or url not in start_note:
+        builder.trace.emit(e.SourceNoted, member.name, text=text)
 
 
 def _varies(builder: Builder, member: Member, setting: str) -> bool:
@@ -185,8 +191,3 @@ def _has_other_port(builder: Builder, member: Member, setting: str) -> bool:
         if flag == "listen-peer-urls" and identifier not in ("", member.id)
     ]
     return not all(others)
-
-
-def _directory_note(directory: str, url: str) -> str:
-    """Return the text of a note with a node's data directory, and with its peer URL if that is known."""
-    return notes.PLACE.write(directory=directory, url=url) if url else notes.PLACE.write(directory=directory)
