@@ -88,9 +88,8 @@ class LectureActs:
         unsold = uncollected(self._timeline, picture.position, self._sales)
         index_of = {it.command: it.index for it in sold} | unsold
         picture = with_buyers(picture, self._timeline.state(picture.position), sold, untold)
-        return replace(
-            picture, uncollected=tuple(unsold), ticket_order=tuple(sorted(index_of, key=index_of.__getitem__))
-        )
+        tickets, order = dict.fromkeys(it.command for it in sold), sorted(index_of, key=index_of.__getitem__)
+        return replace(picture, tickets=tuple(tickets), uncollected=tuple(unsold), ticket_order=tuple(order))
 
     def _fitted_to_beat(self, picture: Picture, beat: Beat) -> Picture:
         """Return the picture with the bars, clients, labels and timers that suit the beat."""

@@ -160,33 +160,25 @@ def without_covered_groups(act: Act) -> Act:
 
 
 def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold: Sequence[Sale]) -> Picture:
-    """Return the picture with the `sold` tickets, and with one buyer beside each leader.
+    """Return the picture with one buyer beside each leader. The buyers in `untold` still wait for their answers."""
+    client = picture.client
+    if client and client.has_answer and sold and sold[-1].client == client.name:
+        client = Client(client.name, tr_as("client", "has a ticket"), client.node)
+    buyers = (_buyer(cluster.nodes[it.name], picture, sold, untold) for it in picture.rows if it.has_crown)
+    picture = _with_room_for_buyer(replace(picture, client=client, waiting=tuple(filter(None, buyers))))
+    taken = picture.client and picture.client.node  # A node has room for only one person.
+    return replace(picture, waiting=tuple(it for it in picture.waiting if it.node != taken))
 
-    A later picture shows the answers of the sales in `untold`. So their buyers still wait.
-    """
-    main, others = picture.client, list[Client]()  # A bar moves away for the main client, but not for the others.
-    for row in picture.rows:
-        if not row.has_crown:
-            continue
-        index, buyer = _buyer(cluster.nodes[row.name], picture.lit, sold, untold)
-        if buyer is None:
-            continue
-        has_bar = {it.node for it in picture.bars} == {row.name}
-        # The bar counts this buyer's entry, or a later entry that will commit it.
-        is_counted = index == picture.lit or (0 < index < picture.lit and buyer.is_waiting)
-        place, edges = picture.rows.index(row), {0, *picture.cuts, len(picture.rows)}
-        has_room = not {place, place + 1} <= edges  # If the leader is alone on its side, its bar can't move away.
-        if has_bar and buyer.is_waiting and not has_room:
-            picture = replace(picture, bars=())  # The leader is alone, so its buyer matters more than its count.
-        bar_makes_room = has_bar and has_room and is_counted and not picture.is_asked
-        if main is None and bar_makes_room:
-            main = buyer
-        elif main is None or main.node != row.name:
-            others.append(buyer)
-    if main and main.has_answer and sold and sold[-1].client == main.name:
-        main = Client(main.name, tr_as("client", "has a ticket"), main.node)
-    tickets = tuple(dict.fromkeys(it.command for it in sold))
-    return replace(picture, client=main, waiting=tuple(others), tickets=tickets)
+
+def _with_room_for_buyer(picture: Picture) -> Picture:
+    """If a leader's bar would hide its buyer, move the bar away. If the leader is alone on its side, hide the bar."""
+    buyer = next((it for it in picture.waiting if {bar.node for bar in picture.bars} == {it.node}), None)
+    if buyer is None:
+        return picture
+    sides = picture.sides()
+    if [*sides.values()].count(sides[buyer.node]) == 1:
+        return replace(picture, bars=()) if buyer.is_waiting else picture
+    return picture if picture.is_asked else replace(picture, client=picture.client or buyer)  # Bars avoid `client`.
 
 
 def with_named_nodes(picture: Picture, beat: Beat) -> Picture:
@@ -219,22 +211,24 @@ class _Buyer(NamedTuple):
     is_waiting: bool
 
 
-def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale]) -> tuple[int, Client | None]:
-    """Return the index of an entry and its buyer at this leader, or (0, None) if the leader has no buyer.
+def _buyer(leader: Node, picture: Picture, sold: Sequence[Sale], untold: Sequence[Sale]) -> Client | None:
+    """Return the buyer to show beside this leader, or None if the leader has no buyer.
 
-    Prefer the buyer of the entry `lit`, then a waiting reader, a waiting buyer, and the buyer of the last entry.
+    Prefer the buyer of the lit entry, then a waiting reader, a waiting buyer, and the buyer of the last entry.
     """
     found = [_Buyer(-1, it.client, True) for it in leader.reads.values()]
     found += [_Buyer(it.index, it.client, True) for it in untold if it.node == leader.name]
     found += [_Buyer(it.index, leader.waiting[it.index][0], True) for it in leader.log if it.index in leader.waiting]
-    recent = [it for it in sold if it.node == leader.name and it.index in (lit, leader.log.last_index)]
+    has_bar = any(it.node == leader.name for it in picture.bars)  # A ticket beside a bar must be for the bar's entry.
+    indices = (picture.lit,) if has_bar else (picture.lit, leader.log.last_index)
+    recent = [it for it in sold if it.node == leader.name and it.index in indices]
     found += [_Buyer(it.index, it.client, False) for it in reversed(recent)]
     people = [it for it in found if is_person(it.name)]
     if not people:
-        return 0, None
-    buyer = next((it for it in people if it.entry == lit), people[0])
+        return None
+    buyer = next((it for it in people if it.entry == picture.lit), people[0])
     words = tr_as("client", "waits") if buyer.is_waiting else tr_as("client", "has a ticket")
     others = {it.name for it in people if it.is_waiting} - {buyer.name}
     if buyer.is_waiting and others and buyer.entry > 0:  # The picture has room for only one person.
         words = tr("waits with {people}", people=min(others) if len(others) == 1 else tr("others"))
-    return buyer.entry, Client(buyer.name, words, leader.name, is_waiting=buyer.is_waiting)
+    return Client(buyer.name, words, leader.name, is_waiting=buyer.is_waiting)
