@@ -59,6 +59,8 @@ class LectureActs:
         if beat.is_about("fault"):
             act = act.changed(_without_full_bars)
         start = self._fitted_to_beat(self._with_tickets(act.start, self._beats[number:]), beat)
+        if beat.is_about("fault"):  # A frame must not show a crash before it happens.
+            start = replace(start, frames=())
         end = self._fitted_to_beat(self._with_tickets(act.end, self._beats[number + 1 :]), beat)
         act = with_late_votes(Act(start, end, act.flights), beat, timeline)
         if beat.is_about("message"):

@@ -879,3 +879,11 @@ def test_a_new_entry_waits_at_its_node_while_the_old_one_is_crossed_out() -> Non
 def test_the_scene_with_two_leaders_ends_with_the_results_of_both_buyers() -> None:
     labels = words_of("frame", scene(6), step_with("only one owner", scene(6)))
     assert labels == "2 of 5 nodes: Bob got no ticket. 3 of 5 nodes: Eva got her ticket."
+
+
+@pytest.mark.parametrize("number", [2, 4, 8, 9])
+def test_a_leader_gets_a_red_frame_only_after_its_crash(number: int) -> None:
+    show = scene(number)
+    (step,) = (it for it in steps(show, "fault") if show.act(it).end.frames)
+    assert not show.act(step).start.frames
+    assert drawn(show, step)["frame 0"].line == DARK.bad

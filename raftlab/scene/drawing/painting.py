@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import cycle
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -109,8 +108,9 @@ def _frames(layout: Layout) -> list[Shape]:
     A node that is in two frames gets a label on the right.
     """
     found = list[Shape]()
-    colours = cycle((layout.theme.ink, layout.theme.gold))
-    for number, ((label, nodes), colour) in enumerate(zip(layout.picture.frames, colours, strict=False)):
+    theme, crashed = layout.theme, {it.name for it in layout.picture.rows if it.status == "crashed"}
+    for number, (label, nodes) in enumerate(layout.picture.frames):
+        colour = theme.bad if crashed.issuperset(nodes) else (theme.ink, theme.gold)[number % 2]
         key, left = f"frame {number}", layout.places.margin - 36 + 16 * number  # not translated
         if not (ys := [layout.y[name] for name in nodes if name in layout.y]):
             continue
