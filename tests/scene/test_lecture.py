@@ -887,3 +887,8 @@ def test_a_leader_gets_a_red_frame_only_after_its_crash(number: int) -> None:
     (step,) = (it for it in steps(show, "fault") if show.act(it).end.frames)
     assert not show.act(step).start.frames
     assert drawn(show, step)["frame 0"].line == DARK.bad
+
+
+def test_the_terms_that_decide_figure_8_are_larger_than_the_commands() -> None:
+    shapes = drawn(scene(8), steps(scene(8), "ask")[0])
+    assert shapes["n5 entry 1 2 term"].size > shapes["n5 entry 1 2 text"].size

@@ -55,7 +55,7 @@ def draw_deleted(layout: Layout, row: Row, y: float) -> list[Shape]:
 def has_deleted_below(layout: Layout, row: Row) -> bool:
     """Return whether `draw_deleted` uses the room below a row's log."""
     y = layout.y[row.name]
-    return any(isinstance(it, Box) and it.y > y for it in draw_deleted(layout, row, y))
+    return any(isinstance(it, Box) and it.y > y + layout.cell_height / 2 for it in draw_deleted(layout, row, y))
 
 
 def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> list[Shape]:

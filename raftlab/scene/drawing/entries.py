@@ -17,8 +17,6 @@ from raftlab.scene.shapes import DASHED, SOLID, Box, Path, Shape, Text
 if TYPE_CHECKING:
     from raftlab.scene.picture import Cell, Row
 
-_STRIPE: Final = 36
-"""The stripe that names an entry's term has this height."""
 _TEXT_SIZE: Final = 36
 
 
@@ -46,8 +44,8 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     notch, inset = 0.0, 0 if cell.state == "committed" else 4
     has_room = height >= WITH_STRIPE and (cell.text != JOINT or size_to_fit(JOINT, 36, width - 26, mono=True) >= 30)
     if has_room and layout.picture.names_terms:
-        found += _draw_stripe(layout, key, term, x, top, inset, ink)
-        return [*found, *_cell_text(layout, key, cell, x, y + _STRIPE / 2 - 2, width, ink)]
+        found += _draw_stripe(layout, key, term, x, top, height, inset, ink)
+        return [*found, *_cell_text(layout, key, cell, x, y + _stripe_height(layout, height) / 2 - 2, width, ink)]
     is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
     is_first = cell.starts_term or cell.index == layout.columns[0]
     is_short = layout.places.bars_on_top and 0 < len(cell.command) <= 3  # A phone has room for this entry's term.
@@ -69,8 +67,9 @@ def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, h
     box = Box(key, 1, *inner_edges(x, y - height / 2, width, height, 2), 11, fill, line, 4, style)
     stripe = list[Shape]()
     if layout.picture.names_terms and height >= WITH_STRIPE and not layout.shows_only_terms:
-        stripe = _draw_stripe(layout, key, cell.term, x, y - height / 2, 4, ink)
-        y, height = y + _STRIPE / 2 - 2, height - _STRIPE + 4
+        stripe = _draw_stripe(layout, key, cell.term, x, y - height / 2, height, 4, ink)
+        used = _stripe_height(layout, height) - 4
+        y, height = y + used / 2, height - used
     slope = height / 2 - 6
     strike = [Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)]
     if cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
@@ -83,14 +82,21 @@ def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, h
     return [box, *stripe, *strike, gap, *_cell_text(layout, key, shown, x, y, width, ink, size)]
 
 
-def _draw_stripe(layout: Layout, key: str, term: int, x: float, top: float, inset: float, ink: str) -> list[Shape]:
+def _stripe_height(layout: Layout, height: float) -> float:
+    """Return the height of the stripe in an entry of this `height`. A large entry has room for a larger term."""
+    return 44 if height >= 88 and layout.entry_width >= 200 else 36
+
+
+def _draw_stripe(
+    layout: Layout, key: str, term: int, x: float, top: float, height: float, inset: float, ink: str
+) -> list[Shape]:
     """Draw the stripe that names an entry's term. People take a number without the word "term" for the index."""
-    words, width = tr("term {term}", term=term), layout.entry_width
-    size = size_to_fit(words, 32, width - 22, bold=True)
+    words, width, stripe = tr("term {term}", term=term), layout.entry_width, _stripe_height(layout, height)
+    size = size_to_fit(words, stripe - 4, width - 22, bold=True)
     shade = "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
     return [
-        Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _STRIPE - inset, 9, shade),
-        Text(f"{key} term", 1, x + width / 2, top + 32, words, size, ink, "middle", bold=True),
+        Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, stripe - inset, 9, shade),
+        Text(f"{key} term", 1, x + width / 2, top + stripe - 4, words, size, ink, "middle", bold=True),
     ]
 
 
