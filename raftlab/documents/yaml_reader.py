@@ -175,6 +175,12 @@ class Reader:
                 found[name] = Reader(self._document, value, f"{self.path}.{name}".lstrip("."), at)
         return found
 
+    def all_pairs(self) -> list[tuple[str, Reader]]:
+        """Return each key with its Reader, even a repeated key. Use this for the files of other programs."""
+        pairs = self._node.value if self.is_mapping else []
+        words = [(key.value, value) for key, value in pairs if isinstance(key, yaml.ScalarNode)]
+        return [(name, Reader(self._document, value, name)) for name, value in words]
+
     def fields(self, required: Collection[str], optional: Collection[str] = ()) -> dict[str, Reader]:
         """Return a Reader for each key of this mapping. Record a mistake for each unknown or missing key."""
         known = [*required, *optional]

@@ -172,8 +172,8 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
             ),
             file=file,
         )
-    for key, outer in Document(text, file, Located).reader().pairs().items():
-        for name, reader in (outer.pairs() if key in _GROUPS else {key: outer}).items():
+    for key, outer in Document(text, file, Located).reader().all_pairs():
+        for name, reader in outer.all_pairs() if key in _GROUPS else [(key, outer)]:
             flag = _GROUPS[key] + name.replace("allowed-", "cert-allowed-") if key in _GROUPS else name
             value = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()
             is_known = flag in settings() and not _TLS.fullmatch(key)  # etcd reads TLS settings only in a group.

@@ -125,3 +125,9 @@ def test_the_exit_code_tells_findings_from_wrong_files(data: bytes, code: int, w
     result = CliRunner().invoke(main, ["etcd", "config", f"{tmp_path}/f"])
 
     assert (result.exit_code, words in " ".join(result.output.split())) == (code, True)
+
+
+def test_the_last_of_two_equal_yaml_keys_counts_as_in_etcd() -> None:
+    twice = read_config("heartbeat-interval: 100\nheartbeat-interval: 900\n", "a.yaml")
+
+    assert (twice.number("heartbeat-interval"), len(twice.lines)) == (900, 2)
