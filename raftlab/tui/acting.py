@@ -134,7 +134,8 @@ class Acting(Screen[None]):
         """Open the dialog that asks `question`."""
         match question:
             case Choice(title, options, place, then, hint, takes_text):
-                Chooser(title, options, place, hint=hint, takes_text=takes_text).ask(self, then)
+                chooser = Chooser(title, options, place, hint=hint, takes_text=takes_text)
+                chooser.add_class("in-corner", update=False).ask(self, then)
             case Field(label, value, hint, check, then):
                 prompt = Prompt(label, value=value, hint=hint, check=lambda text: check(typed(text)))
                 prompt.ask(self, lambda text: then(typed(text)))
