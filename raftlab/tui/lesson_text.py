@@ -45,7 +45,7 @@ class LessonText:
 
     Attributes:
         with_picture: The picture is on the screen.
-        wants_picture: The learner's own choice, or None. An animation ends a choice against the picture.
+        wants_picture: With `tab`, the learner has chosen the picture (True) or the text (False). Otherwise it is None.
         is_too_long: The whole text doesn't fit below the picture.
         needs_scrolling: The text has changed, so the next `show` scrolls to its newest lines.
     """
@@ -65,16 +65,16 @@ class LessonText:
     def show(self) -> None:
         screen, pane = self._screen, self._screen.query_one(ProsePane)
         if screen.show.is_playing and not self.wants_picture:
-            self.wants_picture = None
+            self.wants_picture = None  # The learner must see the animation, so forget the choice of the text.
         width = _WIDTH_BESIDE if screen.beside else screen.size.width
         height = screen.size.height - 2  # The title and the keys each need a line.
-        without_picture = height - len(screen.pictures.tables().rows)
-        below_picture = without_picture - LEAST_PICTURE - (1 if screen.pictures.are_two else 0)  # 1 for a title
+        lines_alone = height - len(screen.pictures.tables().rows)
+        lines_below = lines_alone - LEAST_PICTURE - (1 if screen.pictures.are_two else 0)  # 1 for a title
         parts = step_parts(screen.controls)
-        if not screen.beside and sum(pane.height_of(it, width) for it in parts) > below_picture:
+        if not screen.beside and sum(pane.height_of(it, width) for it in parts) > lines_below:
             parts = step_parts(screen.controls, is_tight=True)
         heights = _Heights(*(pane.height_of(it, width) for it in parts))
-        layout = _Layout(height) if screen.beside else self._small_layout(heights, below_picture, without_picture)
+        layout = _Layout(height) if screen.beside else self._small_layout(heights, lines_below, lines_alone)
         self.with_picture, self.is_too_long = layout.with_picture, layout.is_too_long
         screen.query_one("#lesson").set_class(screen.beside, "beside").set_class(layout.has_border, "ruled")
         screen.query_one("#clusters").display = self.with_picture or bool(screen.play.step.tables)
@@ -85,17 +85,17 @@ class LessonText:
             pane.scroll_to_row(min(sum(heights) + len(to_picture) - layout.lines, self._lowest_top(heights)))
             self.needs_scrolling = False
 
-    def _small_layout(self, heights: _Heights, below_picture: int, without_picture: int) -> _Layout:
-        """Return the layout in a small window. The last two arguments say how many lines the text would have."""
-        most = below_picture + self._spare_lines()
+    def _small_layout(self, heights: _Heights, lines_below: int, lines_alone: int) -> _Layout:
+        """Return the layout in a small window. The text can have `lines_below` the picture, or `lines_alone`."""
+        most = lines_below + self._spare_lines()
         important = self._important_lines(heights, most)
-        room = important if below_picture < important <= most else below_picture  # A low picture is better than none.
+        room = important if lines_below < important <= most else lines_below  # A low picture is better than none.
         if sum(heights) <= room:
             return _Layout(sum(heights), has_border=sum(heights) < room)
         is_playing = self._screen.show.is_playing
         prefers_picture = important <= room if self.wants_picture is None else self.wants_picture
         if not (is_playing or prefers_picture):
-            return _Layout(without_picture, with_picture=False, is_too_long=True)
+            return _Layout(lines_alone, with_picture=False, is_too_long=True)
         from_the_end = (heights.reply, heights.answers, heights.goal)
         lines = _whole_parts(from_the_end, room, default=room) if self._has_news else room
         return _Layout(lines, is_too_long=not is_playing, has_border=lines < room)

@@ -19,9 +19,9 @@ def add_both_files(case: Case) -> None:
     history, file = case.history, case.history.file_of(case.first)
     errors = history.all("second-process-stops", case.node, case.start_us)
     case.mark("error", next((it for it in errors if history.file_of(it) == file), None))
-    seconds = {history.file_of(it) for it in history.all("second-process", case.node)}
+    files_of_copies = {history.file_of(it) for it in history.all("second-process", case.node)}
     files = map(history.file_of, reversed(history.all("line", case.node, end_us=case.first.at_us)))
-    other = next((it for it in files if it and it not in seconds), "")
+    other = next((it for it in files if it and it not in files_of_copies), "")
     if PurePath(file).name != PurePath(other).name:
         file, other = PurePath(file).name, PurePath(other).name
     case.wrong_id.file, case.wrong_id.other_file = file, other
@@ -31,8 +31,8 @@ def find_swapped_ids(case: Case) -> bool:
     """Find nodes that have swapped their IDs: each of them answers at the address of another."""
     owners = {it.peer: it.logged.owner for it in case.signs if it.peer != it.logged.owner}
     case.nodes = sorted(owners)
-    other = next((it for it in case.signs if it.peer != case.first.peer), None)
-    return bool(owners) and set(owners) == set(owners.values()) and case.mark("other", other)
+    case.mark("other", next((it for it in case.signs if it.peer != case.first.peer), None))
+    return bool(owners) and set(owners) == set(owners.values())
 
 
 def add_damage_of_the_swap(case: Case) -> None:
@@ -76,12 +76,14 @@ def add_damage_of_the_copy(case: Case) -> None:
     case.nodes = sorted({case.node, writer if writer != case.node else owner})
     if panic := history.first("entries-missing", writer, case.start_us - SLACK, case.end_us + REPORT_DELAY):
         again = history.first("started", case.node, case.end_us)
-        case.marks["panic"], case.end_us = panic, again.at_us if again else history.end_us
+        case.mark("panic", panic)
+        case.end_us = again.at_us if again else history.end_us
         case.wrong_id.copy_fails = history.is_one_process(case.first, panic)
         case.wrong_id.owner_can_be_down = not _owner_still_logs(history, panic)
     elif writer != owner:
         if panic := history.first("entries-missing", owner, case.start_us, case.end_us + REPORT_DELAY):
-            case.marks["owner_panic"], case.wrong_id.owner_worked = panic, _worked_before(history, panic)
+            case.mark("owner_panic", panic)
+            case.wrong_id.owner_worked = _worked_before(history, panic)
         leads = history.first("leads", writer, case.first.at_us, case.end_us)
         case.mark("copy_leads", leads if leads and history.id_owner(writer, leads.at_us) == owner else None)
         case.wrong_id.owner_can_be_down = owner not in history.files or bool(history.final_stop(owner))
@@ -110,8 +112,9 @@ def add_start_of_the_copy(case: Case) -> None:
     history, writer = case.history, case.first.node
     if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
         case.mark("start", start if history.is_one_process(start, case.first) else None)
-    # A wrong address can't explain that the node's own process starts with old data and with another ID.
-    case.wrong_id.loaded_id = writer == case.node and case.has("start") and bool(case.marks["start"].term)
+    # A process without data starts in term 0. A process with data takes its term and its ID from this data.
+    has_data = case.has("start") and bool(case.marks["start"].term)
+    case.wrong_id.loaded_id = writer == case.node and has_data
     case.wrong_id.can_be_swapped = case.logged.owner not in history.files
 
 

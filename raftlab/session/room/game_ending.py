@@ -53,7 +53,10 @@ def _new_game_button(game: Game) -> Button:
 
 
 def _watch_damage(game: Game) -> None:
-    """Go on with the experiment until the nodes have different data."""
+    """Go on with the experiment until the nodes have different data.
+
+    In break-raft.yaml, `damage_notes` has one text for each of the run's last pictures. Play the first of them.
+    """
     experiment = experiment_for(game.findings.secret)
     commands = commands_of(experiment, *experiment.damage)
     game.run = SecretRun(game.findings.secret, commands, experiment, DIFFERENT_DATA, is_solved=True)

@@ -34,7 +34,7 @@ class Arrows:
         columns, now = page.plan.columns, page.now_row
         lanes, first, last = set(columns.values()), page.visible.start, page.visible.stop - 1
         for arrow in self._arrows:
-            if not self._can_be_seen(arrow):
+            if not self._can_be_seen(arrow):  # This rough test saves the slow `arrow_way` for most arrows.
                 continue
             way = arrow_way(arrow, page.places, columns)
             if way is None or way.end[1] < first or way.start[1] > last:  # [1] is the row.
