@@ -203,6 +203,10 @@ def _print_text(found: dict[str, Any], opened: Opened) -> None:
         values = [_word(node, field) for field in ("term", "vote", "leader", "commit")]
         rows.append([name, status, role, *values, last, _log_start(node) + entries])
     say(*table(rows))
+    if any(node.get("last_index") or node.get("log") for node in found["nodes"].values()):
+        say(tr("`7:2` means entry 7 from term 2. A `c` after it marks a membership change, and an `n` an empty entry."))
+    if any("last_index" not in node for node in found["nodes"].values()):
+        say(tr("The table has only the values and entries that the files show."))
     if "config" in found:
         say(tr("configuration: {config}", config=_members(found["config"])))
     if found.get("links_cut"):

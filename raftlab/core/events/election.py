@@ -22,9 +22,7 @@ class TermAdvanced(Event, frozen=True, gc=False):
 
 
 class BecameFollower(Event, frozen=True, gc=False):
-    """A node becomes a follower, or starts as a follower (5.1, 5.2)."""
-
-    section = "5.2"
+    """A node becomes a follower, or starts as a follower. Several rules can cause this, so it has no `section`."""
 
     term: int = UNKNOWN
     leader: str | None = None

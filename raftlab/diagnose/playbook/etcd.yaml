@@ -228,10 +228,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   empty-majority:
     - text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
-      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is a key that the cluster had before the trouble. If the result is above 0, you can probably restore this key.
+      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is a key that the cluster had before the trouble. If the result is above 0, you can probably restore this key.
     - text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
-    - text: Look for the old data on the machines of the empty nodes. Perhaps only `--data-dir` or a mount is wrong. If you find all old data, start the nodes with it, and skip the restore.
+    - text: Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore.
     - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
       wipes: true
       purpose: new-cluster
@@ -281,8 +281,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: &force |-
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
-        reason: &after-force "After this start, remove the flag."
-        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. You also lose its entries after its commit index."
+        reason: &after-force "Remove `--force-new-cluster` before you start this node again."
+        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. The node also deletes each entry whose commit it hasn't seen."
       - <<: *one-survivor
         text: "{?cannot_commit}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         is_fallback: false
