@@ -181,7 +181,7 @@ def led_at_us(step: Step) -> int:
     if step.rules.is_quorum(step, [node.name]):
         return step.clock_us
     for moment in sorted(set(acked.values()), reverse=True):
-        if step.rules.is_quorum(step, [node.name, *(peer for peer, at in acked.items() if at >= moment)]):
+        if step.rules.is_quorum(step, [node.name, *[peer for peer, at in acked.items() if at >= moment]]):
             return moment
     return -1
 

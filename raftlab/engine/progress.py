@@ -47,7 +47,8 @@ def record_progress(step: Step, peer: str, match_index: int) -> None:
     if old.state == "snapshot" and match_index < node.log.snapshot_index:
         step.rules.resume_snapshot(step, peer)
         return
-    match_index = max(match_index, old.match_index)  # A late answer must not lower matchIndex.
+    if match_index < old.match_index:
+        match_index = old.match_index  # A late answer must not lower matchIndex.
     new = _after_confirmation(old, match_index, max_inflight)
     if new != old:
         step.because(set_progress(step, "record_progress", peer, new))
@@ -66,7 +67,8 @@ def record_progress(step: Step, peer: str, match_index: int) -> None:
 def _after_confirmation(old: Progress, match_index: int, max_inflight: int) -> Progress:
     """Return what the leader knows about a follower that has confirmed the entries up to `match_index`."""
     if not max_inflight:
-        return Progress(match_index, match_index + 1, max(old.sent_index, match_index), "replicate")
+        sent_index = old.sent_index if old.sent_index > match_index else match_index
+        return Progress(match_index, match_index + 1, sent_index, "replicate")
     if old.state != "replicate":
         return Progress(match_index, match_index + 1, match_index, "replicate")
     # With pipelining, later messages can still be on their way. The leader doesn't send their entries again.

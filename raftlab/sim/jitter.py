@@ -28,7 +28,7 @@ _LOG2_STEP: Final = _DRAWS // 64
 def _normal(jitter_us: int, draw: int) -> int:
     """Return a time with the mean 0 and the standard deviation `jitter_us`. The time can be negative."""
     # The sum of three random bytes is nearly normal, with the mean 765 / 2 and the standard deviation 256 / 2.
-    total = sum(draw.to_bytes(3))
+    total = (draw >> 16) + (draw >> 8 & 255) + (draw & 255)
     return jitter_us * (2 * total - 765) // 256
 
 

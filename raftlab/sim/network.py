@@ -7,6 +7,7 @@ a link keeps the order of its messages, unless `reorder` is on.
 
 from __future__ import annotations
 
+from math import ceil
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -31,7 +32,7 @@ _MILLION: Final = 1_000_000
 # Each message gets one draw with 64 bits. The lowest 24 bits decide its jitter.
 # The next 20 bits decide whether the message is lost, and the highest 20 bits whether it arrives twice.
 _JITTER_MASK: Final = (1 << DRAW_BITS) - 1
-_LOSS_SHIFT, _COPY_SHIFT, _CHANCES = DRAW_BITS, DRAW_BITS + 20, 1 << 20
+_LOSS_SHIFT, _COPY_SHIFT, _CHANCE_MASK = DRAW_BITS, DRAW_BITS + 20, (1 << 20) - 1
 _COPY_DELAY_SHIFT: Final = 8
 """No bits are left for the delay of a copy. So this delay reuses the 24 bits from this bit on."""
 
@@ -42,6 +43,8 @@ class _Channel(Struct, frozen=True, gc=False):
     model: LinkModel
     is_cut: bool
     draws: Stream | None
+    losses: int  # If a message's 20 bits for losses are below this number, the message is lost.
+    copies: int  # This is the same limit for a message that arrives twice.
 
 
 class Network:
@@ -74,15 +77,17 @@ class Network:
         due_us = start_us + model.latency_us
         if model.distribution == "uniform":
             due_us += (draw & _JITTER_MASK) * (model.jitter_us + 1) >> DRAW_BITS
-        else:  # A normal jitter can be negative.
-            due_us = max(now_us, due_us + UNEVEN_JITTERS[model.distribution](model.jitter_us, draw & _JITTER_MASK))
+        else:
+            due_us += UNEVEN_JITTERS[model.distribution](model.jitter_us, draw & _JITTER_MASK)
+            if due_us < now_us:  # A normal jitter can be negative.
+                due_us = now_us
 
         fate, copy_due_us = "deliver", None
         if channel.is_cut:
             fate = "cut"
-        elif model.loss_ppm and _happens(model.loss_ppm, draw >> _LOSS_SHIFT):
+        elif channel.losses and (draw >> _LOSS_SHIFT & _CHANCE_MASK) < channel.losses:
             fate = "lose"
-        elif model.duplicate_ppm and _happens(model.duplicate_ppm, draw >> _COPY_SHIFT):
+        elif channel.copies and (draw >> _COPY_SHIFT) < channel.copies:
             longest_us = model.latency_us + model.jitter_us
             copy_due_us = due_us + 1 + ((draw >> _COPY_DELAY_SHIFT & _JITTER_MASK) * (longest_us + 1) >> DRAW_BITS)
 
@@ -95,17 +100,18 @@ class Network:
         link = self._cluster.link(sender, to)
         is_random = link.model.jitter_us or link.model.loss_ppm or link.model.duplicate_ppm
         draws = self._chance.stream("link", f"{sender}>{to}") if is_random else None
-        channel = self._channels.setdefault(sender, {})[to] = _Channel(link.model, link.cut, draws)
+        losses, copies = _limit(link.model.loss_ppm), _limit(link.model.duplicate_ppm)
+        channel = self._channels.setdefault(sender, {})[to] = _Channel(link.model, link.cut, draws, losses, copies)
         return channel
 
 
-def _happens(probability_ppm: int, bits: int) -> bool:
-    """Return True with this probability. Use only the lowest 20 of the random `bits`."""
-    return bits % _CHANCES * _MILLION < probability_ppm * _CHANCES
+def _limit(probability_ppm: int) -> int:
+    """Return the number that 20 random bits stay below with this probability."""
+    return ceil(probability_ppm * (_CHANCE_MASK + 1) / _MILLION)
 
 
 def size_of(message: Message) -> int:
     """Return the approximate size of a message in bytes."""
-    if isinstance(message, AppendEntries | Proposal):
+    if isinstance(message, (AppendEntries, Proposal)):
         return HEADER_BYTES + sum([_ENTRY_BYTES + len(entry.text) for entry in message.entries])
     return HEADER_BYTES + (len(message.data) if isinstance(message, InstallSnapshot) else 0)

@@ -95,6 +95,8 @@ class Simulation:
         self.step = Step(cluster, rules or Rules(cluster.off), self.chance, self)
         self._scripted = scripted
         self._network = Network(cluster, self.chance)
+        self._links: object = None
+        self._cuts: set[tuple[str, str]] = set()  # This cache has the sender and receiver of each cut link in `_links`.
         self._limit: EventLimit | None = None
         self._queue: list[_Item] = []  # This list is a heap.
         self._queued_us: dict[tuple[str, str], int] = {}  # For each node and timer, this is the due time in the queue.
@@ -206,7 +208,7 @@ class Simulation:
         node, now_us = step.node, step.now_us
         if node.clock_rate_ppm != _MILLION and after_us:
             # A fast clock must not round a timer down to 0: with such a timer, time would never pass.
-            after_us = max(1, after_us * _MILLION // node.clock_rate_ppm)
+            after_us = after_us * _MILLION // node.clock_rate_ppm or 1
         due_us = now_us + after_us
         position = self.emit(TimerSet(now_us, node.name, step.cause, rule, timer, due_us, drawn))
         queued_us = self._queued_us.get((node.name, timer))
@@ -321,16 +323,19 @@ class Simulation:
 
     def _now_us(self, due_us: int) -> int:
         """Return the time at which an item happens. An item is late if it has waited for a paused node."""
-        return max(due_us, self.cluster.now_us)
+        return due_us if due_us > self.cluster.now_us else self.cluster.now_us
 
     def _arrive(self, due_us: int, position: int, sent: MessageSent | MessageDuplicated) -> None:
         cluster = self.cluster
         if position not in cluster.flights:
             return  # A command has dropped the message.
-        now_us = due_us if due_us > cluster.now_us else cluster.now_us  # This is `_now_us`, without two slow calls.
+        now_us = due_us if due_us > cluster.now_us else cluster.now_us  # This is `_now_us`, without a slow call.
         sender, to, fate = sent.node, sent.to, sent.fate
         assert sender is not None
-        if cluster.links and fate == "deliver" and cluster.is_cut(sender, to):
+        if cluster.links is not self._links:  # Each change of a link creates a new `cluster.links`.
+            self._links = cluster.links
+            self._cuts = {(one, other) for one, ways in cluster.links.items() for other in ways if ways[other].cut}
+        if self._cuts and fate == "deliver" and (sender, to) in self._cuts:
             fate = "cut"  # The link was cut while the message was on its way.
         node = cluster.nodes.get(to)
         if fate != "deliver":

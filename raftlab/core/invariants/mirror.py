@@ -97,7 +97,7 @@ def agree(branch: Branch, last: int, index: int, other: Branch) -> bool:
 
 def is_majority(votes: Collection[str], group: tuple[str, ...]) -> bool:
     """Return whether `votes` contains more than half of the voters in `group`."""
-    return 2 * sum(voter in votes for voter in group) > len(group)
+    return 2 * len([voter for voter in group if voter in votes]) > len(group)
 
 
 def listed_in_english(names: Collection[str]) -> str:

@@ -1,0 +1,50 @@
+"""`python -m tests.instructions [FOLDER...]` counts the processor's instructions for one simulated event.
+
+Unlike a time, this count doesn't depend on how busy the machine is. To compare versions of raftlab, name a folder with
+each version. You need valgrind.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+
+_PROGRAM = """
+from raftlab.core.invariants import Checker
+from raftlab.core.model import Workload
+from raftlab.core.scenario import Scenario
+from raftlab.sim import Simulation
+from raftlab.sim.chaos import campaign
+
+def run(scenario, checker=None):
+    simulation = Simulation.begin(scenario, lambda event: None, checker=checker)
+    simulation.run(scenario.end_us)
+    return simulation.cluster.position
+
+nodes = ("n1", "n2", "n3", "n4", "n5")
+healthy = Scenario("bench", nodes=nodes, workloads=(Workload(100_000, "x={n}"),), end_us=30_000_000)
+"""
+_RUNS = {
+    "five healthy nodes": "run(healthy)",
+    "random faults, with the checker": "sum(run(campaign(seed).scenario, Checker()) for seed in range(4))",
+}
+
+
+def count(folder: str, runs: str) -> tuple[int, int]:
+    """Return the instructions of a whole process, and the number of events in its runs."""
+    python = [sys.executable, "-c", f"{_PROGRAM}print({runs})"]
+    valgrind = ["valgrind", "--tool=cachegrind", "--cache-sim=no", f"--cachegrind-out-file={os.devnull}"]
+    environment = {**os.environ, "PYTHONHASHSEED": "0", "PYTHONDONTWRITEBYTECODE": ""}
+    for command in (python, valgrind + python):  # The first process writes the bytecode files.
+        done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=True)
+    return int(re.findall(r"I\s+refs:\s+([\d,]+)", done.stderr)[0].replace(",", "")), int(done.stdout)
+
+
+if __name__ == "__main__":
+    for folder in sys.argv[1:] or ["."]:
+        start, _ = count(folder, "0")
+        for name, runs in _RUNS.items():
+            instructions, events = count(folder, runs)
+            print(f"{folder}: {name}: {(instructions - start) // events:,} instructions for each of {events:,} events")
