@@ -5,11 +5,19 @@
 VENV := .venv
 BIN := $(VENV)/bin
 PYTHON ?=
+INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 
 # The tests start Python many times. Without bytecode files, each start compiles raftlab again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: run test types cases site soak bench format clean
+# Each of these folders gets its own process, and the longest ones start first. This is faster than `pytest -n`,
+# because only one process imports a folder's tests and fills their caches. Tests often wait, so 3 jobs fit on 2 cores.
+JOBS ?= 3
+LONG := tests/tui tests/session tests/web
+SHORT := tests/lab tests/cli tests/diagnose tests/importers tests/explore tests/scene
+pytest = report=$$($(BIN)/pytest --timeout 300 $(1) 2>&1); status=$$?; printf '%s\n' "$@:" "$$report"; exit $$status
+
+.PHONY: run test types $(LONG) $(SHORT) other-tests site soak bench format clean
 .DEFAULT_GOAL := run
 
 run: $(VENV)/.installed
@@ -19,17 +27,20 @@ test: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
-	@$(MAKE) --no-print-directory --jobs 2 types cases
+	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) $(LONG) other-tests types $(SHORT)
+	@echo 'All checks have passed.'
 
-# mypy uses only one core, so it runs beside pytest.
 types: $(VENV)/.installed-dev
 	$(BIN)/mypy --strict raftlab
 
-cases: $(VENV)/.installed-dev
-	$(BIN)/pytest -n 3 --dist worksteal --timeout 300
+$(LONG) $(SHORT): $(VENV)/.installed-dev
+	@$(call pytest,$@)
+
+other-tests: $(VENV)/.installed-dev
+	@$(call pytest,$(addprefix --ignore=,$(LONG) $(SHORT)))
 
 site: $(VENV)/.installed
-	@$(BIN)/python -c 'import playwright' 2>/dev/null || $(BIN)/python -m pip install --quiet --disable-pip-version-check --editable '.[site]'
+	@$(BIN)/python -c 'import playwright' 2>/dev/null || $(INSTALL) --editable '.[site]'
 	$(BIN)/python -m raftlab.web.build site
 
 soak: $(VENV)/.installed-dev
@@ -48,7 +59,7 @@ soak: $(VENV)/.installed-dev
 	$(BIN)/raftlab soak --runs 100000 --jobs 2
 
 bench: $(VENV)/.installed
-	@$(BIN)/python -c 'import pysyncobj, imageio_ffmpeg, playwright' 2>/dev/null || $(BIN)/python -m pip install --quiet --disable-pip-version-check --editable '.[bench,site]'
+	@$(BIN)/python -c 'import pysyncobj, imageio_ffmpeg, playwright' 2>/dev/null || $(INSTALL) --editable '.[bench,site]'
 	$(BIN)/raftlab bench
 
 format: $(VENV)/.installed-dev
@@ -62,12 +73,13 @@ clean:
 # The stamps: what is installed is installed again only after pyproject.toml changed.
 
 $(VENV)/.installed: pyproject.toml | $(BIN)/python
-	$(BIN)/python -m pip install --quiet --disable-pip-version-check --editable .
+	$(INSTALL) --editable .
 	@touch $@
 
-# The tests import only a small part of the installed files, so compiling all of them would waste time.
+# uv installs the tools much faster than pip. But uv ignores pip's settings, so pip stays if you have a mirror.
 $(VENV)/.installed-dev: pyproject.toml | $(BIN)/python
-	$(BIN)/python -m pip install --quiet --disable-pip-version-check --no-compile --editable '.[dev]'
+	{ ! $(BIN)/python -m pip config list | grep -qE '\.(index-url|no-index)' && $(INSTALL) uv && \
+	  $(BIN)/uv pip install --quiet --python $(BIN)/python --editable '.[dev]'; } || $(INSTALL) --no-compile --editable '.[dev]'
 	@touch $@ $(VENV)/.installed
 
 # A shim of a version manager may be on PATH and still not run, so each candidate is asked rather than looked up.

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import fcntl
 import gc
 import os
 import signal
 from collections import defaultdict
-from collections.abc import Iterator
 from math import ceil
 from uuid import uuid4
 from zlib import crc32
@@ -33,16 +31,6 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # The tests keep many recorded runs. With its normal settings, the garbage collector looks at them again and again.
 gc.set_threshold(500_000, 10, 50)
-
-
-@pytest.hookimpl(wrapper=True)
-def pytest_make_collect_report(collector: pytest.Collector) -> Iterator[None]:
-    """Let only one worker at a time import a test file. Otherwise all workers would compile the same file."""
-    if not isinstance(collector, pytest.Module):
-        return (yield)
-    with collector.path.open() as file:
-        fcntl.flock(file, fcntl.LOCK_EX)
-        return (yield)
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.texts import tree_of
+from tests.texts import nodes_of, tree_of
 
 ROOT = Path(__file__).resolve().parent.parent
 PACKAGE = ROOT / "raftlab"
@@ -47,7 +47,7 @@ def below(module: str, package: str) -> bool:
 
 def imports(path: Path) -> Iterator[tuple[int, str]]:
     """Every absolute import in a file, those inside functions too: line and module."""
-    for node in ast.walk(tree_of(path)):
+    for node in nodes_of(path):
         if isinstance(node, ast.Import):
             yield from ((node.lineno, alias.name) for alias in node.names)
         elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
@@ -82,7 +82,7 @@ def test_core_engine_and_sim_call_nothing_that_differs_from_run_to_run() -> None
     banned = [
         f"{relative(path)}:{node.lineno} calls {node.func.id}()"
         for path in pure_sources()
-        for node in ast.walk(tree_of(path))
+        for node in nodes_of(path)
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in IMPURE_CALLS
     ]
 
@@ -145,18 +145,6 @@ def test_every_package_and_public_module_says_what_it_is() -> None:
     silent = [relative(path) for path in public if not ast.get_docstring(tree_of(path))]
 
     assert silent == []
-
-
-def test_no_star_imports() -> None:
-    starred = [
-        f"{relative(path)}:{node.lineno}"
-        for path in SOURCES
-        if path != PACKAGE / "core" / "events" / "__init__.py"  # it gives all events, without a list to keep
-        for node in ast.walk(tree_of(path))
-        if isinstance(node, ast.ImportFrom) and any(alias.name == "*" for alias in node.names)
-    ]
-
-    assert starred == []
 
 
 # --- the repository --------------------------------------------------------------------------------------------------

@@ -80,7 +80,7 @@ def test_no_code_adds_one_translated_text_to_another():
     sums = [
         f"{path.name}:{node.lineno}"
         for path in ROOT.glob("raftlab/**/*.py")
-        for node in ast.walk(texts.tree_of(path))
+        for node in texts.nodes_of(path)
         if sum(map(is_translated, parts(node))) > 1
     ]
 

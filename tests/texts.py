@@ -70,12 +70,17 @@ def tree_of(path: Path) -> ast.Module:
     return ast.parse(path.read_text("utf-8"))
 
 
+@cache
+def nodes_of(path: Path) -> list[ast.AST]:
+    return list(ast.walk(tree_of(path)))
+
+
 def _called(node: ast.AST) -> str:
     return getattr(node.func, "id", getattr(node.func, "attr", "")) if isinstance(node, ast.Call) else ""
 
 
 def in_code(path: Path) -> Iterator[Key]:
-    for node in ast.walk(tree_of(path)):
+    for node in nodes_of(path):
         name = _called(node)
         if name in CALLS and node.args and all(isinstance(it, ast.Constant) for it in node.args[: CALLS[name]]):
             first, last = node.args[0].value, node.args[CALLS[name] - 1].value

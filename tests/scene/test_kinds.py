@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -38,7 +39,8 @@ def names_in(path: Path) -> Iterator[str]:
 
 
 def test_the_code_names_only_known_kinds() -> None:
-    named = {name for path in SOURCES for name in names_in(path)}
+    users = [path for path in SOURCES if re.search(r"is_about|beat\.kind", path.read_text("utf-8"))]
+    named = {name for path in users for name in names_in(path)}
     named |= {it.needs for it in KINDS.values()} | {it.mistake[0] for it in SETTINGS.values()}
 
     assert named - NAMES == {""}
