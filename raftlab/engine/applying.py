@@ -35,7 +35,7 @@ def apply_committed(step: Step) -> None:
     assert len(entries) == node.commit_index - first + 1, f"{node.name} has committed entries that it doesn't have"
     results = step.rules.execute(step, entries)
     if len(results) == 1:
-        step.emit(EntryApplied(*step.stamp, "apply_committed", first, results[0]))
+        step.emit(EntryApplied(step.now_us, node.name, step.cause, "apply_committed", first, results[0]))
     else:
         step.emit(EntriesApplied(*step.stamp, "apply_committed", first, results))
     if node.waiting:

@@ -163,7 +163,7 @@ def confirm_lead(step: Step, peer: str, clock_us: int) -> None:
     `clock_us` is 0 if the message had no time stamp. Such an answer counts only for CheckQuorum.
     """
     if clock_us > step.node.acked.get(peer, 0) or _silent_since_check(step.node, peer):
-        step.emit(LeadConfirmed(*step.stamp, "confirm_lead", peer, clock_us))
+        step.emit(LeadConfirmed(step.now_us, step.node.name, step.cause, "confirm_lead", peer, clock_us))
         if step.node.reads:
             step.rules.confirm_reads(step)
 

@@ -154,7 +154,7 @@ def truncate(step: Step, index: int) -> None:
 def store_entries(step: Step, entries: tuple[Entry, ...]) -> None:
     """Append entries to this node's log (§5.3), and pass each configuration among them to `see_config` (§6)."""
     if len(entries) == 1:
-        step.emit(EntryAppended(*step.stamp, "append_entries", entries[0]))
+        step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "append_entries", entries[0]))
     else:
         step.emit(EntriesAppended(*step.stamp, "append_entries", entries))
     for entry in entries:
@@ -173,7 +173,7 @@ def follow_commit(step: Step, message: AppendEntries, last_new_index: int) -> No
 def commit_up_to(step: Step, index: int) -> None:
     """If `index` is above this follower's commit index, commit and apply the entries up to there (§5.3)."""
     if index > step.node.commit_index:
-        step.because(step.emit(CommitAdvanced(*step.stamp, "follow_commit", index)))
+        step.because(step.emit(CommitAdvanced(step.now_us, step.node.name, step.cause, "follow_commit", index)))
         step.rules.apply_committed(step)
 
 

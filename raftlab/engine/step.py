@@ -56,15 +56,12 @@ class Step:
         "rules",
         "send",
         "set_timer",
-        "stamp",
         "start_fsync",
     )
 
     node: Node
     now_us: int
     cause: int | None
-    stamp: tuple[int, str, int | None]
-    """The time, the node's name and the cause are the first three fields of each event."""
 
     def __init__(self, cluster: Cluster, rules: Rules, chance: Chance, world: World) -> None:
         self.cluster = cluster
@@ -80,12 +77,15 @@ class Step:
         self.node = node
         self.now_us = now_us
         self.cause = cause
-        self.stamp = now_us, node.name, cause
 
     def because(self, position: int) -> None:
         """Name the event at `position` as the cause of the next events."""
         self.cause = position
-        self.stamp = self.now_us, self.node.name, position
+
+    @property
+    def stamp(self) -> tuple[int, str, int | None]:
+        """Return the first three fields of an event. The most frequent events name them one by one, which is faster."""
+        return self.now_us, self.node.name, self.cause
 
     @property
     def clock_us(self) -> int:

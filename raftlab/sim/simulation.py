@@ -167,8 +167,7 @@ class Simulation:
 
     def _make_emit(self, sink: Callable[[Event], object]) -> Callable[[Event], int]:
         """Return the function `emit`. It is a closure and no method, because that makes a whole run 3% faster."""
-        cluster = self.cluster
-        checks = {} if self.checker is None else self.checker.handlers
+        cluster, checker = self.cluster, self.checker
 
         def emit(event: Event) -> int:
             """Update the cluster with an event, pass the event to the sink and the checker, and return its position."""
@@ -177,21 +176,15 @@ class Simulation:
             cluster.now_us = event.at_us
             cluster.position = position + 1
             sink(event)
-            if checks and type(event) in checks:
-                self._check(event, position)
+            if checker is not None and type(event) in checker.handlers:
+                checker.position, known = position, len(checker.broken)
+                checker.handlers[type(event)](event)
+                if len(checker.broken) > known:
+                    for it in checker.broken[known:]:
+                        self.emit(InvariantBroken(event.at_us, event.node, position, None, it.invariant, it.text))
             return position
 
         return emit
-
-    def _check(self, event: Event, position: int) -> None:
-        """Show an event to the checker, and emit an InvariantBroken for each new problem."""
-        checker = self.checker
-        assert checker is not None
-        known = len(checker.broken)
-        checker.position = position
-        checker.handlers[type(event)](event)
-        for broken in checker.broken[known:]:
-            self.emit(InvariantBroken(event.at_us, event.node, position, None, broken.invariant, broken.text))
 
     def send(self, to: str, message: Message, rule: str) -> None:
         """Send a message from the step's node, and schedule its arrival."""
