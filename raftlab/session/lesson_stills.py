@@ -69,7 +69,7 @@ def _caption(play: LessonPlay, lane: Lane, reason: str, waiting: MessageSent | N
         say = tr("{sender}'s message is on its way to {node}.", sender=waiting.node, node=waiting.to)
         why = check_and_entry(waiting)
     elif not play.lesson.has_simple_commits and _has_only_given_logs(lane):
-        why = tr("Here all entries start dashed, because the picture doesn't show earlier commits.")
+        why = tr("All entries are dashed, because this picture doesn't show earlier commits.")
     if play.step.goal is None and play.step.beats:  # Nothing moves, so the first beat is the caption.
         say, why = play.step.beats[0].say or say, play.step.beats[0].why
     return StoryLine(at_us=timeline.time_of(max(0, lane.position)) - timeline.time_of(0), say=say, why=reason or why)
