@@ -55,6 +55,11 @@ class Playlist(Struct):
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
         self.coming.sort()
 
+    def end_at(self, at_us: int) -> None:
+        """Play all beats up to `at_us`, even those that were held back. Drop the later beats."""
+        self.coming = [it for it in self.coming + (self.held_back or []) if it.at_us <= at_us]
+        self.held_back = None
+
     def stop_before(self, at_us: int) -> None:
         """Hold back the beats from `at_us` on. If no beat comes earlier, play all beats."""
         if earlier := sum(it.at_us < at_us for it in self.coming):

@@ -332,7 +332,7 @@ class LessonShow:
         if playlist.plays_ahead:
             self._catch_up()
             if self.play.verdict is not None:  # Show the beats up to the verdict, and drop the later beats.
-                playlist.coming = [beat for beat in playlist.coming if beat.at_us <= self.play.session.now_us]
+                playlist.end_at(self.play.session.now_us)
         if not playlist.coming:
             self._end()
             return
@@ -356,8 +356,11 @@ class LessonShow:
     def _catch_up(self) -> None:
         """Run the lesson's clusters up to the current beat. So far, only their copies have run that far."""
         at_us, now_us = self._shown_us(), self.play.session.now_us
+        player, lane = self.players[self.front], self.play.session.lanes[self.front]
         if at_us > now_us:
             self.play.let_pass(at_us - now_us)
+        elif player.show.beats[player.beat].position > lane.position:
+            self.play.let_pass(1)  # The learner has set a timer for this very moment, and it hasn't run out yet.
 
     def _end(self) -> None:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `_AFTER_US`)."""

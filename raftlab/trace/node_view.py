@@ -158,7 +158,7 @@ _NODE_FIELDS = {
     "vote": "voted_for",
     "leader": "leader",
     "commit": "commit_index",
-    "commit_at_crash": "committed_at_crash",
+    "commit_at_crash": "highest_at_crash",
     "applied": "last_applied",
     "last_index": "log.last_index",
     "last_term": "log.last_term",

@@ -274,11 +274,12 @@ FAULTS = [
         e.ParameterSet(NOW_US, None, None, None, "disk_fsync_us", 4),  # from now on, n2 has a disk that needs time
         {"parameters": Parameters(snapshot_count=9, disk_fsync_us=4), "n2.disk": Disk(0, None, 0)},
     ),
-    (at_n1(e.NodeCrashed), {**FORGETS, "n1.status": CRASHED, "n1.crashes": 2, "n1.committed_at_crash": 4}),
+    (at_n1(e.NodeCrashed), {**FORGETS, "n1.status": CRASHED, "n1.crashes": 2, "n1.committed_at_crash": 4, "n1.highest_at_crash": 4}),
     (
         at_n1(e.NodeCrashed, 4, 2, "n3", OLD, 1, True),
         {
             **FORGETS, "n1.status": CRASHED, "n1.crashes": 2, "n1.committed_at_crash": 4, "n1.torn": True,
+            "n1.highest_at_crash": 4,
             "n1.log": "1:1 | 2:1 3:2 4:3 | 4:3", "n1.current_term": 2, "n1.voted_for": "n3", "n1.config": OLD,
             "n1.config_index": 1,
         },

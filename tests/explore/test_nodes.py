@@ -14,7 +14,9 @@ IGNORED = {
     "A search has no time, and a timer can run out at any moment.": "timers active_us started_us heard_us blocked_us",
     "A search has no transfers and no catch-up rounds.": "transfer_to catch_up",
     "A search has no read leases, etcd leases or watches.": "lease_broken lease_after_us leases watches",
-    "Only random draws, pictures and queries use these numbers.": "timeouts_drawn fsyncs crashes committed_at_crash",
+    "Only random draws, pictures and queries use these numbers.": (
+        "timeouts_drawn fsyncs crashes committed_at_crash highest_at_crash"
+    ),
     "Only the simulated network uses this field.": "sent",
     "A crash sets this field, and only the restart in the same action reads it.": "torn",
 }

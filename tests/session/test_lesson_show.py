@@ -741,3 +741,35 @@ def test_without_a_majority_a_task_waits_before_the_next_election() -> None:
 
     assert show.stops_early
     assert show.play.session.state().nodes["n3"].current_term == 2
+
+
+CUT_OFF_N1 = Partition((("n1",), ("n2", "n3")))
+
+
+@pytest.mark.parametrize(
+    ("commands", "last"),
+    [
+        ((CUT_OFF_N1, Restart("n3")), "n2 does not vote for n3."),
+        ((Crash("n2"), CUT_OFF_N1, Restart("n3"), SetTimer("n3", 0)), "n3 has only 1 of 3 votes."),
+    ],
+)
+def test_a_failed_try_ends_with_the_beat_that_the_verdict_is_about(commands: tuple, last: str) -> None:
+    show = course_step("disks", "two-leaders")
+
+    for command in commands:
+        show.do(command)
+        sentences = told(show)
+
+    assert (sentences[-1], show.play.verdict.right) == (last, False)
+
+
+def test_a_commit_counts_even_if_the_only_node_that_knew_it_crashes_twice() -> None:
+    play = course_step("figure-8", "save").play
+    play.do(Propose("y=4"))
+    play.let_pass(21_000)
+
+    for command in (Crash("n1"), Restart("n1"), Crash("n1"), Restart("n5")):
+        play.do(command)
+    play.conclude()
+
+    assert play.verdict.right

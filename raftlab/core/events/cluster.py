@@ -206,6 +206,8 @@ class NodeCrashed(Event, frozen=True, gc=False):
         node.status = CRASHED
         node.crashes += 0 if self.never_ran else 1
         node.committed_at_crash = node.commit_index
+        both = (node.highest_at_crash, node.commit_index)
+        node.highest_at_crash = UNKNOWN if UNKNOWN in both else max(both)
         node.torn = self.torn
         if self.last_index is not UNKNOWN:
             node.log.truncate(self.last_index + 1)
