@@ -20,7 +20,7 @@ from raftlab.scene.cells.places import places
 from raftlab.scene.cells.ways import place_on, way
 from raftlab.scene.colours import DARK, TERMS, THEMES, Theme, contrast, mix
 from raftlab.scene.movement import FLIGHT_MS, ease
-from raftlab.scene.picture import JOINT, Bar, Cell, Client, LogEnd, Picture, Row
+from raftlab.scene.picture import JOINT, UNTOLD, Bar, Cell, Client, LogEnd, Picture, Row
 from raftlab.scene.scene import Flying, Scene
 from raftlab.scene.show import Show
 from raftlab.scene.story.beat import Question
@@ -483,3 +483,12 @@ def test_a_cut_link_shows_the_direction_in_which_messages_get_lost(links: list[s
     lines = CellDrawing(120, 26, DARK).draw(still(story.act(len(story.beats) - 1).end)).lines()
 
     assert any(sign in line and "n3" in line for line in lines), lines
+
+
+@pytest.mark.parametrize("height", [8, 15])
+def test_the_label_of_an_unknown_last_entry_is_never_cut(height: int) -> None:
+    picture = Picture((Row("n1", last=UNTOLD), Row("n2"), Row("n3")), columns=(1,))
+
+    text = " ".join(CellDrawing(76, height, DARK).draw(still(picture)).lines())
+
+    assert ("last" in text) == ("known" in text)

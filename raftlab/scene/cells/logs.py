@@ -133,7 +133,11 @@ def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> No
     canvas, x = painting.canvas, painting.places.log_x
     is_known = end.is_entry and end.term is not UNKNOWN
     if not is_known or painting.picture.only_ends or any(other.log for other in painting.picture.rows):
-        canvas.text(x, y, tr("last {last}", last=end) if is_known else str(end), palette.muted)
+        words = tr("last {last}", last=end) if is_known else str(end)
+        lines = [words] if end.is_entry else wrap(words, max(2, painting.places.width - x))
+        if len(lines) <= (2 if painting.places.high else 1):  # Half of a label would only confuse the reader.
+            for down, line in enumerate(lines):
+                canvas.text(x, y + down, line, palette.muted)
         return
     index, term = str(end.index), end.term
     width = len(index) + cells(str(term)) + 4
