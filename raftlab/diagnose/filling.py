@@ -96,7 +96,7 @@ def _only_logged_words(text: str, renamed: Iterable[str]) -> str:
     `renamed` has the names that the importer has put in the place of IDs. This could be better, because a name
     that the log line really has can also end a quotation.
     """
-    names = (rf" ?(?:(?<=members/)|(?<![\w/.\"-])){re.escape(it)}(?![\w+-]|\.\w) ?" for it in renamed)
+    names = (rf" ?(?<![\w/.\"-]){re.escape(it)}(?![\w+-]|\.\w) ?" for it in renamed)
     pieces = re.split(f"({'|'.join((_CHANGED, *names))})", text)
     return "".join(
         it.replace("`", "'").replace("\n", " ") if place % 2 else _quoted(it) for place, it in enumerate(pieces)

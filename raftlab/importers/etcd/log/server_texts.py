@@ -51,7 +51,7 @@ NOISE: Final = re.compile(
 
 UNIMPORTANT_FIELDS: Final = frozenset({
     "level", "ts", "logger", "caller", "msg", "stacktrace", "local-member-id", "round-tripper-name", "request",
-    "response", "local-member-attributes", "errorCauses",
+    "response", "local-member-attributes", "errorCauses", "request-path",
 })  # fmt: skip
 
 ZAP_TEXTS: Final = (
