@@ -101,7 +101,7 @@ def find_other_address_in_flags(case: Case) -> bool:
     case.addresses.url, case.addresses.address, case.addresses.tried_address = own[0], own[1], tried[1]
     case.mark("corrected", _address_correction(case, own[0]))
     # If the node never had the address from `member update`, this command is the cause, and not the node's start.
-    update = None if case.has("corrected") else _failing_update(case)
+    update = _failing_update(case)
     if update and all(it.logged.url != update.logged.url for it in starts):
         return False
     return case.mark("flags", starts[-1])

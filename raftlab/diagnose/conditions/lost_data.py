@@ -75,8 +75,8 @@ def find_failed_first_request(case: Case) -> bool:
     failed = next((it for it in errors if re.search("publish.*timed out", it.logged.text)), None)
     if not (follows and failed) or follows.term != start.term:
         return False
-    if history.about("wrong-id", node, start.at_us, failed.at_us):
-        return False  # The process has the ID of another node, and this explains the failed request.
+    if any(history.about(it, node, start.at_us, failed.at_us) for it in ("wrong-id", "snapshot-fails")):
+        return False  # The ID of another node or a missing snapshot explains the failed request.
     case.marks |= {"follows": follows, "failed": failed}
     case.start_us = case.end_us = failed.at_us
     reasons: Final = ("election", "unreachable", "slow-disk", "lost-leader", "down")

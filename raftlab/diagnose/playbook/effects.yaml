@@ -15,6 +15,9 @@ connection-rejected: {before_s: 6, after_s: 6}
 own-certificate: {before_s: 6}
 client-expired: {before_s: 6}
 
+# etcd checks a connection only every 5 s, but it tries to send a snapshot much more often.
+snapshot-fails: {after_s: 6}
+
 # By default, etcd lets a request wait for 7 s before the request fails.
 slow-requests: {after_s: 8}
 error: {after_s: 8}
