@@ -144,13 +144,15 @@ def _stuck(known: Evidence) -> list[str]:
     firsts += (it for it in known.outcomes if it.kind == "already-running" and not it.has("ends"))
     timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
     still_slow = {it.node for it in known.outcomes if it.has("still_slow")}
-    return sorted((timed_out | still_slow) - {*known.ending.down})
+    behind = {it.node for it in known.outcomes if it.has("snapshot") and it.addresses.is_last_update}
+    return sorted((timed_out | still_slow | behind) - {*known.ending.down})
 
 
 def can_test_writes(known: Evidence) -> bool:
     """Return whether one test write reaches the right cluster, and shows that the clients' writes work."""
     is_refused = any(it.kind in kinds_with("refuses-clients") for it in known.outcomes)
-    if any(it.kind in kinds_with("mixes-ids") and not known.has_ended(it) for it in known.outcomes):
+    mixed = (it for it in known.outcomes if it.kind in kinds_with("mixes-ids") or it.has("mismatch"))
+    if not all(map(known.has_ended, mixed)):
         return False  # If two processes confirm entries with one ID, a write can crash one of them.
     return known.history.is_etcd and not (is_refused or _stuck(known) or _restored_alone(known))
 

@@ -37,6 +37,8 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
     length = known.span(sum(it.to_us - it.from_us for it in gaps))
     if (len(gaps) == 1 and _is_in_a_finding(known, findings, gaps[0])) or length in map(known.span, main.leaderless_us):
         return ""
+    if len(gaps) == 1 and (total := _after_lost_majority(known, findings, gaps[0])):
+        return total
     time, last, end = map(known.time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
     text = _for_several_gaps(gaps) if len(gaps) > 1 else _for_one_gap(known.history, main, all_periods, gaps[0])
     values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
@@ -70,6 +72,21 @@ def _is_in_a_finding(known: Evidence, findings: Sequence[Finding], gap: Period) 
     # A lost majority has its own finding, which says how long nobody could write.
     losses = (it for it in findings if it.kind == "majority-lost" and it.leaderless_us)
     return any(it.from_us <= gap.from_us and gap.to_us <= it.to_us + SLACK for it in losses)
+
+
+def _after_lost_majority(known: Evidence, findings: Sequence[Finding], gap: Period) -> str:
+    """If the gap continues a time without a majority, describe both as one interruption. Otherwise return ""."""
+    losses = (it for it in findings if it.kind == "majority-lost" and it.leaderless_us)
+    loss = next((it for it in losses if it.from_us <= gap.from_us <= it.to_us < gap.to_us), None)
+    if not loss or gap.to_us >= known.history.end_us:
+        return ""
+    return tr(
+        "It seems that nobody could write for about {length}, from {time} to {end}. "
+        "First too few nodes were running, and then there was no leader yet.",
+        length=known.span(gap.to_us - loss.from_us),
+        time=known.time(loss.from_us),
+        end=known.time(gap.to_us),
+    )
 
 
 def _for_one_gap(history: ClusterHistory, main: Finding, all_periods: list[Period], gap: Period) -> str:

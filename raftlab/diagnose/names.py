@@ -39,7 +39,7 @@ Mark = Literal[
     "failed", "failure", "fatal", "flags", "follows", "handover", "heard", "ignored", "joins", "jwt", "last_node",
     "last_restored", "last_start", "last_step_down", "lasting", "late", "leader_again", "leads", "listens",
     "long_timeout", "lookup", "meets", "mismatch", "new", "newer", "next_leader", "old", "old_leader", "old_side",
-    "older", "opens", "other", "other_opens", "own", "owner", "owner_panic", "panic", "plain", "promoted", "quiet",
+    "older", "other", "own", "owner", "owner_panic", "panic", "plain", "promoted", "quiet",
     "raised", "refusal", "refused", "removed", "restart", "restarted", "restored_too", "rival", "runs", "slow",
     "snapshot", "starts_alone", "still_slow", "stopped", "timeout", "update", "wakes",
 ]  # fmt: skip

@@ -92,3 +92,37 @@ def test_a_membership_change_after_the_last_line_of_a_killed_node_is_no_step(
 
     assert found.findings[0].kind == "killed"
     assert any("Somebody" in it.text for it in found.findings[0].steps) is is_step
+
+
+@pytest.mark.parametrize("is_repaired", [False, True])
+def test_a_wrong_address_explains_the_failed_snapshots_and_the_first_request(is_repaired: bool, tmp_path: Path) -> None:
+    refused = "a gets-error c dial tcp x:1: connection refused"
+    snapshot = "a warns database snapshot [index: 9, to: c] failed to be sent out (connection refused)"
+    restart = f"18 c stops; 20 c starts 2; 20 c follows a 2; 21 {snapshot}; 27 c warns publish error: request timed out"
+    end = "35 a updates c c" if is_repaired else "35 a connects b"
+    outage = f"healthy; 10 a updates c x; 11 {refused}; {restart}; 30 {refused}; 34 {snapshot}; {end}"
+
+    found = diagnosed(outage, tmp_path)
+
+    assert {it.kind for it in found.findings} - {"stopped"} == {"updated-address"}
+    assert ("c still can't serve clients" in found.ending) != is_repaired
+
+
+def test_another_id_matters_more_than_an_earlier_refused_connection(tmp_path: Path) -> None:
+    mismatch = "12 a warns failed to dial b on stream Message (to field mismatch)"
+
+    text = as_text(diagnosed(f"0 a voters 10 11 12; 1 a leads 2; 10 a is-refused b; {mismatch}", tmp_path), 500)
+
+    assert text.startswith("a found a process with another ID at b's address.")
+    assert "Do this first: Don't delete any data." in text
+    assert "harmless" not in text
+
+
+def test_a_quotation_leaves_out_the_path_with_the_id_of_its_own_node(tmp_path: Path) -> None:
+    start = '{"level":"warn","ts":"2026-03-09T02:00:00.000Z","caller":"etcdserver/server.go:1","msg":'
+    failure = '"failed to publish local member","request-path":"/0/members/a/attributes","error":"timed out"'
+    (tmp_path / "n1.log").write_text(f'{start}"a became leader at term 2"}}\n{start}{failure}}}\n', "utf-8")
+
+    text = as_text(diagnose(open_traces([str(tmp_path)]).timeline), 500)
+
+    assert "`failed to publish local member` (error: `timed out`)" in text

@@ -91,11 +91,11 @@ def test_two_findings_replace_a_node_only_once() -> None:
     assert "Find out what removed e1's files" in text
 
 
-def test_after_a_swap_the_answer_names_the_leader_and_how_to_check_it() -> None:
+def test_after_a_swap_the_answer_names_the_leader_and_first_protects_the_data() -> None:
     found = diagnosed(OUTAGES / "swapalone-35")
 
     assert "The last known leader is e1." in found.ending
-    assert "endpoint status" in found.findings[0].do_first[0].command
+    assert found.findings[0].do_first[0].text.startswith("Don't delete any data")
 
 
 def test_the_repair_that_brings_back_the_majority_is_the_first_action() -> None:
@@ -106,7 +106,7 @@ def test_a_planned_transfer_does_not_count_as_a_time_without_a_leader() -> None:
     assert "no leader at least 3 times" in diagnosed(OUTAGES / "movethenkill-35").remarks
 
 
-def test_after_a_swap_the_steps_say_that_a_right_path_can_have_the_wrong_data() -> None:
+def test_after_a_swap_the_steps_begin_with_the_proof() -> None:
     steps = diagnosed(OUTAGES / "swapalone-35").findings[0].steps
 
-    assert "`data/swap1`. Even if this path is right, its contents can come from e3." in steps[0].text
+    assert steps[0].text == "The process at e1's address has the ID of e3."

@@ -43,13 +43,11 @@ def _with_leader_check(known: Evidence, main: Finding) -> Finding:
     """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""
     ending = known.ending
     is_unknown = ending.no_leader and not (ending.down or ending.searching)
-    is_doubtful = main.kind == "swapped" and ending.doubtful_leader
-    if not (is_unknown or is_doubtful) or not known.describes_the_end(main):
+    if not is_unknown or not known.describes_the_end(main):
         return main
     (advice,) = with_own_commands(known, known.system.advice["leader-unknown"])
     check = filled(advice, {"group": known.timeline.header.group})
     if not check.text or (check.command and main.has_command(check.command)):
         return main
-    # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage,
-    # and the repair of a swap stops a cluster that perhaps works.
-    return main.with_action(0 if main.kind in ("returning-node", "swapped") else len(main.do_first), check)
+    # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage.
+    return main.with_action(0 if main.kind == "returning-node" else len(main.do_first), check)

@@ -11,7 +11,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import REPORT_DELAY, SLACK, START_TIME
+from raftlab.diagnose.windows import REPORT_DELAY, SLACK
 
 
 def add_both_files(case: Case) -> None:
@@ -43,22 +43,6 @@ def add_damage_of_the_swap(case: Case) -> None:
     addresses = {it.node: it.peer for it in case.signs}
     if case.mark("panic", next((it for it in panics if it.node in addresses), None)):
         case.wrong_id.stops_at = addresses[case.marks["panic"].node]
-
-
-def add_both_directories(case: Case) -> None:
-    """Add the lines that show which data directories the two processes have opened, if these directories differ."""
-    one, other = (_directory_line(case.history, it) for it in (case.first, case.marks["other"]))
-    if one and other and one.logged.directory != other.logged.directory:
-        case.marks |= {"opens": one, "other_opens": other}
-
-
-def _directory_line(history: ClusterHistory, sign: Sign) -> Sign | None:
-    """Return the line with the data directory of the process that logs `sign`, or None."""
-    if not (start := history.last("started", sign.node, end_us=sign.at_us)):
-        return None
-    lines = (history.last(it, sign.node, start.at_us - START_TIME, start.at_us) for it in ("flags", "place"))
-    own = (it for it in lines if it and history.file_of(it) == history.file_of(sign))
-    return max(own, key=lambda it: it.position, default=None)
 
 
 def has_another_id(case: Case) -> bool:

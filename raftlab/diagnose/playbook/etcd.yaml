@@ -182,7 +182,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   pause: *on-purpose
   cut: *on-purpose
   swapped:
-    - text: "Check the mounts and `--data-dir` of {nodes}, and whether somebody has moved their files. Don't remove a node, and don't delete any data."
+    - text: "Don't delete any data, and don't remove a node. Check the mounts and `--data-dir` of {nodes}, and whether somebody has moved their files."
       reason: Writes can work for a while. But a node can crash when it gets a message that was meant for the other node. If you can, stop the clients until the repair is done.
     - text: "{?are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
       risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."

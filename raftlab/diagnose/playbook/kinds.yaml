@@ -47,15 +47,13 @@ swapped:
   sign: wrong-id
   about: cluster
   when: [find_swapped_ids]
-  add: [add_damage_of_the_swap, add_both_directories]
+  add: [add_damage_of_the_swap]
   headline: "{nodes} had swapped their data directories or their addresses."
   effect: "From {time} on, messages reached the wrong node."
   steps:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process at {stops_at}'s address stops."
-    opens: "The process at {peer}'s address starts with the data directory `{opens.directory}`. Even if this path is right, its contents can come from {owner}. These contents include the node's ID."
-    other_opens: "The process at {other.peer}'s address starts with the data directory `{other_opens.directory}`. Its contents can come from {other.owner}."
     stop: [&begins "{?stop.is_signal}{stop} gets a signal, and starts to shut down.", "{?stop.seen}{stop} stops."]
 old-id:
   traits: [removal]
@@ -526,6 +524,7 @@ removal-unseen:
 other-address:
   traits: [explained, wrong-address]
   merges_into: other-addresses
+  includes: snapshot-fails
   until: works-again
   sign: unreachable
   about: peer
@@ -1404,10 +1403,10 @@ unreachable:
   when: [find_failed_connection]
   add: [add_lost_connection, add_other_id, add_time_of_the_error]
   unless: [node]
-  headline: ["{?other_id}{others} found a process with another ID at {node}'s address.", "{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
+  headline: ["{mismatch} found a process with another ID at {node}'s address.", "{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
   effect:
     - "{?tls}The files show a connection problem at {time}. The error comes from TLS."
-    - "{?other_id}The files show a connection problem at {time}. The process at {node}'s address had another ID."
+    - "The files show this other ID at {mismatch.time}. A node's ID is stored in its data directory. So perhaps {node} started with a wrong directory, or two nodes swapped their directories or addresses."
     - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
   steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], mismatch: "{mismatch} finds a process with another ID at {node}'s address.", broke: "{broke} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
