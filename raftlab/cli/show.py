@@ -128,7 +128,13 @@ def _print_notes(presenter: Presenter, number: int) -> None:
     if (part := presenter.parts[number]).notes:
         width = min(100, get_terminal_size().columns)
         notes = (wrap(it, width, initial_indent="- ", subsequent_indent="  ") for it in part.notes.splitlines())
-        say("", f"{number + 1}. {part.title}", *chain.from_iterable(notes))
+        title = part.title
+        if part.minutes and part.is_extra:
+            title = tr("{title} ({minutes:g} min)", title=title, minutes=part.minutes)
+        elif part.minutes:
+            start = sum(it.minutes for it in presenter.parts[:number])
+            title = tr("{title} (minute {start:.0f} to {end:.0f})", title=title, start=start, end=start + part.minutes)
+        say("", f"{number + 1}. {title}", *chain.from_iterable(notes))
 
 
 def find_parts(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> list[Part]:

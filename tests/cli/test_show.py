@@ -42,7 +42,7 @@ def test_the_notes_of_a_scene_are_printed_line_by_line(monkeypatch: pytest.Monke
 
     printed = CliRunner().invoke(main, ["show", "lecture"]).stdout.splitlines()
 
-    assert printed[:2] == ["", "1. One seat, two owners"]
+    assert printed[:2] == ["", "1. One seat, two owners (minute 0 to 3)"]
     assert any(it.startswith("- Begin without a greeting") for it in printed)
     assert max(map(len, printed)) <= 100
     assert len(printed) > 4
