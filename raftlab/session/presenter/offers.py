@@ -117,6 +117,22 @@ class Offers:
             return next((Restart(it.name) for it in nodes if it.status is CRASHED), None)
         return None
 
+    def has_shown_effects(self) -> bool:
+        """Return whether the students have seen all that follows from the teacher's last action."""
+        player = self.player
+        return player.has_acted and player.at_end and (not (scene := player.scene()).question or scene.is_revealed)
+
+    def next_question(self) -> tuple[str, str] | None:
+        """Return the question that comes before the planned action, and the line below it. Most parts have none."""
+        if self.is_stuck():
+            return None
+        if self.part.before_buyer and isinstance(self.planned_action(), Propose):
+            return self.part.before_buyer, ""
+        if down := self.player.question_waits_for:
+            reason = tr("We want to see what happens when {count} nodes are down.", count=down)
+            return tr("Which node should crash next?"), reason
+        return None
+
     def _needs_buyer(self) -> bool:
         """Return whether only a new entry can show the result of the teacher's last action."""
         show = self.player.show

@@ -1,7 +1,7 @@
 """The bottom layer plays the beats of the current part. Two more layers end a series of the teacher's actions.
 
-After the last beat of an action, PageDown first shows `NextActionHints`. The next PageDown does the planned action, if
-there is one. Otherwise it returns to the prepared steps. A live part doesn't return: it ends with its `PartRule`.
+The last beat of an action says what PageDown does next, unless a `NextActionQuestion` comes first. PageDown does the
+planned action, if there is one. Otherwise it returns to the prepared steps. A live part ends with its `PartRule`.
 """
 
 from __future__ import annotations
@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import Propose
 from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture_screens import Key, LectureScreen
@@ -78,10 +77,10 @@ class Story(Layer):
             return
         elif task := presenter.offers.open_task():
             self._show_solution(task)
-        elif presenter.offers.is_stuck():  # The picture already has the hints for the next action.
-            self.go_on_after_action()
+        elif player.has_acted and presenter.offers.next_question():
+            presenter.layers.append(NextActionQuestion(presenter))
         elif player.has_acted:
-            presenter.layers.append(NextActionHints(presenter))
+            self.go_on_after_action()
         else:
             self._end_actions()
 
@@ -217,13 +216,15 @@ class Story(Layer):
             scene, hints = replace(scene, reason=scene.reason or reason), (WRITE,)
         if offers.is_stuck():
             hints = offers.hints_without_majority()
+        elif offers.has_shown_effects() and not offers.next_question():
+            hints = tuple(dict.fromkeys((*hints, *offers.next_action_hints())))
         heading = tr("What if? (The Home key returns to the story.)") if self._is_what_if else ""
         is_rule = bool(rule) and scene.sentence == rule
         return LectureScreen(scene, heading=heading, keys=hints, message=reply.message, is_rule=is_rule)
 
 
-class NextActionHints(Layer):
-    """Shows the last beat of an action again, with the keys for another action."""
+class NextActionQuestion(Layer):
+    """Asks the students about the next action, above the last picture of the previous action."""
 
     def press(self, key: str) -> None:
         self.close()
@@ -234,14 +235,10 @@ class NextActionHints(Layer):
 
     def view(self) -> LectureScreen:
         presenter = self.presenter
-        view, question = presenter.story.view(), presenter.part.before_buyer
+        view, question = presenter.story.view(), presenter.offers.next_question()
         assert view.scene is not None
-        scene = view.scene
-        if question and isinstance(presenter.offers.planned_action(), Propose):
-            scene = replace(scene, sentence=question, reason="")
-        elif down := presenter.player.question_waits_for:
-            reason = tr("We want to see what happens when {count} nodes are down.", count=down)
-            scene = replace(scene, sentence=tr("Which node should crash next?"), reason=reason)
+        assert question is not None
+        scene = replace(view.scene, sentence=question[0], reason=question[1])
         return replace(view, scene=scene, keys=presenter.offers.next_action_hints())
 
 
