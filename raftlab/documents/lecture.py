@@ -22,19 +22,20 @@ from msgspec import Struct
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.scenario import StoryLine
-from raftlab.documents.story import read_story
+from raftlab.documents.story import read_line, read_story
 from raftlab.documents.yaml_reader import Document, Reader
 from raftlab.language import tr
 
 _OPTIONAL: Final = (
     "scenario", "trace", "minutes", "rule", "notes", "long_notes", "only", "live", "without", "beats_without", "hide",
-    "commit_news", "cuts", "before_buyer", "explains_old_entries",
+    "commit_news", "cuts", "before_buyer", "explains_old_entries", "rule_beat",
 )  # fmt: skip
 
 
 class LecturePart(Struct, frozen=True):
     """One item of a lecture's `scenes`. It shows a `scenario` or a `trace`.
 
+    `rule_beat` has the picture and the smaller line for the `rule`.
     `without` names a rule that the lecturer can turn off, to show why Raft needs it.
     `beats_without` has the beats of the run without this rule. If it is empty, raftlab chooses the beats.
     `only` is "long" or "extra". It is empty if all versions of the lecture show the part.
@@ -50,6 +51,7 @@ class LecturePart(Struct, frozen=True):
     trace: str = ""
     minutes: float = 0
     rule: str = ""
+    rule_beat: StoryLine = StoryLine()
     notes: str = ""
     long_notes: str = ""
     without: str = ""
@@ -97,6 +99,7 @@ def _part(item: Reader) -> LecturePart:
         **{"title": "", **words},
         beats=read_story(fields["beats"], is_lecture=True) if "beats" in fields else (),
         beats_without=read_story(fields["beats_without"], is_lecture=True) if "beats_without" in fields else (),
+        rule_beat=read_line(fields["rule_beat"], is_lecture=True) if "rule_beat" in fields else StoryLine(),
         minutes=fields["minutes"].number() if "minutes" in fields else 0,
         only=fields["only"].choice(("long", "extra")) if "only" in fields else "",
         is_live="live" in fields and fields["live"].boolean(),

@@ -28,11 +28,12 @@ _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right",
 
 def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, ...]:
     """Return one StoryLine for each item of a `beats` list. Only a lecture has `bars`, `frames` and `on_its_way`."""
+    return tuple(read_line(item, is_lecture=is_lecture) for item in reader.items())
+
+
+def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
+    """Return one item of a `beats` list."""
     keys = (*_KEYS, "timers", "bars", "frames", "on_its_way") if is_lecture else (*_KEYS, "timers")
-    return tuple(_line(item, keys) for item in reader.items())
-
-
-def _line(item: Reader, keys: tuple[str, ...]) -> StoryLine:
     if not item.is_mapping:
         return StoryLine(see=item.text())
     fields = item.fields((), keys)

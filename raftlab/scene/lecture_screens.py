@@ -98,10 +98,10 @@ class LectureDrawing:
         if view.keys:
             covered = ("beat", "clock", "sentence") if len(view.keys) > _KEYS_IN_LINE else ("beat", "clock")
             moving = [shape for shape in moving if not shape.key.startswith(covered)] + self._keys(view)
-        if view.is_modified:
+        if view.is_modified and not view.is_rule:  # The label would cover the rule's frame.
             moving = [*moving, *self._modified_label()]
         if view.is_rule:
-            moving = [*self._rule_frame(), *moving]
+            moving = [*self._rule_frame(view.scene), *moving]
         if view.heading:
             moving = [Text("title", 1, MARGIN, 52, view.heading, 34, self.theme.gold, bold=True), *moving]
         has_text = any(it.key.startswith("text ") for it in frame.still)  # A slide's text leaves no room for a reason.
@@ -126,10 +126,10 @@ class LectureDrawing:
         x = self._drawing.x_of(scene.after, name) - 84
         return [Box("row", 1, x, y - height / 2 + 2, 1880 - x, height - 4, 24, self.theme.lit, self.theme.slot, 3)]
 
-    def _rule_frame(self) -> list[Shape]:
-        """Draw a golden frame with a title around the sentence."""
+    def _rule_frame(self, scene: Scene) -> list[Shape]:
+        """Draw a golden frame with a title around the caption."""
         return [
-            Box("title frame", 1, 44, 10, 1852, 126, 18, self.theme.lit, self.theme.gold, 4),
+            Box("title frame", 1, 44, 10, 1852, 184 if scene.reason else 126, 18, self.theme.lit, self.theme.gold, 4),
             Text("title", 1, MARGIN, 52, tr("Remember this rule"), 34, self.theme.gold, bold=True),
         ]
 

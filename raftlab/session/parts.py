@@ -184,7 +184,7 @@ def _lecture_part(plan: LecturePart, folder: Path) -> Part:
             lane = Lane(open_traces(_files(folder, plan.trace)).timeline, title=plan.title)
         else:
             lane = recorded(scenario())
-        lines = (*plan.beats, StoryLine(say=plan.rule)) if plan.rule else plan.beats
+        lines = (*plan.beats, replace(plan.rule_beat, say=plan.rule)) if plan.rule else plan.beats
         show = Show(recite(lane.timeline, lines), is_lecture=True, hidden=plan.hide, cuts=plan.cuts)
         if plan.commit_news:
             show.add_detail(with_commit_news)

@@ -580,7 +580,7 @@ def test_the_plan_has_15_seconds_for_each_step_and_a_minute_for_each_question() 
 
 
 def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
-    asked = scene(7).act(3).end
+    asked = scene(7).act(5).end
     answered = replace(asked, check=replace(asked.check, matches=False, is_in_message=False))
     shapes = {it.key: it for it in Drawing(DARK).painting(answered).shapes()}
     assert shapes["check"].y < shapes["n1 disc"].y < shapes["check"].y + shapes["check"].height
@@ -591,7 +591,7 @@ def test_the_hall_sees_how_a_leader_goes_back_until_an_entry_matches() -> None:
     talks = [[it.text for it in show.act(step).flights] for step in steps(show, "message")]
 
     assert talks == [["entry 2 from term 2?", "yes"], ["entry 2 from term 2?", "no"]]
-    assert words_of("check", show, 3) == ""
+    assert words_of("check", show, 5) == ""
 
 
 def words_of(start: str, show: Show, step: int) -> str:
@@ -650,9 +650,9 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
 @pytest.mark.parametrize(
     ("number", "step", "messages"),
     [
-        (7, 3, ["ask n3 n5", "ask n5 n3"]),
-        (7, 4, ["ask n3 n1", "no n1 n3"]),
-        (7, 5, ["ask n3 n1"]),
+        (7, 5, ["ask n3 n5", "ask n5 n3"]),
+        (7, 6, ["ask n3 n1", "no n1 n3"]),
+        (7, 7, ["ask n3 n1"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:

@@ -211,8 +211,6 @@ def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> N
     it = at_first("two-leaders", "own")
     press(it, "x", "pagedown", "pagedown")
     assert scene_of(it).reason == "n4's next entry will replace `y=Bob` on n1 and n2."
-
-    press(it, "pagedown")
     assert ("w", "write") in it.view().keys
 
     press(it, "w")
@@ -463,7 +461,7 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
     it.player.go(99)
     assert it.player.show.beats[-2].reason.startswith("For safety, a leader")
     assert scene_of(it).reason == "A new leader commits older entries only together with a new entry."
-    assert it.view().keys == (("w", "write"),)
+    assert it.view().keys == (("w", "write"), ("PageDown", "next buyer"))
 
     press(it, "w")
     it.player.go(99)
@@ -932,7 +930,6 @@ def test_after_any_action_in_the_live_scene_the_keys_appear_before_the_rule(keys
     press(it, *keys)
     it.player.go(99)
 
-    press(it, "pagedown")
     assert not it.view().is_rule
     assert ("c", "crash") in it.view().keys
     press(it, "pagedown")
@@ -964,7 +961,7 @@ def test_the_last_step_offers_a_repair_exactly_if_the_network_is_cut(
 ) -> None:
     it = acted(scene, step, keys)
     it.player.go(99)
-    if keys != "2c3c4c":  # Without a majority, the last step has its keys at once.
+    if it.offers.next_question():
         press(it, "pagedown")
 
     assert it.view().keys[-1][0] == "PageDown"
@@ -1046,7 +1043,7 @@ def lines_at(scene: str, step: int) -> dict[str, Path]:
 
 
 def test_a_request_and_its_refusal_are_two_separate_arrows() -> None:
-    request, answer = (it for key, it in lines_at("7-repair", 4).items() if key.endswith(" way") and key != "n3 way")
+    request, answer = (it for key, it in lines_at("7-repair", 6).items() if key.endswith(" way") and key != "n3 way")
 
     assert request.line != answer.line
     assert abs(request.points[1] - answer.points[-1]) >= 40

@@ -109,9 +109,8 @@ def test_a_click_in_a_stopped_step_shows_its_last_sentence_first() -> None:
 
 def test_a_black_screen_comes_back_to_the_hints_after_an_action() -> None:
     it = presenter()
-    press(it, *["pagedown"] * 6, "w")
+    press(it, *["pagedown"] * 6, "w", "pagedown")
     it.player.go(len(it.player.show.beats) - 1)
-    press(it, "pagedown")
     before = it.view()
     assert ("PageDown", "undo the changes") in before.keys
 
@@ -450,8 +449,7 @@ def test_after_an_action_the_prepared_story_goes_on_where_it_was() -> None:
     it = lecture()
     press(it, "pagedown", "w", "w")
     it.player.go(len(it.player.show.beats) - 1)
-    press(it, "pagedown")
-    assert given(it), "one key too many takes nothing away"
+    assert given(it)
     assert it.view().keys[-1] == ("PageDown", "undo the changes")
     press(it, "pagedown")
 
@@ -576,7 +574,7 @@ def test_after_live_actions_the_rule_stands_over_the_cluster_that_the_hall_has_s
     it.player.go(99)
     press(it, "w")
     it.player.go(99)
-    press(it, "pagedown", "pagedown")  # The first press shows the teacher's keys.
+    press(it, "pagedown")
 
     assert it.view().scene.sentence == it.part.rule
     assert given(it)
@@ -933,7 +931,6 @@ def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) ->
     it = scenario_at("symmetric-partition", 12)
     press(it, *keys.split())
     it.player.go(len(it.player.show.beats))
-    press(it, "pagedown")
 
     assert it.view().keys[-1] == ("PageDown", "undo the changes")
     press(it, "pagedown")
@@ -1211,3 +1208,13 @@ def test_in_the_lecture_the_heartbeats_restart_all_timers() -> None:
 
     assert len(changes_ms) == 4
     assert -10 not in changes_ms  # The heartbeats need 10 ms.
+
+
+def test_the_frame_of_a_rule_holds_its_reason_and_no_label_covers_it() -> None:
+    it = at_step(11, 1)
+    it.player.go_to_end()
+
+    shapes = {shape.key: shape for shape in LectureDrawing(DARK).frame(it.view()).moving}
+
+    assert "title modified" not in shapes
+    assert shapes["reason"].y < shapes["title frame"].y + shapes["title frame"].height

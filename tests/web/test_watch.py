@@ -433,7 +433,7 @@ def test_the_first_click_in_a_presented_scenario_goes_to_the_second_step():
     assert "step=2" in reader.now["address"]
 
 
-@pytest.mark.parametrize("address", ["lecture?scene=11&step=12", "scenario/figure-8?without=1"])
+@pytest.mark.parametrize("address", ["lecture?scene=11&step=11", "scenario/figure-8?without=1"])
 def test_a_presented_run_with_a_broken_rule_has_a_label(address):
     assert "modified Raft: a rule is off" in Reader(f"#/present/{address}").view.text
 
