@@ -95,6 +95,12 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
     return True
 
 
+def comes_too_late(screen: LearnScreen, key: str | None) -> bool:
+    """Return whether the learner wants to change the cluster of a task, although the try has ended."""
+    has_ended = screen.play.step.is_task and screen.play.verdict is not None and not screen.controls.allowed
+    return has_ended and screen.controls.can_reset and any(it.key == key for it in CLUSTER_KEYS.values())
+
+
 def label_of(screen: LearnScreen, action: str) -> str | None:
     """Return the label of a key in the last line, "" for the default label, or None to hide the key."""
     play = screen.play

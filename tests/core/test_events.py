@@ -274,7 +274,10 @@ FAULTS = [
         e.ParameterSet(NOW_US, None, None, None, "disk_fsync_us", 4),  # from now on, n2 has a disk that needs time
         {"parameters": Parameters(snapshot_count=9, disk_fsync_us=4), "n2.disk": Disk(0, None, 0)},
     ),
-    (at_n1(e.NodeCrashed), {**FORGETS, "n1.status": CRASHED, "n1.crashes": 2, "n1.committed_at_crash": 4, "n1.highest_at_crash": 4}),
+    (
+        at_n1(e.NodeCrashed),
+        {**FORGETS, "n1.status": CRASHED, "n1.crashes": 2, "n1.committed_at_crash": 4, "n1.highest_at_crash": 4},
+    ),
     (
         at_n1(e.NodeCrashed, 4, 2, "n3", OLD, 1, True),
         {

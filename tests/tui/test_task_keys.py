@@ -133,3 +133,10 @@ async def test_enter_offers_space_if_the_simulation_waits() -> None:
 
 def test_code_inside_bold_text_loses_its_backticks() -> None:
     assert "".join(it.text for it in prose("**a `x` b**")[0]) == "a x b"
+
+
+async def test_after_the_end_of_a_try_a_key_says_how_to_act_again() -> None:
+    async with showing(lambda: screen_at("partial-partitions", 2)) as (app, pilot):
+        await pilot.press("c", "2", "n", "r")
+
+        assert "This try has ended." in words_in(app, "#text")
