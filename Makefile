@@ -13,11 +13,10 @@ unexport PYTHONDONTWRITEBYTECODE
 # Each of these folders gets its own process, and the longest ones start first. This is faster than `pytest -n`,
 # because only one process imports a folder's tests and fills their caches. Tests often wait, so 3 jobs fit on 2 cores.
 JOBS ?= 3
-LONG := tests/tui tests/session tests/web
-SHORT := tests/lab tests/cli tests/diagnose tests/importers tests/explore tests/scene
+FOLDERS := $(addprefix tests/,tui session web lab diagnose cli importers explore scene)
 pytest = report=$$($(BIN)/pytest --timeout 300 $(1) 2>&1); status=$$?; printf '%s\n' "$@:" "$$report"; exit $$status
 
-.PHONY: run test types $(LONG) $(SHORT) other-tests site soak bench format clean
+.PHONY: run test types $(FOLDERS) other-tests site soak bench format clean
 .DEFAULT_GOAL := run
 
 run: $(VENV)/.installed
@@ -27,17 +26,17 @@ test: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
-	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) $(LONG) other-tests types $(SHORT)
+	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) other-tests $(FOLDERS) types
 	@echo 'All checks have passed.'
 
 types: $(VENV)/.installed-dev
 	$(BIN)/mypy --strict raftlab
 
-$(LONG) $(SHORT): $(VENV)/.installed-dev
+$(FOLDERS): $(VENV)/.installed-dev
 	@$(call pytest,$@)
 
 other-tests: $(VENV)/.installed-dev
-	@$(call pytest,$(addprefix --ignore=,$(LONG) $(SHORT)))
+	@$(call pytest,$(addprefix --ignore=,$(FOLDERS)))
 
 site: $(VENV)/.installed
 	@$(BIN)/python -c 'import playwright' 2>/dev/null || $(INSTALL) --editable '.[site]'
