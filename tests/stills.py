@@ -133,8 +133,9 @@ def still_of(app):
         if text == "\n":
             x, y = 0, y + 18
         elif not is_control:
-            ink = style.color.get_truecolor() if style and style.color else DARK.ink
-            ground = style.bgcolor.get_truecolor() if style and style.bgcolor else DARK.ground
+            ink = style.color.get_truecolor() if style and style.color and not style.color.is_default else DARK.ink
+            paper = style and style.bgcolor
+            ground = paper.get_truecolor() if paper and not paper.is_default else DARK.ground
             if style and style.reverse:
                 ink, ground = ground, ink
             image.paste(ground, (x, y, x + 9 * cell_len(text), y + 18))
