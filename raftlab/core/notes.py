@@ -46,6 +46,12 @@ LATE_ANSWER: Final = NoteForm(
 ADDRESS_UPDATED: Final = NoteForm(
     "updated member (updated-remote-peer-id: {peer}, updated-remote-peer-urls: [{urls}])"  # not translated
 )
+WRONG_ID: Final = NoteForm(
+    "warning: ignored streaming request; ID mismatch (remote-peer-id-stream-handler: {owner}, "  # not translated
+    "remote-peer-id-header: {expected}, {more_fields})",
+    "error: streaming request ignored (ID mismatch got {expected} want {owner})",  # not translated
+)
+"""These are etcd's own words. The process has the ID of `owner`."""
 SECOND_PROCESS: Final = NoteForm("a second process starts with the same ID")  # not translated
 SECOND_PROCESS_STOPS: Final = NoteForm("the second process stops (error: {error})")  # not translated
 NO_ANSWER_TO_POLL: Final = NoteForm(

@@ -284,7 +284,7 @@ async def test_a_foreign_trace_shows_its_places_and_cant_be_changed() -> None:
         assert isinstance(app.screen, DebugScreen)
         await pilot.press("e", "e")
 
-        assert "lines skipped" in words_in(app, "#title")
+        assert "lines skipped, most" in words_in(app, "#title")
         assert ".log:" in words_in(app, "#scene")
         await pilot.press("w")
         assert isinstance(app.screen, DebugScreen)

@@ -14,3 +14,15 @@ def test_a_node_that_logs_a_new_address_does_not_seem_to_have_changed_it() -> No
     text = "updated member (updated-remote-peer-id: n2, updated-remote-peer-urls: [http://x:1])"
 
     assert _noted(SourceNoted(1, "n3", None, None, text)) == "n3 learns that the address of n2 is now http://x:1"
+
+
+def test_an_id_mismatch_says_which_id_was_expected() -> None:
+    fields = "remote-peer-id-stream-handler: n3, remote-peer-id-header: n2, remote-peer-id-from: n1, cluster-id: 9a"
+    texts = (
+        f"warning: ignored streaming request; ID mismatch ({fields})",
+        "error: streaming request ignored (ID mismatch got n2 want n3)",
+    )
+
+    said = {_noted(SourceNoted(1, "n2", None, None, it)) for it in texts}
+
+    assert said == {"A process has n3's ID, so it refuses a connection meant for n2"}

@@ -9,7 +9,7 @@ from raftlab.language import tr
 SPLIT: Final = tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader.")
 DOUBTFUL: Final = tr(
     "The last known leader is {doubtful_leader}. "
-    "raftlab can't tell whether {doubtful_leader} still has a majority at the end."
+    "Some node IDs were mixed up, so raftlab can't tell whether {doubtful_leader} still has a majority at the end."
 )
 SENTENCES: Final = (
     tr(

@@ -93,9 +93,10 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     writers = {it.node for it in wrong_ids}
     mixed_up = writers.union(it.peer for it in wrong_ids) if writers.intersection(nodes) else set()
     down, doubtful_leader = stopped, ""
-    if mixed_up and any(it.node == it.logged.owner for it in wrong_ids):  # The owner's stop can be the copy's stop.
+    shares_lines = bool(mixed_up) and any(it.node == it.logged.owner for it in wrong_ids)
+    if shares_lines:  # The owner's stop can be the copy's stop.
         down = sorted(set(stopped).difference(mixed_up).union(_stopped_copy(history)))
-    if mixed_up and leader and (len(writers) > 1 or leader.node in mixed_up):
+    if leader and (leader.node in mixed_up or (shares_lines and len(writers) > 1)):
         doubtful_leader, leader = leader.node, None
 
     # One or two failed elections are normal, unless there is no leader and the candidate can reach too few voters.

@@ -184,10 +184,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   swapped:
     - text: "Don't delete any data, and don't remove a node. Check the mounts and `--data-dir` of {nodes}, and whether somebody has moved their files."
       reason: Writes can work for a while. But a node can crash when it gets a message that was meant for the other node. If you can, stop the clients until the repair is done.
+    - text: Find out which node owns each data directory.
+      command: |-
+        etcdctl --endpoints=EACH_NODE endpoint status -w table
+        etcdctl member list -w table
+      reason: The first table shows the ID that each running process has read from its data directory. Find this ID in the second table. The column `PEER ADDRS` shows the owner's address. Ignore the names and client URLs there, because they can be swapped too.
     - text: "{?are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
       risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."
     - text: "{?!are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
       risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
+    - text: Print both tables again. Each node must now answer with the ID that belongs to its address in `PEER ADDRS`.
   second-process:
     - text: "{?error}The second process has stopped. Don't start it again with this data, and don't remove {node}."
       reason: "Perhaps this process is another node with a copy of {node}'s data. Then give that node its own data back. If its own data is gone, you must replace that node."

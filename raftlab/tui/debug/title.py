@@ -19,12 +19,13 @@ if TYPE_CHECKING:
 def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | None, follow_words: str) -> None:
     """Show the title, warnings about the trace, the number of broken rules so far, and the current position."""
     timeline, header = view.timeline, view.timeline.header
-    notes = (follow_words, clock_note(header), _skipped_note(header), timeline.cut_short and tr("cut short"))
     broken = len(opened.broken_until(view.position)) if opened and opened.broken else 0
     alarm = (
         tr_count("{count} broken rule", "{count} broken rules", broken) if broken else "",
         str(timeline.failure) if timeline.failure else "",
     )
+    skipped = _skipped_note(header, has_room=not any(alarm))
+    notes = (follow_words, clock_note(header), timeline.cut_short and tr("cut short"), skipped)
     right = (
         tr("event {position:,} of 0–{last:,}", position=view.position, last=len(timeline) - 1)
         if view.position >= 0
@@ -34,12 +35,19 @@ def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | No
     line.show(title, join(notes), right, join(alarm), label)
 
 
-def _skipped_note(header: TraceHeader) -> str:
+def _skipped_note(header: TraceHeader, *, has_room: bool) -> str:
     """Return how many lines gave no event. For a recording, count only the lines that the recorder didn't write."""
     if header.is_own_raft:
         from raftlab.importers.own_raft.lines import OTHER_OUTPUT  # Other traces open faster without the importers.
 
         count = header.skipped.get(OTHER_OUTPUT, 0)
         return tr_count("{count:,} line of other output", "{count:,} lines of other output", count) if count else ""
-    count = sum(header.skipped.values())
-    return tr_count("{count:,} line skipped", "{count:,} lines skipped", count) if count else ""
+    if not (count := sum(header.skipped.values())):
+        return ""
+    from raftlab.importers.text_log import INCOMPLETE, NO_TIME, NOT_RAFT, UNKNOWN_FORM
+
+    if unread := sum(header.skipped.get(it, 0) for it in (INCOMPLETE, NO_TIME, UNKNOWN_FORM)):  # These can hide events.
+        return tr_count("{count:,} unreadable line", "{count:,} unreadable lines", unread)
+    if has_room and 1 < count < 2 * header.skipped.get(NOT_RAFT, 0):
+        return tr("{count:,} lines skipped, most not about Raft", count=count)
+    return tr_count("{count:,} line skipped", "{count:,} lines skipped", count)

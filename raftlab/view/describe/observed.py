@@ -80,6 +80,8 @@ def _noted(event: e.SourceNoted) -> str:
         return tr("{node} ignores {voter}'s answer: {node} is already in a higher term", node=event.node, voter=voter)
     if event.node and (update := notes.ADDRESS_UPDATED.read(event.text)):
         return tr("{node} learns that the address of {peer} is now {urls}", node=event.node, **update)
+    if ids := notes.WRONG_ID.read(event.text):
+        return tr("A process has {owner}'s ID, so it refuses a connection meant for {expected}", **ids)
     if event.text.startswith(_SLOW_REQUESTS) and (took_us := logged_duration(event.text)):
         return tr("{node} spends {duration} on a request", node=event.node, duration=span(took_us))
     if event.node and event.text:
