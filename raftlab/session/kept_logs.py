@@ -10,7 +10,6 @@ raftlab has read from it. Then raftlab doesn't know where the file's lines belon
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import tempfile
 import weakref
@@ -34,7 +33,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
 _PIECE: Final = 1 << 20
-_TIME: Final = re.compile(rb"\d:\d\d:\d\d|\d{10}\.\d")
 _TEXT_TEST_BYTES: Final = 64
 """A file counts as binary if it has a zero byte among this many bytes, after the zeros at its beginning."""
 _TAIL_BYTES: Final = 4096
@@ -219,6 +217,25 @@ def _is_plain_text(path: Path) -> bool:
     return False
 
 
+def _old_start(piece: bytes, old_lines: dict[int, bool]) -> tuple[int, bool]:
+    """Return how many bytes at the start of `piece` are old lines or zeros, and whether `piece` has a new line.
+
+    A node can write the same line again. So repeated lines count as old only if they end with the last line of a copy,
+    or if they fill a whole piece. In all other cases, showing a line twice is better than losing it.
+    """
+    start = old_bytes = len(piece) - len(piece.lstrip(b"\0"))
+    while end := piece.find(b"\n", start) + 1:
+        is_last_of_copy = old_lines.get(hash(piece[start:end]))
+        if is_last_of_copy is None:
+            return old_bytes, True
+        if is_last_of_copy:
+            old_bytes = end
+        start = end
+    if len(piece) == _PIECE:
+        return start, start == 0  # Don't wait for ever for the end of a huge line.
+    return old_bytes, False
+
+
 class _Copy:
     """Appends the new lines of the file `log` to the file `path`.
 
@@ -258,11 +275,12 @@ class _Copy:
         if file.read(len(self._tail)) != self._tail:
             self._start_again()
         while piece := file.read(_PIECE):
-            old_bytes = self._pass_old_lines(piece) if self._old_lines else 0
-            if not self._old_lines:
-                self._append(piece)
+            old_bytes, has_news = _old_start(piece, self._old_lines) if self._old_lines else (0, True)
+            if has_news:
+                self._append(piece[old_bytes:])
+                self._old_lines = {}
             elif not (piece := piece[:old_bytes]):
-                return  # Read an incomplete last line again later.
+                return  # Only a later line can show whether the rest is old. So read the rest again next time.
             self._offset, self._tail = self._offset + len(piece), (self._tail + piece[-_TAIL_BYTES:])[-_TAIL_BYTES:]
             file.seek(self._offset)
 
@@ -273,31 +291,6 @@ class _Copy:
         if self._tail and not self._tail.endswith((b"\n", b"\0")):
             self._append(b"\n")
         self._offset, self._tail = self._file.seek(0), b""
-
-    def _pass_old_lines(self, piece: bytes) -> int:
-        """Return how many bytes at the start of `piece` are old lines or zeros. If none are, clear `_old_lines`.
-
-        A node can begin each file with the same lines. So if a new line follows, repeated lines are old only up to the
-        last line of a copy. This could be better, because such a beginning is lost if `piece` has nothing else.
-        A repeated line with a time is old. A few unknown lines among such lines are edited lines, so they are old too.
-        """
-        start = old_bytes = len(piece) - len(piece.lstrip(b"\0"))
-        unknown = 0
-        while end := piece.find(b"\n", start) + 1:
-            line = piece[start:end]
-            if hash(line) not in self._old_lines:
-                unknown += 1
-            elif _TIME.search(line) or (self._old_lines[hash(line)] and not unknown):
-                unknown = max(0, unknown - 1)  # Each old line excuses one unknown line.
-                old_bytes = old_bytes if unknown else end
-            start = end
-        if unknown:
-            if not old_bytes:
-                self._old_lines = {}
-            return old_bytes
-        if not start and len(piece) == _PIECE:
-            self._old_lines = {}  # Don't wait for ever for the end of a huge line.
-        return start
 
     def _append(self, data: bytes) -> None:
         size = self.path.stat().st_size

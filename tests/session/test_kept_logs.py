@@ -48,29 +48,13 @@ def test_a_rotation_loses_no_new_line_and_repeats_no_old_line(
         assert copy.read_text().split() == f"start one two {added}".split()
 
 
-@pytest.mark.parametrize("piece_bytes", [64, 1000])
-@pytest.mark.parametrize("changed", range(9))
-def test_a_file_with_a_changed_line_repeats_no_old_line(
-    changed: int, piece_bytes: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("raftlab.session.kept_logs._PIECE", piece_bytes)
-    old = [f"10:00:0{second}" for second in range(9)]
-    new = [*old[:changed], "changed", *old[changed + 1 :], "new"]
+@pytest.mark.parametrize("polls", [["panic", "panic 10:05:00"], ["leads 10:00:01 10:00:02"]])
+def test_a_new_file_loses_no_line_that_only_looks_old(polls: list[str], tmp_path: Path) -> None:
+    log, old = tmp_path / "n1.log", "10:00:00 panic 10:00:01"
 
-    added = ["changed", "new"] if changed == 8 else ["new"]  # A changed last line looks like a new line.
-    assert copy_after(tmp_path, " ".join(old), " ".join(new)) == old + added
-
-
-def test_a_second_crash_with_the_same_stack_is_new(tmp_path: Path) -> None:
-    crashes = "10:00:01 panic in main", "10:00:02 panic in main"
-
-    assert copy_after(tmp_path, *crashes) == " ".join(crashes).split()
-
-
-def copy_after(folder: Path, *contents: str) -> list[str]:
-    log = folder / "n1.log"
     with closing(KeptLogs([log], "etcd")) as kept:
-        for words in contents:
+        for words in (old, *polls):
             write(log, words)
             kept.catch_up([log])
-        return kept.copies()[log].read_text().split()
+
+        assert kept.copies()[log].read_text().split() == f"{old} {polls[-1]}".split()
