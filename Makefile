@@ -76,15 +76,16 @@ $(VENV)/.installed: pyproject.toml | $(BIN)/python
 	@touch $@
 
 # uv installs the tools much faster than pip. But uv ignores pip's settings, so pip stays if you have a mirror.
+WITH_UV := $(INSTALL) uv && $(BIN)/uv pip install --quiet --python $(BIN)/python --editable '.[dev]'
+WITH_PIP := $(INSTALL) --no-compile --editable '.[dev]'
 $(VENV)/.installed-dev: pyproject.toml | $(BIN)/python
-	{ ! $(BIN)/python -m pip config list | grep -qE '\.(index-url|no-index)' && $(INSTALL) uv && \
-	  $(BIN)/uv pip install --quiet --python $(BIN)/python --editable '.[dev]'; } || $(INSTALL) --no-compile --editable '.[dev]'
+	if $(BIN)/python -m pip config list | grep -qE '\.(index-url|no-index)'; then $(WITH_PIP); else $(WITH_UV) || $(WITH_PIP); fi
 	@touch $@ $(VENV)/.installed
 
 # A shim of a version manager may be on PATH and still not run, so each candidate is asked rather than looked up.
 # Debian's python3 may come without ensurepip: then virtualenv is tried, and else the person is told what to install.
 $(BIN)/python:
-	@for python in $(PYTHON) python3.14 python3.13 python3.12 python3.11 python3 python; do \
+	@for python in $(or $(PYTHON),python3.14 python3.13 python3.12 python3.11 python3 python); do \
 	  "$$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || continue; \
 	  echo "making $(VENV) with $$("$$python" --version)"; \
 	  "$$python" -m venv $(VENV) >/dev/null 2>&1 && "$(BIN)/python" -m pip --version >/dev/null 2>&1 && exit 0; \

@@ -126,7 +126,9 @@ def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
     if known.ending.enough and any(it.kind in kinds_with("forces-out") for it in findings):
         down = sorted({*down, *stopped_by_removal(history), *down_when_forced_out(history)})
     listed = {original_name(node) for it in history.all("voters") for node in it.members}
-    return [it for it in down if original_name(it) in listed] if known.ending.leader in listed else down
+    if known.ending.leader not in listed:
+        return down  # Without the leader, the logged lists can be incomplete. So they don't prove who never joined.
+    return [it for it in down if original_name(it) in listed]
 
 
 def _quiet_majority(known: Evidence) -> str:

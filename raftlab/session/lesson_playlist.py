@@ -34,11 +34,6 @@ class Playlist(Struct):
     coming: list[ListedBeat] = []
     held_back: list[ListedBeat] | None = None
 
-    @property
-    def plays_ahead(self) -> bool:
-        """Return whether a beat of the copies is playing. The lesson's clusters must catch up with such a beat."""
-        return self.is_ahead and self.now is not None
-
     def add(self, cluster: int, show: Show, *, skips_lost_elections: bool) -> None:
         """Add a cluster's beats, in the order of time. If the beats are ahead, skip those in which nothing happens.
 

@@ -234,7 +234,7 @@ class LessonShow:
             if not self.players[self.front].show.is_inside_step(playlist.now.beat):
                 break
             self._next()
-        if playlist.is_ahead and playlist.now is not None:
+        if playlist.is_ahead and playlist.now:
             self._catch_up()
             self._from = [lane.position for lane in self.play.session.lanes]
             # The learner's command will act on the state after this beat, so the picture must show that state.
@@ -329,7 +329,7 @@ class LessonShow:
     def _next(self) -> None:
         """Begin the next beat, or end the animation."""
         playlist = self._playlist
-        if playlist.plays_ahead:
+        if playlist.is_ahead and playlist.now:
             self._catch_up()
             if self.play.verdict is not None:  # Show the beats up to the verdict, and drop the later beats.
                 playlist.end_at(self.play.session.now_us)
@@ -364,7 +364,7 @@ class LessonShow:
 
     def _end(self) -> None:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `_AFTER_US`)."""
-        if self._playlist.plays_ahead and self.play.verdict is None and not self.stops_early:
+        if self._playlist.is_ahead and self._playlist.now and self.play.verdict is None and not self.stops_early:
             self.play.let_pass(_AFTER_US)
             if self.play.verdict is None:
                 self._replace_outdated_pictures()

@@ -44,6 +44,7 @@ def _refusal(term: int, index: int, arrival: Fact | None) -> m.AppendEntriesRepl
         return m.AppendEntriesReply(term, rejected_index=index)
     line = RefusalArrival(*arrival.args)
     hint_index, hint_term = int(line.hint_index), int(line.hint_term or 0)
+    # Since etcd 3.5, the hint names an entry with its term. Before, it was the follower's last index, without a term.
     first = hint_index if line.hint_term else min(index, hint_index + 1)
     return m.AppendEntriesReply(term, rejected_index=index, conflict_term=hint_term, conflict_index=first)
 
