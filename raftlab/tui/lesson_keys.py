@@ -124,8 +124,8 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         if screen.show.moving:
             return tr_as("key", "stop")
         return tr_as("key", "play") if screen.show.is_playing or play.step.plays_by_itself else tr_as("key", "wait")
-    if action == "do('reset')" and screen.controls.has_failed:
-        return None
+    if screen.controls.has_failed and action in ("do('reset')", "enter"):  # Both keys work, but the texts name `t`.
+        return None if action == "enter" else screen.controls.enter_words
     if action == "do('reset')" and not play.step.is_task:
         return tr("watch again")
     if action != "enter":
