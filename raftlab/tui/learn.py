@@ -275,7 +275,7 @@ class LearnScreen(Acting):
             event.stop()
             self.action_board(name)
         elif self.is_active and comes_too_late(self, event.character):
-            self.refused(tr("This try has ended. Press `t` to start the step again."))
+            self.refused(tr("The simulation has stopped. If you want to try something else, press `t`."))
 
     def action_board(self, name: str) -> None:
         """Pass the key `name` to the lesson's board. If the board needs more input, ask the learner first."""

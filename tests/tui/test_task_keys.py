@@ -139,4 +139,4 @@ async def test_after_the_end_of_a_try_a_key_says_how_to_act_again() -> None:
     async with showing(lambda: screen_at("partial-partitions", 2)) as (app, pilot):
         await pilot.press("c", "2", "n", "r")
 
-        assert "This try has ended." in words_in(app, "#text")
+        assert "The simulation has stopped." in words_in(app, "#text")
