@@ -204,7 +204,7 @@ def _print_text(found: dict[str, Any], opened: Opened) -> None:
         rows.append([name, status, role, *values, last, _log_start(node) + entries])
     say(*table(rows))
     if any(node.get("last_index") or node.get("log") for node in found["nodes"].values()):
-        say(tr("`7:2` means entry 7 from term 2. A `c` after it marks a membership change, and an `n` an empty entry."))
+        say(tr("`7:2` means entry 7 from term 2. `7:2c` is a membership change, and `7:2n` is an empty entry."))
     if any("last_index" not in node for node in found["nodes"].values()):
         say(tr("The table has only the values and entries that the files show."))
     if "config" in found:

@@ -182,7 +182,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   pause: *on-purpose
   cut: *on-purpose
   swapped:
-    - text: "Don't delete any data, and don't remove a node. Check the mounts and `--data-dir` of {nodes}, and whether somebody has moved their files."
+    - text: "Don't delete any data, and don't remove a node. Check the mounts and `--data-dir` of {nodes}. Also check whether somebody has moved their files."
       reason: Writes can work for a while. But a node can crash when it gets a message that was meant for the other node. If you can, stop the clients until the repair is done.
     - text: Find out which node owns each data directory.
       command: |-
@@ -288,7 +288,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
         reason: &after-force "Remove `--force-new-cluster` before you start this node again."
-        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. The node also deletes each entry whose commit it hasn't seen."
+        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. The node keeps an entry only if it knows that the entry is committed."
       - <<: *one-survivor
         text: "{?cannot_commit}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         is_fallback: false
