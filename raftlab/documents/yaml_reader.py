@@ -177,8 +177,10 @@ class Reader:
 
     def all_pairs(self) -> list[tuple[str, Reader]]:
         """Return each key with its Reader, even a repeated key. Use this for the files of other programs."""
-        pairs = self._node.value if self.is_mapping else []
-        words = [(key.value, value) for key, value in pairs if isinstance(key, yaml.ScalarNode)]
+        if not self.is_mapping:
+            self.pairs()  # This records the mistake.
+            self.stop_if_wrong()
+        words = [(key.value, value) for key, value in self._node.value if isinstance(key, yaml.ScalarNode)]
         return [(name, Reader(self._document, value, name)) for name, value in words]
 
     def fields(self, required: Collection[str], optional: Collection[str] = ()) -> dict[str, Reader]:

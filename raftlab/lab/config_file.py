@@ -172,7 +172,11 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
             ),
             file=file,
         )
-    for key, outer in Document(text, file, Located).reader().all_pairs():
+    pairs = Document(text, file, Located).reader().all_pairs()
+    last = dict(pairs)
+    for key, outer in pairs:
+        if key in _GROUPS and (outer.is_null or outer is not last[key]):
+            continue  # Of two sections with the same name, etcd reads only the last one.
         for name, reader in outer.all_pairs() if key in _GROUPS else [(key, outer)]:
             flag = _GROUPS[key] + name.replace("allowed-", "cert-allowed-") if key in _GROUPS else name
             value = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()

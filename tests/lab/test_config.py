@@ -9,6 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.core.errors import Located
 from raftlab.lab.config_check import check
 from raftlab.lab.config_file import ConfigFile, read_config
 
@@ -131,3 +132,14 @@ def test_the_last_of_two_equal_yaml_keys_counts_as_in_etcd() -> None:
     twice = read_config("heartbeat-interval: 100\nheartbeat-interval: 900\n", "a.yaml")
 
     assert (twice.number("heartbeat-interval"), len(twice.lines)) == (900, 2)
+
+
+def test_only_the_last_of_two_equal_yaml_sections_counts() -> None:
+    twice = read_config("peer-transport-security: {cert-file: a}\npeer-transport-security: {key-file: b}\n", "a.yaml")
+
+    assert [it.flag for it in twice.lines] == ["peer-key-file"]
+
+
+def test_a_yaml_section_must_have_keys() -> None:
+    with pytest.raises(Located, match="must have keys"):
+        read_config("peer-transport-security:\nclient-transport-security: true\n", "a.yaml")

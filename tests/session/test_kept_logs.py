@@ -58,3 +58,19 @@ def test_a_new_file_loses_no_line_that_only_looks_old(polls: list[str], tmp_path
             kept.catch_up([log])
 
         assert kept.copies()[log].read_text().split() == f"{old} {polls[-1]}".split()
+
+
+@pytest.mark.parametrize(
+    ("polls", "added"),
+    [(["new", "new three"], "new three"), (["one two three new"], "new"), (["very-long-line"], "very-long-line")],
+)
+def test_a_rotated_file_can_have_many_pieces(polls: list[str], added: str, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("raftlab.session.kept_logs._PIECE", 8)
+    log, old = tmp_path / "n1.log", "start one two three"
+
+    with closing(KeptLogs([log], "etcd")) as kept:
+        for words in (old, *polls):
+            write(log, words)
+            kept.catch_up([log])
+
+        assert kept.copies()[log].read_text().split() == f"{old} {added}".split()

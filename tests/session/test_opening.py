@@ -253,6 +253,13 @@ def test_a_lecture_has_scenes_and_a_short_one_fewer(tmp_path: Path) -> None:
     assert twice.without.begin().lane.timeline.header.modified == ("count-vote-twice",)
 
 
+def test_a_scene_without_beats_is_a_mistake(tmp_path: Path) -> None:
+    (tmp_path / "lecture.yaml").write_text("{title: t, scenes: [{title: a, scenario: leader-crash, beats: []}]}")
+
+    with pytest.raises(ScenarioError, match="at least one beat"):
+        lecture_parts(tmp_path / "lecture.yaml")
+
+
 # -- moments ------------------------------------------------------------------------------------------------------
 
 

@@ -25,7 +25,7 @@ def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | No
         str(timeline.failure) if timeline.failure else "",
     )
     skipped = _skipped_note(header, has_room=not any(alarm))
-    notes = (follow_words, clock_note(header), timeline.cut_short and tr("cut short"), skipped)
+    notes = (follow_words, clock_note(header), timeline.cut_short and tr("end of file missing"), skipped)
     right = (
         tr("event {position:,} of 0–{last:,}", position=view.position, last=len(timeline) - 1)
         if view.position >= 0
