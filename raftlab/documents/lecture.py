@@ -92,8 +92,6 @@ def _part(item: Reader) -> LecturePart:
         item.wrong(tr("a scene needs the key `scenario` or the key `trace`, but not both"))
     if "beats_without" in fields and "without" not in fields:
         item.wrong(tr("`beats_without` needs the key `without`. Add this key, and name the rule to turn off"))
-    if "beats" in fields and fields["beats"].is_list and not fields["beats"].items():
-        fields["beats"].wrong(tr("a scene needs at least one beat. Add a beat to this list"))
     words: dict[str, str] = {key: fields[key].text() for key in ("scenario", "trace", "without") if key in fields}
     translated = ("title", "rule", "notes", "long_notes", "before_buyer")
     words |= {key: tr(fields[key].text()) for key in translated if key in fields}

@@ -375,7 +375,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
             ["a stores entry 2 from term 1 again"],
             "doesn't delete",
         ),
-        (f"{SECOND}; b log=12; c log=22", ["b and c both have term 2 at index 2"], "twice|again"),
+        (f"{SECOND}; b log=12; c log=22", ["b and c both have entry 2 from term 2"], "twice|again"),
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=1", ["c deletes entry 2"], "snapshot"),
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=2", ["the field `first`"], "`boot`"),
         (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder again"], "`boot`"),

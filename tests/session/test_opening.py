@@ -254,10 +254,12 @@ def test_a_lecture_has_scenes_and_a_short_one_fewer(tmp_path: Path) -> None:
 
 
 def test_a_scene_without_beats_is_a_mistake(tmp_path: Path) -> None:
-    (tmp_path / "lecture.yaml").write_text("{title: t, scenes: [{title: a, scenario: leader-crash, beats: []}]}")
+    (tmp_path / "lecture.yaml").write_text(
+        "{title: t, scenes: [{title: a, scenario: leader-crash, beats: [{skip: all}]}]}"
+    )
 
     with pytest.raises(ScenarioError, match="at least one beat"):
-        lecture_parts(tmp_path / "lecture.yaml")
+        lecture_parts(tmp_path / "lecture.yaml")[0].begin()
 
 
 # -- moments ------------------------------------------------------------------------------------------------------

@@ -61,7 +61,7 @@ def paint_log(painting: Painting, row: Row) -> None:
     if columns and row.snapshot >= columns[0]:
         _snapshot(painting, row, y, palette)
     elif columns and row.log and row.log[-1].index < columns[0]:
-        end = tr("ends at {index}", index=row.log[-1].index)
+        end = tr("log ends at {index}", index=row.log[-1].index)
         canvas.text(places.log_x, y, end if places.log_x + cells(end) <= places.width else "…", muted)
     _deleted(painting, row, palette)
 

@@ -8,7 +8,9 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
+from raftlab.core.errors import ScenarioError
 from raftlab.core.origin import RANDOM_RUN
+from raftlab.language import tr
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.reach import has_majority
@@ -71,12 +73,14 @@ def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:
     """Return a story that has only the beats that the author lists in `lines`.
 
     Raises:
-        ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
+        ScenarioError: The lines give no beat, a line names a beat that doesn't exist, or its `check` is false.
     """
     observed = find_beats(timeline, 0, len(timeline))
     end = observed.end
     last = Beat("stays", end, timeline.time_of(end), weight=ALWAYS, draft=Draft(status(observed.cluster)))
-    return _story_of(follow([*observed.beats, last], lines, timeline), observed, timeline, 0, lines)
+    if not (beats := follow([*observed.beats, last], lines, timeline)):
+        raise ScenarioError(tr("a scene needs at least one beat. Add a beat with `see` or `at` to its `beats`"))
+    return _story_of(beats, observed, timeline, 0, lines)
 
 
 def tell(

@@ -98,7 +98,7 @@ class Commits:
         if sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size:
             words = stored(
                 "{node} commits this entry before it commits an entry from its own term {term}. This time the "
-                "commit is safe, because all nodes have the entry.",
+                "commit is safe, because all nodes have the entry. If your code doesn't check that, it has a bug.",
                 node=node,
                 term=leader.term,
             )

@@ -171,7 +171,7 @@ class Logs:
                 )
             else:
                 headline = stored(
-                    "{first} and {node} both have term {term} at index {index}, but their earlier entries differ.",
+                    "{first} and {node} both have entry {index} from term {term}, but their earlier entries differ.",
                     first=first.state.node,
                     **values,
                 )
