@@ -154,6 +154,6 @@ def _snapshot(painting: Painting, row: Row, y: int, palette: Palette) -> None:
     term = row.snapshot_term
     width, text = count * places.entry_width - 1, snapshot_text(row.snapshot)
     if row.shows_snapshot_term:
-        text = tr("term {term}", term=term)
-        text = text if cells(text) <= width else str(term)
+        texts = (tr("last term: {term}", term=term), tr("term {term}", term=term))
+        text = next((it for it in texts if cells(it) <= width), str(term))
     paint_snapshot(painting, places.log_x, y, width, text, hue(term), palette)
