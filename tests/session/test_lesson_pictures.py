@@ -1349,3 +1349,9 @@ def test_an_ignored_vote_request_gets_no_answer() -> None:
     (act,) = [show.act(place) for place, it in enumerate(show.beats) if it.kind == "elect.no"]
 
     assert (act.flights, act.end.refused) == ((), ())
+
+
+def test_the_working_links_of_one_node_do_not_look_connected_to_each_other() -> None:
+    lines = CellDrawing(78, 13, DARK).draw(at("partial-partitions", 6).players[0].scene()).lines()
+
+    assert any("╰─╰─╰─╰─" in it for it in lines)

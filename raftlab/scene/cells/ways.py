@@ -148,7 +148,10 @@ def paint_links(painting: Painting) -> None:
         else:
             _add_trail(lines, _bent(*ends[one], turn, *ends[other]))
             lines |= dict.fromkeys((ends[one], ends[other]), LEFT | RIGHT)
-        if not picture.working:
+        if picture.working:  # Each link keeps its own corners. Otherwise the links of one node would seem joined.
+            for x, y in (ends[one], ends[other]):
+                signs[turn, y] = _CORNERS[(DOWN if y == top else UP) | (RIGHT if x == last else LEFT)]
+        else:
             signs[turn, (top + bottom) // 2] = "×"
             for target in (b for a, b in picture.one_way if {a, b} == {one, other}):
                 signs[ends[target]] = ">" if ends[target][0] == last else "<"

@@ -132,7 +132,7 @@ def draw_snapshot(layout: Layout, row: Row, y: float) -> list[Shape]:
     term = row.snapshot_term
     width = (last - layout.columns[0] + 1) * places.column - ENTRY_GAP
     key, x = f"{row.name} snapshot", places.log_x  # not translated
-    text = tr("term {term}", term=term) if row.shows_snapshot_term else snapshot_text(row.snapshot)
+    text = tr("last term: {term}", term=term) if row.shows_snapshot_term else snapshot_text(row.snapshot)
     size = size_to_fit(text, 36, width - 48, bold=True)
     return [
         Box(key, 1, x, y - height / 2, width, height, 12, term_colour(term)),
