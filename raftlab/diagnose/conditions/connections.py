@@ -78,8 +78,10 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
         # The node is new, and hasn't started yet.
         return start is history.first("line", case.node) and not start.term
     just_started = start and (start.term or at_us < start.at_us + _FIRST_CONNECTIONS)
-    # etcd logs "<nil>" while its first health check has no result yet.
-    wait_us = START_TIME + REPORT_DELAY if "<nil>" in sign.logged.text else _OWN_CONNECTIONS
+    # etcd logs "<nil>" while its first health check has no result yet. A JSON line then has no error.
+    # A paused node causes that JSON line too, but more than once.
+    has_no_result = "<nil>" in sign.logged.text or (len(case.signs) == 1 and not sign.logged.error)
+    wait_us = START_TIME + REPORT_DELAY if has_no_result else _OWN_CONNECTIONS
     return bool(just_started or history.first("started", sign.node, at_us - wait_us, at_us))
 
 
