@@ -55,6 +55,8 @@ def _proven_end(known: Evidence, cases: list[Case]) -> str:
     text = tr("At {time}, {nodes} <nodes:works|work> with other nodes again.")
     if cases[-1].first.name == "search":  # This node only noticed the trouble.
         text = tr("At {time}, the cluster has a leader again.")
+    elif cases[-1].kind == "swapped":
+        text = tr("At {time}, {nodes} work again, each with its own ID.")
     return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
 
 

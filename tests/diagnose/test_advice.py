@@ -40,7 +40,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "3. If you don't find all old data, stop all nodes."),
         ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
-        ("forcenew-35", "Start the other nodes with their old data. When the old cluster has a leader"),
+        ("forcenew-35", "Start the other nodes with their old data. They can start, because only"),
     ],
 )
 def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> None:

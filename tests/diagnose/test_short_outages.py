@@ -32,6 +32,7 @@ from tests.expected import check_table
 HEALTHY = "0 abc voters 10 11 12; 1 a leads 2; 1 bc follows a 2"
 HUNG = "5 a reads-eof c; 14 b asks 3; 16 b asks 4; 18 b asks 5; 29 b asks 6"
 """The follower c crashes. Later, the leader a logs nothing more."""
+SWAP = "healthy; 20 b is-taken-for c; 20 c is-taken-for b"
 RAFT = "I | raft: {node} "
 FAILS = "W | rafthttp: health check for peer {0} could not connect: "
 LINES = {
@@ -238,6 +239,8 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
             "Check that c is running.*Somebody added node d at 02:00:10",
             "Check that the other nodes",
         ),
+        (f"{SWAP}; 30 bc starts 2; 31 b leads 3; 31 ac follows b 3", "each with its own ID", "mixed up"),
+        (f"{SWAP}; 30 b starts 2; 31 b leads 3; 31 ac follows b 3", "mixed up", "each with its own ID"),
         ("healthy; 20 abc starts 2", "between 02:00:01 and 02:00:20", "or before"),
         (
             "0 abc voters 10 11 12; 5 a asks 3; 5 bc is-asked a 3; 5 bc refuses a 3; 7 b leads 4",

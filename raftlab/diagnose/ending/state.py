@@ -11,6 +11,7 @@ from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending.splits import has_rival, no_longer_leads
 from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
 from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.outcome import comeback
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
 
@@ -92,6 +93,8 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     wrong_ids = history.all("wrong-id")
     writers = {it.node for it in wrong_ids}
     mixed_up = writers.union(it.peer for it in wrong_ids) if writers.intersection(nodes) else set()
+    if all(comeback(history, it, wrong_ids[-1].at_us) for it in mixed_up):
+        mixed_up = set()  # Each of these nodes has restarted, and now works with its own ID.
     down, doubtful_leader = stopped, ""
     shares_lines = bool(mixed_up) and any(it.node == it.logged.owner for it in wrong_ids)
     if shares_lines:  # The owner's stop can be the copy's stop.

@@ -189,11 +189,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl --endpoints=EACH_NODE endpoint status -w table
         etcdctl member list -w table
       reason: The first table shows the ID that each running process has read from its data directory. Find this ID in the second table. The column `PEER ADDRS` shows the owner's address. Ignore the names and client URLs there, because they can be swapped too.
-    - text: "{?are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
+    - text: "{?are_needed}Stop {nodes}, and make a copy of each data directory. If the directories are swapped, move them back, or correct `--data-dir`. Then start each node with its own data and its own address."
       risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."
-    - text: "{?!are_needed}Stop {nodes}. Start each one with its own data directory and its own address."
+    - text: "{?!are_needed}Stop {nodes}, and make a copy of each data directory. If the directories are swapped, move them back, or correct `--data-dir`. Then start each node with its own data and its own address."
       risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
-    - text: Print both tables again. Each node must now answer with the ID that belongs to its address in `PEER ADDRS`.
+    - text: Print both tables again. For each ID, compare `ENDPOINT` in the first table with `PEER ADDRS` in the second table. Both addresses must belong to the same node.
+      reason: The two addresses aren't equal. `ENDPOINT` is the node's address for clients, and `PEER ADDRS` is its `--initial-advertise-peer-urls`.
   second-process:
     - text: "{?error}The second process has stopped. Don't start it again with this data, and don't remove {node}."
       reason: "Perhaps this process is another node with a copy of {node}'s data. Then give that node its own data back. If its own data is gone, you must replace that node."
@@ -563,13 +564,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl --endpoints={client_url} member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
-    - text: "{?only_one}{?!old_side}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
+    - text: "{?only_one}{?!old_side}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
       wipes: true
       purpose: add-node
       command: *add-again
-      reason: "The other nodes can start, because only {node}'s data says that they were removed. If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
