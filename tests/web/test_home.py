@@ -129,7 +129,7 @@ def test_the_links_to_the_lecture_say_how_long_it_takes():
 
     assert whole <= 45
     for address in ("", "watch"):
-        assert f"Lecture ({whole:g} minutes)" in Reader(address).view.text
+        assert f"Lecture ({whole:.0f} minutes)" in Reader(address).view.text
         assert f"Short version ({short:g} minutes)" in Reader(address).view.text
 
 
