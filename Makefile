@@ -11,8 +11,8 @@ INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 unexport PYTHONDONTWRITEBYTECODE
 
 # Each of these folders gets its own process, and the longest ones start first. This is faster than `pytest -n`,
-# because only one process imports a folder's tests and fills their caches. Tests often wait, so 3 jobs fit on 2 cores.
-JOBS ?= 3
+# because only one process imports a folder's tests and fills their caches. Tests often wait, so 4 jobs fit on 2 cores.
+JOBS ?= 4
 FOLDERS := $(addprefix tests/,tui session web lab diagnose cli importers explore scene)
 pytest = report=$$($(BIN)/pytest --timeout 300 $(1) 2>&1); status=$$?; printf '%s\n' "$@:" "$$report"; exit $$status
 
@@ -26,7 +26,7 @@ test: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
-	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) other-tests $(FOLDERS) types
+	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) types other-tests $(FOLDERS)
 	@echo 'All checks have passed.'
 
 types: $(VENV)/.installed-dev
