@@ -127,7 +127,7 @@ def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
         down = sorted({*down, *stopped_by_removal(history), *down_when_forced_out(history)})
     listed = {original_name(node) for it in history.all("voters") for node in it.members}
     if known.ending.leader not in listed:
-        return down  # Without the leader, the logged lists can be incomplete. So they don't prove who never joined.
+        return down  # The logged lists of voters lack the leader, so they can lack other nodes too.
     return [it for it in down if original_name(it) in listed]
 
 

@@ -84,7 +84,7 @@ class Step:
 
     @property
     def stamp(self) -> tuple[int, str, int | None]:
-        """Return the first three fields of an event. The most frequent events name them one by one, which is faster."""
+        """Return an event's time, node and cause. For speed, a few rules pass these three values directly."""
         return self.now_us, self.node.name, self.cause
 
     @property

@@ -106,7 +106,7 @@ class Network:
 
 
 def _limit(probability_ppm: int) -> int:
-    """Return the number that 20 random bits stay below with this probability."""
+    """Return a limit. A random number with 20 bits is below this limit with the given probability."""
     return ceil(probability_ppm * (_CHANCE_MASK + 1) / _MILLION)
 
 

@@ -288,7 +288,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: &force |-
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
-        reason: &after-force "Remove `--force-new-cluster` before you start this node again."
+        reason: "Remove `--force-new-cluster` before you start this node again."
         risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. The node keeps an entry only if it knows that the entry is committed."
       - <<: *one-survivor
         text: "{?cannot_commit}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
