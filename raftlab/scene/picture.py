@@ -308,6 +308,7 @@ class Picture(Struct, frozen=True):
     is_from_log_files: bool = False  # If true, a node can be down although no log line has reported this yet.
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     only_ends: bool = False
+    has_rows_only: bool = False  # If true, no bar or client will appear, so the logs can use their room.
     refused: tuple[str, ...] = ()
     late_voters: tuple[str, ...] = ()
     reasons: tuple[tuple[str, str], ...] = ()

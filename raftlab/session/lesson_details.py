@@ -73,6 +73,8 @@ def add_details(
         show.add_detail(with_commit_indices)
     elif lesson.shows_checks:  # A check would distract from the commit indices.
         show.add_detail(with_check)
+        if not show.has_bar_or_client():
+            show.add_detail(lambda act, *_: act.changed(lambda it: replace(it, has_rows_only=True)))
 
 
 @lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.

@@ -178,7 +178,7 @@ class HomeScreen(Screen[None]):
         return lines
 
     def _about(self) -> list[Line]:
-        """Return the description of the chosen lesson. On a wide screen, add a short introduction to Raft."""
+        """Return the description of the chosen lesson. Introduce Raft, too: on a narrow screen, only for lesson 1."""
         if not self._lessons:
             return []
         lesson = self._lessons[self._current]
@@ -188,7 +188,7 @@ class HomeScreen(Screen[None]):
             (Piece(lesson.problem or lesson.summary, "bad_text" if lesson.problem else "ink", BOLD),),
         ]
         if self.size.width < _WIDE:
-            return [(), *lines]
+            return [(), *prose(_RAFT), lines[1]] if self._current == 0 else [(), *lines]
         return [*prose(_RAFT), (), *lines]
 
     def show_cluster(self) -> None:

@@ -329,6 +329,10 @@ class LearnScreen(Acting):
     def changing_keys(self) -> list[Binding]:
         return first_keys(self)
 
+    def unused_symbols(self) -> list[str]:
+        """Return the symbols that the help window leaves out, because this lesson's pictures don't have them."""
+        return ["● ✎ ⚑", *(("n1  2", "┆n4  2┆", "t3 x=5", "x=6") if self.play.lesson.hides_terms else ())]
+
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         return is_possible(self, action, parameters)
 

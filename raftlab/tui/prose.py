@@ -8,7 +8,7 @@ from typing import Final
 from rich.cells import cell_len
 
 from raftlab.core.widths import WORD
-from raftlab.scene.cells import BOLD
+from raftlab.scene.cells import BOLD, Canvas
 from raftlab.tui.cells import ITALIC, REVERSE
 from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.view.markdown import blocks, spans
@@ -38,10 +38,21 @@ def marked(line: str, ink: str = "ink", attributes: int = 0) -> Line:
 class ProsePane(Pane):
     """A pane that wraps all long lines between words, even lines with several styles."""
 
+    _wanted_top: int | None = None
+
     def scroll_to_row(self, row: int) -> None:
-        """Scroll to a row after the next layout. Until then, the pane's old height could limit the scrolling."""
-        self.top = row
-        self.call_after_refresh(lambda: self.scroll_lines(row - self.top))
+        """Stay as near to a row as the pane's height allows, until the user scrolls."""
+        self._wanted_top = row
+        self.redraw()
+
+    def scroll_lines(self, rows: int) -> None:
+        self._wanted_top = None
+        super().scroll_lines(rows)
+
+    def draw(self) -> Canvas:
+        if self._wanted_top is not None:
+            self.top = self._wanted_top
+        return super().draw()
 
     def rows(self, line: Line, room: int) -> list[Line]:
         rows = flow(line, room)

@@ -258,7 +258,7 @@ def test_the_first_commit_is_told_in_three_beats_or_in_one() -> None:
 
 def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
     reasons = [beat.reason for beat in tell(show("one-way-partition").timeline, "elections").beats]
-    rule = "Each node waits a random time. The node with the shortest wait starts a new election."
+    rule = "Each node has a random timer. When one runs out, a new election starts."
 
     assert reasons.count(rule) == 1
 
@@ -269,7 +269,7 @@ def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
     assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
     assert (last.sentence, last.reason) == (
         'n5 confirms "old+new", too.',
-        "Now majorities of the old voters and of the new voters have sent a confirmation.",
+        "Now majorities of the old voters and of the new voters have confirmed it.",
     )
 
 

@@ -581,7 +581,7 @@ def test_an_election_before_lesson_4_explains_the_ring_and_names_no_timer() -> N
     show.solve()
 
     reasons = " ".join(it.reason for it in show.players[0].show.beats)
-    assert "marks a candidate" in reasons
+    assert "no crown is a candidate" in reasons
     assert "timer" not in reasons
 
 
@@ -592,7 +592,7 @@ def test_a_lesson_explains_the_ring_in_only_one_election() -> None:
 
     show.replay()
 
-    assert not any("marks a candidate" in it.reason for it in show.players[0].show.beats)
+    assert not any("no crown is a candidate" in it.reason for it in show.players[0].show.beats)
 
 
 def test_a_grey_crown_is_filled() -> None:
@@ -1202,7 +1202,7 @@ def test_an_early_lesson_says_why_a_voter_has_no_arrow() -> None:
 
     (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
 
-    assert win.reason.endswith("n2 has voted for n3, too, but this vote hasn't arrived.")
+    assert win.reason.endswith("n2's vote for n3 hasn't arrived.")
 
 
 def test_a_filled_entry_is_committed_in_lesson_1_too_and_a_label_says_who_does_not_know_it() -> None:

@@ -190,3 +190,17 @@ async def test_you_can_type_your_own_command_into_a_list_of_commands() -> None:
         await pilot.press("p", *"token=2", "enter")
 
         assert [it.text for it in app.screen.show.play.session.state().nodes["n1"].log][-1] == "token=2"
+
+
+async def test_a_log_repair_shows_all_entries_and_names_the_columns() -> None:
+    async with showing(lambda: screen_at("log-replication", 6), SMALL) as (app, _):
+        rows = [row.split() for row in words_in(app, "#cluster0").splitlines()]
+
+        assert ["node", "entry", "1", "2", "3", "4", "5"] in rows
+
+
+async def test_the_goal_stays_visible_when_an_animation_takes_lines_from_the_text() -> None:
+    async with showing(lambda: screen_at("uses", 6), SMALL) as (app, pilot):
+        await pilot.press("p", "enter")
+
+        assert "Goal:" in words_in(app, "#text")

@@ -97,6 +97,7 @@ class CellDrawing:
                 sentence, reason_x = [first, *rest], MARGIN + cells(rest[0]) + _GAP
         for y, line in enumerate(sentence):
             canvas.text(MARGIN, y, line, self.palette.ink, style=BOLD)
+        width += MARGIN  # A full line is better than a second line with one word.
         reason = _fitting(scene.reason, width, 2)
         if not roomy and not canvas.is_free(MARGIN, 2, cells(reason[-1]) + 1):
             reason = _fitting(scene.reason, width, 1)

@@ -26,14 +26,18 @@ def paint_columns(painting: Painting) -> None:
         return
     top, bottom = places.ys[0] - 1 - places.edge, places.ys[-1] + places.edge
     width = places.entry_width - 1
+    if not places.high:  # A flat node looks much like an entry.
+        painting.canvas.text(places.follower_x, top, tr("node"), palette.muted)
     for place, index in enumerate(painting.columns):
         x, lit = places.log_x + place * places.entry_width, index in (picture.lit, *picture.also_lit)
         if lit:
             painting.canvas.fill(x, top, width, bottom - top + 1, palette.lit)
         ink = palette.ink if lit else palette.muted
         title = tr("entry {index}", index=index)
-        title = title if place == 0 and cells(title) <= width else str(index)
-        painting.canvas.text(x, top, title.center(width).rstrip(), ink, style=BOLD if lit else 0)
+        room = places.entry_width if index == 1 else width  # Without a "…", the title can use the gap at its left.
+        title = title if place == 0 and cells(title) <= room else str(index)
+        title_x = x - 1 if index == 1 and cells(title) > width else x
+        painting.canvas.text(title_x, top, title.center(width).rstrip(), ink, style=BOLD if lit else 0)
         if place == 0 and index > 1:
             painting.canvas.text(x - 1, top, "…", palette.muted)
 
@@ -123,9 +127,14 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
         is_below_log = is_below and left >= places.log_x  # Below a node, the word would seem to be about this node.
         if is_below_log and painting.picture.check is None and canvas.is_free(left, y, x - left):
             canvas.text(left, y, word, palette.bad)
-        text = str(cell.term) if painting.shows_only_terms else cell.text
+        text = f"t{cell.term}" if painting.shows_only_terms else cell.text  # not translated
         canvas.text(x, y, "×", palette.bad, style=BOLD)
-        canvas.text(x + 1, y, cut(" " + text, places.entry_width - 2), palette.lines[hue(cell.term)])
+        canvas.text(
+            x + 1,
+            y,
+            cut(text if painting.shows_only_terms else " " + text, places.entry_width - 2),
+            palette.lines[hue(cell.term)],
+        )
 
 
 def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> None:

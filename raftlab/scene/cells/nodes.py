@@ -52,11 +52,25 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
         _ring(painting, row, x, y, palette)
     elif painting.picture.is_cut(row) and not painting.picture.working:
         canvas.text(x - 6, y, _CUT_LINKS[row.lost_way], palette.bad)
+    if row.is_passed_candidate and not in_front:
+        _low_ring(painting, x, y, palette)
     if row.status == "crashed" and not row.never_ran:
         # The cross must not touch the term: "×2" would look like a product.
         canvas.text(x + width - 2 if high else name_x + len(name), y - places.edge, "×", palette.bad, style=BOLD)
     elif row.status == "paused":
         canvas.text(x + width - (2 if high else 1), y - places.edge, "║", palette.ground, palette.ink)
+
+
+def _low_ring(painting: Painting, x: int, y: int, palette: Palette) -> None:
+    """Draw the outline of a candidate in the followers' column. The outline must not reach into other rows."""
+    width = painting.places.follower_width
+    for side in (x, x + width):
+        painting.canvas.text(side, y, "▎", palette.ink)
+    if painting.places.high:
+        painting.canvas.fill(x, y - 1, width, 1, palette.ground)
+        painting.canvas.fill(x, y + 1, width, 1, palette.ground)
+        painting.canvas.text(x, y - 1, "▁" * width, palette.ink)
+        painting.canvas.text(x, y + 1, "▔" * width, palette.ink)
 
 
 def _ring(painting: Painting, row: Row, x: int, y: int, palette: Palette) -> None:

@@ -160,7 +160,7 @@ def _outlook(timeline: Timeline, group: list[Election], position: int) -> str:
     if not any(is_quorum(it.config, reached(cluster, it.node)) for it in group):
         return tr("Each one has voted for itself. None is connected to enough running nodes to win.")
     if has_random_timers(timeline, group[0]):
-        return tr("Each node waits a random time. The node with the shortest wait starts a new election.")
+        return tr("Each node has a random timer. When one runs out, a new election starts.")
     return tr("Later, the candidates can ask again in a new term.")
 
 

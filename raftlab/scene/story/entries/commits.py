@@ -205,7 +205,7 @@ class NewCommits:
             entry = node.log.entry(index) if result is not UNKNOWN and result.outcome == "repeated" else None
             if entry is not None and _is_visible_repetition(entry, node.log):
                 text = tr("The log repeats {what}. The command runs only once.", what=entry_name(entry))
-                because = tr("The client sent this request several times, always with the same request number.")
+                because = tr("The client sent this request several times, with the same request number.")
                 walk.note_once(Beat("entry.twice", *walk.now, node=node.name, draft=Draft(text, because)))
 
 

@@ -34,7 +34,7 @@ class Snapshots:
             return
         draft = Draft(
             tr("{node} replaces entries 1 to {index} with a snapshot.", node=name, index=index),
-            tr("The snapshot includes the result of these entries, so the log no longer needs them."),
+            tr("The snapshot has the result of these entries, so the log no longer needs them."),
         )
         if index == 1:
             draft = Draft(tr("{node} replaces entry 1 with a snapshot.", node=name))

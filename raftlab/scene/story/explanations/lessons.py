@@ -26,8 +26,8 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
         name = win.node
         if late := uncounted_voters(timeline.state(win.position), name):
             text = tr_count(
-                "{late} has voted for {node}, too, but this vote hasn't arrived.",
-                "{late} have voted for {node}, too, but these votes haven't arrived.",
+                "{late}'s vote for {node} hasn't arrived.",
+                "The votes of {late} for {node} haven't arrived.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
             win.reason = sentences(win.reason, as_sentence(text))

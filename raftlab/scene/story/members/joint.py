@@ -53,7 +53,7 @@ class JointEntry:
     def commit(self, leader: str) -> None:
         """Add the beat for the last confirmations, which let the leader commit the entry."""
         shown = () if self._half is None else self._half.nodes
-        because = tr("Now majorities of the old voters and of the new voters have sent a confirmation.")
+        because = tr("Now majorities of the old voters and of the new voters have confirmed it.")
         # If the followers aren't enough, the leader's own fsync was the last thing that the commit needed.
         if self._leader and not self._own and not is_quorum(self._config, self._followers):
             draft = Draft(tr("{node} has saved the new list on its own disk.", node=leader), because)
