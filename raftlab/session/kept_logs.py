@@ -249,6 +249,7 @@ class _Copy:
         self._file: IO[bytes] = log.open("rb", buffering=0)
         self._offset, self._tail = 0, b""
         self._old_lines: dict[int, bool] = {}  # This has `copied_lines()` from a rotation until the first new line.
+        self._undecided = b""  # These bytes follow `_offset`. Only a later line can show whether they are old.
         path.touch()
 
     def open_new_file(self, copies: Iterable[_Copy]) -> None:
@@ -263,6 +264,8 @@ class _Copy:
             return  # The new file might not exist yet. The next call tries again.
         self._file.close()
         self._file = new
+        if self._undecided:
+            self._start_again()
         self.read()
 
     def close(self) -> None:
@@ -272,25 +275,34 @@ class _Copy:
         """Copy the new lines."""
         file = self._file
         file.seek(self._offset - len(self._tail))
-        if file.read(len(self._tail)) != self._tail:
+        seen = self._tail + self._undecided
+        if file.read(len(seen)) != seen:
             self._start_again()
+        file.seek(self._offset)
         while piece := file.read(_PIECE):
             old_bytes, has_news = _old_start(piece, self._old_lines) if self._old_lines else (0, True)
             if has_news:
                 self._append(piece[old_bytes:])
                 self._old_lines = {}
-            elif not (piece := piece[:old_bytes]):
-                return  # Only a later line can show whether the rest is old. So read the rest again next time.
+            elif old_bytes:
+                piece = piece[:old_bytes]
+            else:
+                self._undecided = piece
+                return
+            self._undecided = b""
             self._offset, self._tail = self._offset + len(piece), (self._tail + piece[-_TAIL_BYTES:])[-_TAIL_BYTES:]
             file.seek(self._offset)
 
     def _start_again(self) -> None:
         """Read the log file from its beginning, because a rotation has changed it. Its old lines aren't copied."""
-        self._mark_end(self.path)
-        self._old_lines = self._copied_lines()
-        if self._tail and not self._tail.endswith((b"\n", b"\0")):
-            self._append(b"\n")
-        self._offset, self._tail = self._file.seek(0), b""
+        if self._undecided:  # No later line will come. Showing a line twice is better than losing it.
+            self._append(self._undecided.removesuffix(b"\n") + b"\n")
+        else:
+            self._mark_end(self.path)
+            self._old_lines = self._copied_lines()
+            if self._tail and not self._tail.endswith((b"\n", b"\0")):
+                self._append(b"\n")
+        self._offset, self._tail, self._undecided = 0, b"", b""
 
     def _append(self, data: bytes) -> None:
         size = self.path.stat().st_size

@@ -74,3 +74,20 @@ def test_a_rotated_file_can_have_many_pieces(polls: list[str], added: str, tmp_p
             kept.catch_up([log])
 
         assert kept.copies()[log].read_text().split() == f"{old} {added}".split()
+
+
+@pytest.mark.parametrize(
+    ("files", "is_moved"),
+    [(["panic", "new"], False), (["panic", "", "panic new"], False), (["panic", "panic", "panic new"], True)],
+)
+def test_a_file_of_repeated_lines_survives_the_next_rotation(files: list[str], is_moved: bool, tmp_path: Path) -> None:
+    log, old = tmp_path / "n1.log", "start panic end"
+
+    with closing(KeptLogs([log], "etcd")) as kept:
+        for words in (old, *files):
+            write(log, words)
+            kept.catch_up([log])
+            if is_moved:
+                log.unlink()
+
+        assert kept.copies()[log].read_text().split() == " ".join((old, *files)).split()
