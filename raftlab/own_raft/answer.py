@@ -41,6 +41,7 @@ class Finding(Struct, frozen=True):
     rule: RuleTexts
     steps: tuple[ProofLine, ...]
     votes: dict[str, tuple[str, ...]] = {}
+    is_harmless: bool = False
 
 
 class Answer(Struct, frozen=True):
@@ -148,8 +149,8 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         proofs = zip(violation.proofs, event.proofs, strict=True)
         steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
-        text = shown(violation.text)
-        yield Finding(event.invariant, position, violation.state.line, text, RULES[event.invariant], steps, votes)
+        text, rule = shown(violation.text), RULES[event.invariant]
+        yield Finding(event.invariant, position, violation.state.line, text, rule, steps, votes, violation.is_harmless)
 
 
 def _voters_by_candidate(violation: Violation, states: Sequence[State]) -> dict[str, tuple[str, ...]]:

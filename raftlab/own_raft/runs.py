@@ -63,7 +63,8 @@ class Run(Struct):
         """Return a key that sorts the most helpful run first: a short one with a broken rule."""
         hints = len(self.answer.notes) if self.answer and not self.first else 0
         lines = self.answer.lines if self.answer else 0
-        return not self.first, not self.error, not self.failed, not self.is_undecided, -hints, lines
+        is_harmless = self.first is not None and self.first.is_harmless
+        return not self.first, is_harmless, not self.error, not self.failed, not self.is_undecided, -hints, lines
 
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""

@@ -675,3 +675,12 @@ def test_the_debugger_shows_a_kept_vote_as_a_bug_and_not_as_a_new_vote(path):
 
     assert ("b", 2) not in [(it.node, it.term) for it in map(timeline.event, timeline.postings("VoteGranted"))]
     assert diagnose(timeline).headline == "b moves to term 2, but keeps its old vote for a."
+
+
+def test_an_unsafe_commit_of_an_old_entry_is_shown_before_a_safe_one(path, tmp_path):
+    safe = f"{SECOND}; c log=1; b commit=1"
+    unsafe = "b log=12; c log=12; c term=3 role=candidate vote=c; b term=3 role=follower vote=c; c role=leader"
+    (tmp_path / "short.jsonl").write_text(recording(safe))
+
+    assert "commits entry 2, but" in said(path, f"{safe}; {unsafe}; c commit=2")
+    assert "commits entry 2, but" in run("check", tmp_path / "short.jsonl", path).stdout

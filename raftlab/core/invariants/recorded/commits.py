@@ -95,7 +95,8 @@ class Commits:
         node, index, size = leader.node, entry.index, self._found.size
         if entry.term >= leader.term or size == 1:  # The only voter can safely commit any entry.
             return
-        if sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size:
+        is_harmless = sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size
+        if is_harmless:
             words = stored(
                 "{node} commits this entry before it commits an entry from its own term {term}. This time the "
                 "commit is safe, because all nodes have the entry. If your code doesn't check that, it has a bug.",
@@ -112,7 +113,7 @@ class Commits:
             "Leader {node} commits entry {index}, but the entry is from an older term.", node=node, index=index
         )
         proofs = stores(leader, entry), Proof(leader, "commit", words)
-        self._found.add("Own Term", text, *proofs, needs=(Assumption.VOTERS,), index=index)
+        self._found.add("Own Term", text, *proofs, needs=(Assumption.VOTERS,), index=index, is_harmless=is_harmless)
 
     def _check_majority(self, leader: State, entry: Entry) -> None:
         """Check that a majority has the entry that a leader commits."""

@@ -37,6 +37,7 @@ class Violation(Struct, frozen=True):
     text: str
     proofs: tuple[Proof, ...]
     index: int = 0
+    is_harmless: bool = False  # The recording proves that this violation can do no damage.
 
     @property
     def state(self) -> State:
@@ -61,14 +62,23 @@ class Findings:
         self._found: dict[tuple[str, tuple[Assumption, ...]], Violation] = {}
 
     def add(
-        self, invariant: str, text: str, *proofs: Proof, needs: tuple[Assumption, ...] = (), index: int = 0
+        self,
+        invariant: str,
+        text: str,
+        *proofs: Proof,
+        needs: tuple[Assumption, ...] = (),
+        index: int = 0,
+        is_harmless: bool = False,
     ) -> None:
         """Record a violation. `proven` returns it only if the assumptions in `needs` are true.
 
-        A violation with an `index` also needs Assumption.ENTRIES.
+        A violation with an `index` also needs Assumption.ENTRIES. A harmful violation replaces a harmless one.
         """
-        violation = Violation(invariant, text, tuple(it for it in proofs if it.state.line), index)
-        self._found.setdefault((invariant, (*needs, Assumption.ENTRIES) if index else needs), violation)
+        violation = Violation(invariant, text, tuple(it for it in proofs if it.state.line), index, is_harmless)
+        key = invariant, (*needs, Assumption.ENTRIES) if index else needs
+        if key in self._found and self._found[key].is_harmless and not is_harmless:
+            del self._found[key]  # The violations must stay in the order of their lines.
+        self._found.setdefault(key, violation)
 
     def has(self, invariant: str, needs: tuple[Assumption, ...]) -> bool:
         """Return whether this rule already has a violation with exactly these needs. `add` keeps only the first."""
