@@ -19,7 +19,7 @@ from raftlab.cli.check_reports import (
 )
 from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
 from raftlab.cli.check_text import offer_debugger, print_answer, print_limits
-from raftlab.cli.errors import INTERRUPTED, MISTAKE, with_verdict
+from raftlab.cli.errors import MISTAKE, TERMINATED, with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, say
@@ -133,10 +133,10 @@ def command(
     _check_report_names(gradescope, html, files)
     pages = [it for it in files if _is_porcupine_page(it)]  # These pages have client histories.
     files = tuple(it for it in files if it not in pages)
-    students, interrupted = None, False
+    students, stop_code = None, 0
     try:
         if test_command:
-            runs, interrupted = run_command(test_command, names, times or 1, jobs, timeout, output, bool(gradescope))
+            runs, stop_code = run_command(test_command, names, times or 1, jobs, timeout, output, bool(gradescope))
         elif any(map(os.path.isdir, files)):
             students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
@@ -147,22 +147,22 @@ def command(
             write_gradescope(gradescope, [], strict, str(error))
         raise
     try:
-        if gradescope and not interrupted:
+        if gradescope and not stop_code:
             write_gradescope(gradescope, runs, strict)
         if html and runs:
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
         if form != "json":
-            _print(students or by_test(runs), pages)
+            _print(students or by_test(runs), pages, can_wait=stop_code != TERMINATED)
         raise
     unexplained = {page: _wrong_answers(page) for page in pages}
     if form == "json":
         found = [it.as_json() for it in (sorted(runs, key=Run.rank) if test_command else runs)]
         print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in unexplained.items()])
     else:
-        _print(students or by_test(runs), pages)
-    if interrupted:
-        sys.exit(INTERRUPTED)
+        _print(students or by_test(runs), pages, can_wait=stop_code != TERMINATED)
+    if stop_code:
+        sys.exit(stop_code)
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
 
 
@@ -217,7 +217,7 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
             raise click.UsageError(tr("--gradescope and --html name the same file. Use two different files"))
 
 
-def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
+def _print(groups: dict[str, list[Run]], pages: list[str], *, can_wait: bool) -> None:
     """Print one line for each test or student. Then explain the run that is most useful for debugging.
 
     If that run breaks a rule, first explain one test that fails without a broken rule.
@@ -241,7 +241,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
         print_limits(answers)
     for page in pages:
         print_history(page, shown.answer.files if shown.answer else ())
-    if shown.answer:
+    if shown.answer and can_wait:
         offer_debugger(shown.answer)
 
 

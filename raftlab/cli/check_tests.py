@@ -10,6 +10,7 @@ from pathlib import Path
 from tempfile import mkdtemp
 from typing import Final
 
+from raftlab.cli.errors import INTERRUPTED, TERMINATED
 from raftlab.cli.output import say, say_progress
 from raftlab.core.errors import RaftlabError
 from raftlab.files import locked
@@ -43,13 +44,13 @@ def run_command(
     timeout_s: float,
     folder: Path | None,
     is_graded: bool,
-) -> tuple[list[Run], bool]:
-    """Run the tests. Return the finished runs, and whether the user has pressed Ctrl+C.
+) -> tuple[list[Run], int]:
+    """Run the tests. Return the finished runs, and the exit code after Ctrl+C or SIGTERM (otherwise 0).
 
     If the first run of each test records nothing, skip the repetitions. With `is_graded`, never skip them.
     """
     runs: list[Run] = []
-    interrupted = False
+    stop_code = 0
     with _reserved(folder) if folder else nullcontext(), ExitStack() as cleanup:
         scratch = mkdtemp(prefix="raftlab-")
         cleanup.callback(shutil.rmtree, scratch, ignore_errors=True)
@@ -74,7 +75,11 @@ def run_command(
         except KeyboardInterrupt:
             if not runs:
                 raise
-            interrupted = True
+            stop_code = INTERRUPTED
+        except SystemExit as stop:
+            if not runs or stop.code != TERMINATED:
+                raise
+            stop_code = TERMINATED
         finally:
             # The lock keeps another `raftlab check` from choosing the same numbered folder.
             with without_signals(), locked(Path()):
@@ -93,10 +98,10 @@ def run_command(
                             scratch=scratch,
                         )
                     ) from None
-        if folder and not interrupted:
+        if folder and not stop_code:
             write_results(runs, folder)
     order = list(tests)
-    return sorted(runs, key=lambda it: order.index(it.test)), interrupted
+    return sorted(runs, key=lambda it: order.index(it.test)), stop_code
 
 
 def print_failure(run: Run) -> None:

@@ -26,6 +26,7 @@ from raftlab.signals import ENDING_SIGNALS
 MISTAKE = 2
 INTERRUPTED = 130
 PIPE_CLOSED = 141
+TERMINATED = 143
 
 _IN_ASCII = {"→": "->", "←": "<-", "…": "...", "·": "-", "●": "*", "◐": "+", "○": "o", "–": "-", "█": "#"}
 

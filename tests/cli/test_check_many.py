@@ -370,3 +370,11 @@ def test_the_state_of_a_recording_has_only_recorded_fields() -> None:
 
     assert node["term"] == 1
     assert not {"leader", "applied", "vote"} & set(node)
+
+
+def test_sigterm_shows_the_results_so_far() -> None:
+    record("first", "S1", "S2")
+
+    ran = raftlab("check -n 2 -j 1 -- sh -c", f'mv first "$RAFTLAB" || {{ kill {os.getpid()}; sleep 45; }}')
+
+    assert (ran.exit_code, "Vote Once" in ran.stdout) == (143, True)
