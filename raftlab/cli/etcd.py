@@ -76,7 +76,8 @@ def _versions(line: Line) -> str:
 
 
 def _print_line(config: ConfigFile, line: Line) -> None:
-    say(f"{line.number:>4}  {'#' if line.is_comment else ''}{line.name}{': ' if config.is_yaml else '='}{line.value}")
+    value = line.written or line.value
+    say(f"{line.number:>4}  {'#' if line.is_comment else ''}{line.name}{': ' if config.is_yaml else '='}{value}")
     say(*(" " * 8 + it for it in wrap(sentences(config.explain(line), _versions(line)), 72, break_on_hyphens=False)))
 
 

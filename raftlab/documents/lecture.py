@@ -16,6 +16,7 @@ scenes:
 
 from __future__ import annotations
 
+from math import inf
 from typing import Final
 
 from msgspec import Struct
@@ -92,6 +93,11 @@ def _part(item: Reader) -> LecturePart:
         item.wrong(tr("a scene needs the key `scenario` or the key `trace`, but not both"))
     if "beats_without" in fields and "without" not in fields:
         item.wrong(tr("`beats_without` needs the key `without`. Add this key, and name the rule to turn off"))
+    if "rule_beat" in fields and "rule" not in fields:
+        item.wrong(tr("`rule_beat` needs the key `rule`. Add this key, and write the rule of the scene"))
+    minutes = fields["minutes"].number() if "minutes" in fields else 0
+    if not 0 <= minutes < inf:
+        fields["minutes"].wrong(tr("`minutes` must be a number (0 or more), such as 4.5"))
     words: dict[str, str] = {key: fields[key].text() for key in ("scenario", "trace", "without") if key in fields}
     translated = ("title", "rule", "notes", "long_notes", "before_buyer")
     words |= {key: tr(fields[key].text()) for key in translated if key in fields}
@@ -100,7 +106,7 @@ def _part(item: Reader) -> LecturePart:
         beats=read_story(fields["beats"], is_lecture=True) if "beats" in fields else (),
         beats_without=read_story(fields["beats_without"], is_lecture=True) if "beats_without" in fields else (),
         rule_beat=read_line(fields["rule_beat"], is_lecture=True) if "rule_beat" in fields else StoryLine(),
-        minutes=fields["minutes"].number() if "minutes" in fields else 0,
+        minutes=minutes,
         only=fields["only"].choice(("long", "extra")) if "only" in fields else "",
         is_live="live" in fields and fields["live"].boolean(),
         hide=fields["hide"].texts() if "hide" in fields else (),

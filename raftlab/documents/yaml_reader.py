@@ -136,6 +136,12 @@ class Reader:
         return str(self._node.tag).rpartition(":")[2]
 
     @property
+    def is_plain(self) -> bool:
+        """Return whether the value is written without quotes, and without a tag such as `!!str`."""
+        node = self._node
+        return isinstance(node, yaml.ScalarNode) and node.end_mark.column - node.start_mark.column == len(node.value)
+
+    @property
     def is_null(self) -> bool:
         """Return whether the value is empty or `null`."""
         return isinstance(self._node, yaml.ScalarNode) and self._node.tag == "tag:yaml.org,2002:null"

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from difflib import get_close_matches
+from itertools import accumulate
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+import yaml
 from msgspec import Struct
 
 from raftlab.core.errors import Located
@@ -55,6 +58,7 @@ class Line(Struct, frozen=True):
     flag: str
     is_comment: bool = False
     yaml_type: str = ""
+    written: str = ""  # A YAML file can write the `value` 100 as "1e2".
 
 
 class ConfigFile(Struct, frozen=True):
@@ -80,7 +84,7 @@ class ConfigFile(Struct, frozen=True):
 
     def is_on(self, flag: str) -> bool:
         """Return whether a setting is true."""
-        return self.value(flag).lower() in (*TRUE, "yes", "on")
+        return self.value(flag).lower() in (*TRUE, "y", "yes", "on")
 
     def addresses(self, flag: str) -> set[Address]:
         """Return the URLs in a setting's value."""
@@ -163,14 +167,33 @@ def _variable_lines(text: str) -> Iterator[Line]:
         yield Line(number, name, re.sub(r"""^(["'])(.*)\1$""", r"\2", value), flags.get(name, ""), is_comment)
 
 
+def _is_too_deep(text: str) -> bool:
+    """Return whether the values have more than 400 levels. The YAML library crashes when it builds very deep values."""
+    with suppress(yaml.YAMLError):  # `Document` reports this mistake.
+        events = yaml.parse(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+        steps = (isinstance(it, yaml.CollectionStartEvent) - isinstance(it, yaml.CollectionEndEvent) for it in events)
+        return any(depth > 400 for depth in accumulate(steps))
+    return False
+
+
+def _as_in_go(text: str, yaml_type: str) -> tuple[str, str]:
+    """Return the value and the type that etcd reads from a text without quotes. `yaml_type` is its type in Python."""
+    if re.fullmatch(r"[-+]?[.0-9][-+.\w]{0,99}", text, re.ASCII):
+        digits = text.replace("_", "")
+        with suppress(ValueError):
+            return str(int(digits, 8 if re.match(r"[-+]?0[0-9]", digits) else 0)), "int"
+        with suppress(ValueError, OverflowError):
+            number = float(digits)
+            return (str(int(number)), "int") if number == int(number) and abs(number) < 2**64 else (text, "float")
+    if text in ("y", "Y", "n", "N"):
+        return text, "bool"
+    return text, "str" if yaml_type in ("int", "timestamp") else yaml_type  # Only Python reads 1:40 as a number.
+
+
 def _yaml_lines(text: str, file: str) -> Iterator[Line]:
-    if len(re.findall(r"[\[{]|[-?] ", text)) > 400:  # The YAML library crashes on deeply nested values.
+    if _is_too_deep(text):
         raise Located(
-            tr(
-                "raftlab reads at most 400 brackets and dashes in a YAML file. This file has more than 400. Check "
-                "that the file is a configuration of etcd"
-            ),
-            file=file,
+            tr("this YAML file has more than 400 levels. Check that it is a configuration of etcd"), file=file
         )
     pairs = Document(text, file, Located).reader().all_pairs()
     last = dict(pairs)
@@ -179,6 +202,7 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
             continue  # Of two sections with the same name, etcd reads only the last one.
         for name, reader in outer.all_pairs() if key in _GROUPS else [(key, outer)]:
             flag = _GROUPS[key] + name.replace("allowed-", "cert-allowed-") if key in _GROUPS else name
-            value = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()
+            written = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()
             is_known = flag in settings() and not _TLS.fullmatch(key)  # etcd reads TLS settings only in a group.
-            yield Line(reader.line, name, value, flag if is_known else "", yaml_type=reader.yaml_type)
+            value, yaml_type = _as_in_go(written, reader.yaml_type) if reader.is_plain else (written, reader.yaml_type)
+            yield Line(reader.line, name, value, flag if is_known else "", yaml_type=yaml_type, written=written)

@@ -143,3 +143,17 @@ def test_only_the_last_of_two_equal_yaml_sections_counts() -> None:
 def test_a_yaml_section_must_have_keys() -> None:
     with pytest.raises(Located, match="must have keys"):
         read_config("peer-transport-security:\nclient-transport-security: true\n", "a.yaml")
+
+
+@pytest.mark.parametrize("value", ["090", "9e1", "90.0", "+9_0", "0132", "0o132", "0X5a", "0b1011010"])
+def test_a_yaml_number_is_read_as_in_etcd(value: str) -> None:
+    plain, quoted = (read_config(f"heartbeat-interval: {it}", "a") for it in (value, repr(value)))
+
+    assert (check([plain]), plain.number("heartbeat-interval")) == ([], 90)
+    assert "can't read" in check([quoted])[0].text
+
+
+def test_only_deep_nesting_is_too_much_for_a_yaml_file() -> None:
+    assert check([read_config("name: a\n" + "# - [x]\n" * 500, "a")]) == []
+    with pytest.raises(Located, match="400"):
+        read_config("name: " + "['#', " * 500, "a")
