@@ -17,6 +17,7 @@ from raftlab.scene.lecture_details import (
     with_answer,
     with_buyers,
     with_buyers_of,
+    with_crash_frame,
     with_groups,
     with_named_nodes,
     with_terms_and_timers,
@@ -77,6 +78,7 @@ class LectureActs:
             act = with_buyers_of(act, [beat.node])
         elif beat.is_about("fault") and self.follows_action:
             act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
+            act = with_crash_frame(act)
         elif beat.is_about("entry.send"):  # A slow message that vanishes would look like a lost message.
             act = replace(act, flights=tuple(replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights))
         return without_covered_groups(act) if self._groups else act
@@ -106,7 +108,7 @@ class LectureActs:
             picture = replace(picture, waiting=())
         if beat.reason in self._authors_reasons:
             picture = with_named_nodes(picture, beat)
-        picture = with_groups(picture, self._groups)
+        picture = replace(with_groups(picture, self._groups), groups=tuple(self._groups.items()))
         shown = beat.look.picture_of or beat
         if self._sales and isinstance(shown, Read):
             picture = with_answer(picture, shown)

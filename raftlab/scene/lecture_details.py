@@ -203,6 +203,14 @@ def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:
     return replace(act, end=replace(act.end, waiting=(*act.end.waiting, *left)))
 
 
+def with_crash_frame(act: Act) -> Act:
+    """Return the animation with a frame around a leader that crashes. A bar or a client takes the label's room."""
+    crashed = {it.name for it in act.end.rows if it.status == "crashed"}
+    label = "" if act.end.bars or act.end.clients else tr("The leader has crashed.")
+    frames = tuple((label, (it.name,)) for it in act.start.rows if it.role == "leader" and it.name in crashed)
+    return replace(act, end=replace(act.end, frames=frames)) if frames else act
+
+
 class _Buyer(NamedTuple):
     """A client of a leader, and the index of the client's entry. A read has no entry, and gets the index -1."""
 

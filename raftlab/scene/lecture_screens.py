@@ -231,8 +231,9 @@ class LectureDrawing:
         step = min(96.0, 800 / len(rules))
         title = tr("What to remember about Raft")
         found: list[Shape] = [Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True)]
+        size = min(size_to_fit(it, min(56.0, step * 0.7), WIDTH - MARGIN - 168) for it in rules)
         for place, rule in enumerate(rules):
-            y, size = 214 + place * step, min(44.0, step * 0.55)
+            y = 214 + place * step
             found.append(Text(f"rule {place} number", 1, MARGIN, y, str(place + 1), size, theme.gold, bold=True))
-            found.append(Text(f"rule {place}", 1, 148, y, rule, size, theme.ink))
+            found.append(Text(f"rule {place}", 1, 168, y, rule, size, theme.ink))
         return found

@@ -281,6 +281,7 @@ class Picture(Struct, frozen=True):
         reasons: Each pair is one of these nodes and its answer, such as `HAS_VOTED`.
         late_voters: These nodes have voted for the winner, but their votes haven't arrived.
         frames: Each pair is a label and the nodes that its frame encloses.
+        groups: Each pair is a node and its `Row.group`. A pair stays even while a message crosses the node's row.
         deleted: Each pair is a node and an entry that this node has just deleted.
         broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
         one_way: In these pairs of `broken`, only the messages from the first to the second node get lost.
@@ -314,6 +315,7 @@ class Picture(Struct, frozen=True):
     reasons: tuple[tuple[str, str], ...] = ()
     marked: Marks = Marks()
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
+    groups: tuple[tuple[str, str], ...] = ()
     deleted: tuple[tuple[str, Cell], ...] = ()
     broken: tuple[tuple[str, str], ...] = ()
     one_way: tuple[tuple[str, str], ...] = ()

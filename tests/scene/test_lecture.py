@@ -400,16 +400,13 @@ def test_the_live_scene_shows_a_sale_after_the_recovery() -> None:
 
 
 @pytest.mark.parametrize("number", [11, 12])
-def test_a_voters_label_is_in_the_middle_of_its_row_unless_the_room_is_taken(number: int) -> None:
+def test_a_voters_label_never_vanishes(number: int) -> None:
     groups = {"n1": "old voter", "n2": "old voter", "n3": "old and new voter", "n4": "new voter", "n5": "new voter"}
-    for step, beat in enumerate(scene(number).beats):
-        shapes = drawn(scene(number), step)
-        for name, group in groups.items():
-            if f"{name} vote" in shapes or f"{name} deleted" in shapes:
-                assert f"{name} group" not in shapes
-            elif beat.kind not in ("elect.win", "down.term") and f"{name} name" in shapes:
-                assert shapes[f"{name} group"].text == group
-                assert abs(shapes[f"{name} group"].y - shapes[f"{name} name"].y) < 10
+    for act in map(scene(number).act, range(len(scene(number).beats))):
+        for picture in (act.start, act.end):
+            shapes = Drawing(DARK).painting(picture).shapes()
+            for row in picture.rows:
+                assert " ".join(it.text for it in shapes if it.key.startswith(f"{row.name} group")) == groups[row.name]
 
 
 def drawn(show: Show, step: int) -> dict[str, Shape]:
@@ -550,7 +547,7 @@ def test_no_message_covers_a_voters_label(number: int) -> None:
     for step in range(len(show.beats)):
         for at_ms in range(0, show.result_ms(step) + 100, 100):
             frame = drawing.nodes(show.scene(step, at_ms))
-            labels = [it for it in frame.still if it.key.endswith(" group") and it.opacity > 0]
+            labels = [it for it in frame.still if " group" in it.key and it.opacity > 0]
             assert not any(overlap(it, label) for it in frame.moving if isinstance(it, Box) for label in labels)
 
 
@@ -892,3 +889,9 @@ def test_a_leader_gets_a_red_frame_only_after_its_crash(number: int) -> None:
 def test_the_terms_that_decide_figure_8_are_larger_than_the_commands() -> None:
     shapes = drawn(scene(8), steps(scene(8), "ask")[0])
     assert shapes["n5 entry 1 2 term"].size > shapes["n5 entry 1 2 text"].size
+
+
+@pytest.mark.parametrize("step", [3, 6])
+def test_a_crown_stays_below_the_partition_line(step: int) -> None:
+    shapes = drawn(scene(11), step)
+    assert min(shapes["n3 crown"].points[1::2]) > shapes["cut 2"].points[1] + 3

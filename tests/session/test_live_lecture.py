@@ -1414,3 +1414,12 @@ def test_a_scene_without_its_rule_gets_no_tile_of_its_own() -> None:
     it = acted(8, 12, "os")
 
     assert (it.view().total, it.view().chosen) == (1, 0)
+
+
+@pytest.mark.parametrize(("key", "framed"), [("1", [("n1",)]), ("2", [])])
+def test_only_the_crash_of_the_leader_gets_a_frame(key: str, framed: list[tuple[str]]) -> None:
+    it = at_step(parts()["3-ann-buys"], 3)
+
+    press(it, key, "c")
+
+    assert [nodes for _, nodes in it.player.show.act(0).end.frames] == framed

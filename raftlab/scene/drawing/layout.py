@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.scene.picture import COLUMNS
-from raftlab.scene.places import GAP, PILL, Places
+from raftlab.scene.places import GAP, PILL, WIDTH, Places
 
 if TYPE_CHECKING:
     from raftlab.scene.acts.director import Flight
@@ -21,6 +21,7 @@ CROWN_ROOM: Final = 200
 CLIENT_ROOM: Final = 170
 """A client or a bar needs this vertical distance from the next thing at the left of the nodes."""
 ENTRY_GAP: Final = 8
+_GROUP_ROOM: Final = 120
 SMALLEST: Final = 36
 """Labels normally have at least this font size. The terms of entries and column numbers can be smaller."""
 WITH_STRIPE: Final = 78
@@ -47,6 +48,10 @@ class Layout:
         alone = picture.rows[-1].name if len(picture.rows) - 1 in picture.cuts else None
         if picture.client and picture.client.node == alone and any(it.node == alone for it in picture.bars):
             picture = replace(picture, client=None)  # The client would push the bar across the partition line.
+        # Only a wide picture has room for the groups behind the logs, where no message covers them.
+        self.groups = dict(picture.groups) if places.width == WIDTH and places.columns <= COLUMNS else {}
+        if self.groups:
+            places = replace(places, follower_x=places.follower_x - _GROUP_ROOM, log_x=places.log_x - _GROUP_ROOM)
         self.theme, self.picture, self.later, self.places = theme, picture, later, places
         # If not all entries fit, we show the last ones, or those up to the highlighted entry.
         last = picture.lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
@@ -111,11 +116,15 @@ class Layout:
         return fitting if is_tight and 40 <= fitting < self.radius else self.radius
 
     def _has_neighbour(self, row: Row, *, above: bool = False) -> bool:
-        """Return whether another leader or candidate is close to this node. With `above`, look only upwards."""
+        """Return whether another leader or candidate is close to this node. With `above`, look only upwards.
+
+        A close partition line above the node counts, too.
+        """
         # The gap of a partition doesn't count as distance, because the partition line is in this gap.
         rows, cuts = self.picture.rows, self.picture.cuts
         y = {it.name: self.y[it.name] - GAP * sum(cut <= place for cut in cuts) for place, it in enumerate(rows)}
         away = [y[row.name] - y[it.name] for it in rows if it.role != "follower"]
+        away += [self.row_height] if rows.index(row) in cuts else []
         return any(0 < (it if above else abs(it)) < CROWN_ROOM for it in away)
 
     def half_width(self, row: Row) -> float:

@@ -80,7 +80,17 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
 
 
 def draw_group(layout: Layout, row: Row, y: float) -> list[Shape]:
-    """Write the node's group at the left of the followers, unless votes, deleted entries or a link are there."""
+    """Write the node's group behind the logs. Without room there, use the left of the followers if it is free."""
+    if group := layout.groups.get(row.name):
+        lines = [group] if width_of(group, 30) <= 152 else two_lines(group)
+        x, top = (
+            layout.places.log_x + max(3, layout.places.columns) * layout.places.column + 4,
+            y + 28 - 17 * len(lines),
+        )
+        return [
+            Text(f"{row.name} group {place}", 1, x, top + 34 * place, line, 30, layout.theme.muted)
+            for place, line in enumerate(lines)
+        ]
     spans = (sorted((layout.y[it.candidate], layout.y[it.voter])) for it in layout.picture.arrows())
     has_votes = row.name in layout.picture.refused or any(top <= y <= bottom for top, bottom in spans)
     has_deleted = any(name == row.name for name, _ in layout.picture.deleted)

@@ -150,7 +150,13 @@ def _crown_on(layout: Layout, row: Row, x: float, y: float, radius: float, gap: 
     crowned = (it for it in layout.picture.rows if it is row or it.has_crown)
     size = min(radius, *map(layout.largest_crown, crowned))
     if size >= _SMALLEST_CROWN or size == radius:
-        return _draw_crown(layout, row, x, y - radius - gap + (6 if size < radius else 0), size)
+        return _draw_crown(
+            layout,
+            row,
+            x,
+            y - radius - gap + (6 if layout.largest_crown(row) < radius + 12 or size < radius else 0),
+            size,
+        )
     return _draw_crown(layout, row, x + radius + 42, y - 14, 40)
 
 
