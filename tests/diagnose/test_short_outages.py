@@ -322,11 +322,16 @@ def test_a_node_that_was_down_before_a_forced_start_still_counts_as_down(tmp_pat
     assert "Keep the data of b and c" in found.findings[0].do_first[0].text
 
 
-@pytest.mark.parametrize(("error", "kinds"), [("", []), (',"error":"i/o timeout"', ["unreachable"])])
-def test_a_first_health_check_without_a_result_is_no_trouble(error: str, kinds: list[str], tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("seconds", "error", "kinds"),
+    [([7], "", []), ([17, 17], "", []), ([17, 22], "", ["unreachable"]), ([7], ',"error":"timeout"', ["unreachable"])],
+)
+def test_a_first_health_check_without_a_result_is_no_trouble(
+    seconds: list[int], error: str, kinds: list[str], tmp_path: Path
+) -> None:
     write_logs("0 a starts 0; healthy; 3 a connects b", logs := tmp_path / "logs")
     probe = f'"msg":"prober detected unhealthy status","remote-peer-id":"b","rtt":"0s"{error}'
     with (logs / "a.log").open("a", encoding="utf-8") as file:
-        file.write(f'{{"level":"warn","ts":"2026-03-09T02:00:07.200Z",{probe}}}\n')
+        file.writelines(f'{{"level":"warn","ts":"2026-03-09T02:00:{it:02}.200Z",{probe}}}\n' for it in seconds)
 
     assert [it.kind for it in diagnose(open_traces([str(logs)]).timeline).findings] == kinds

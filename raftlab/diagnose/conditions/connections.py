@@ -69,7 +69,7 @@ def _earlier_break(case: Case) -> Sign | None:
 def _is_near_a_start(case: Case, sign: Sign) -> bool:
     """Return whether this connection fails only because one of its two nodes has just started, or starts soon."""
     history, at_us = case.history, sign.at_us
-    if _waits_for_first_contact(history, sign):
+    if _waits_for_first_contact(history, sign) or _is_a_slow_first_check(case, sign):
         return True
     if history.about("own-certificate", case.node, at_us, at_us + REPORT_DELAY):
         return True  # The node soon answers and refuses a certificate. That refusal is the real finding.
@@ -83,6 +83,15 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
     has_no_result = "<nil>" in sign.logged.text or (len(case.signs) == 1 and not sign.logged.error)
     wait_us = START_TIME + REPORT_DELAY if has_no_result else _OWN_CONNECTIONS
     return bool(just_started or history.first("started", sign.node, at_us - wait_us, at_us))
+
+
+def _is_a_slow_first_check(case: Case, sign: Sign) -> bool:
+    """Return whether only one health check after a slow start has no result, although the nodes have connected."""
+    is_one_check = "prober" in sign.logged.text and case.last.at_us - case.first.at_us < _AT_ONCE
+    start = case.history.last("started", sign.node, sign.at_us - CLUSTER_START, sign.at_us)
+    if not (is_one_check and start) or sign.logged.error or case.has("new_leader"):
+        return False
+    return bool(case.history.about("connected", sign.peer, start.at_us, sign.at_us, by=sign.node))
 
 
 def _waits_for_first_contact(history: ClusterHistory, sign: Sign) -> bool:
