@@ -29,6 +29,8 @@ NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
 _LONG_SILENCE: Final = 18 * SECOND
 """If the leader's last line is this long before the end of the files, a reader can wonder whether it still runs."""
+_NEXT_FAILURE: Final = 16 * SECOND
+"""etcd repeats its first request until it succeeds. With an election timeout of 5 s, it logs a failure every 15 s."""
 _START_LOGS_VOTERS: Final = SECOND // 10
 """A restored node can log its new voters this shortly before its start."""
 
@@ -142,11 +144,14 @@ def _quiet_majority(known: Evidence) -> str:
 def _stuck(known: Evidence) -> list[str]:
     """Return the running nodes that perhaps serve no clients, although they follow the leader."""
     history = known.history
-    firsts = [it for it in known.outcomes if it.kind == "first-request-fails"]
+    since_us = history.end_us - _NEXT_FAILURE
+    failing = {it.node for it in history.all("error", start_us=since_us) if "publish" in it.logged.text}
+    failing |= {it.peer for it in history.all("snapshot-fails", start_us=since_us)}
+    firsts = [it for it in known.outcomes if it.kind == "first-request-fails" and it.node in failing]
     firsts += (it for it in known.outcomes if it.kind == "already-running" and not it.has("ends"))
     timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
     still_slow = {it.node for it in known.outcomes if it.has("still_slow")}
-    behind = {it.node for it in known.outcomes if it.has("snapshot") and it.addresses.is_last_update}
+    behind = {it.node for it in known.outcomes if it.has("snapshot") and it.addresses.is_last_update} & failing
     return sorted((timed_out | still_slow | behind) - {*known.ending.down})
 
 

@@ -45,6 +45,16 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
     return sentences(fill(text, values), _other_stop(known, main, gaps))
 
 
+def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
+    """Return when too few nodes were running, if only a later finding says so."""
+    losses = (it for it in findings if it.kind == "majority-lost" and it.leaderless_us)
+    loss = max(losses, key=lambda it: it.to_us - it.from_us, default=None)
+    if not loss or findings[0].leaderless_us or known.ending.cannot_commit:
+        return ""
+    text = tr("From {time} on, nobody could write for at least {length}, because too few nodes were running.")
+    return fill(text, {"time": known.time(loss.from_us), "length": known.span(loss.to_us - loss.from_us)})
+
+
 def _gaps_to_report(history: ClusterHistory, main: Finding, all_periods: list[Period]) -> list[Period]:
     """Return the long times without a leader. In a series, short ones count too, unless they are transfers."""
     gaps = [it for it in all_periods if it.kind == "gap" and it.to_us - it.from_us >= _LONG_GAP]

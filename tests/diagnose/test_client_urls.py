@@ -25,7 +25,7 @@ def test_the_advice_has_the_url_and_explains_it_once() -> None:
     assert text.count("'s client URL") == 1
 
 
-@pytest.mark.parametrize("outage", ["copy-34", "swap-34", "force-34", "emptymajority-35", "corrupt-35"])
+@pytest.mark.parametrize("outage", ["copy-34", "force-34", "emptymajority-35", "corrupt-35"])
 def test_raftlab_chooses_no_node_if_the_nodes_can_have_different_data(outage: str) -> None:
     assert "The log files name" not in as_text(diagnosed(OUTAGES / outage), 500)
 
@@ -61,3 +61,7 @@ def test_a_loopback_url_is_no_help_if_other_nodes_have_other_machines() -> None:
 
 def test_without_a_leader_the_removal_of_a_missing_voter_goes_to_a_node_that_waits() -> None:
     assert re.search(r"member remove \w+ --endpoints=http", as_text(diagnosed(OUTAGES / "stopthenadd-34"), 500))
+
+
+def test_nodes_that_swap_their_ids_keep_their_urls() -> None:
+    assert "_NODE" not in as_text(diagnosed(OUTAGES / "swap-34"), 500)

@@ -126,3 +126,21 @@ def test_a_quotation_leaves_out_the_path_with_the_id_of_its_own_node(tmp_path: P
     text = as_text(diagnose(open_traces([str(tmp_path)]).timeline), 500)
 
     assert "`failed to publish local member` (error: `timed out`)" in text
+
+
+@pytest.mark.parametrize(("last_s", "is_stuck"), [(28, False), (98, True)])
+def test_a_node_counts_as_stuck_only_while_its_requests_fail(last_s: int, is_stuck: bool, tmp_path: Path) -> None:
+    errors = "; ".join(f"{it} c warns publish error: request timed out" for it in range(28, last_s + 1, 7))
+    outage = f"healthy; 20 c stops; 21 c starts 2; 21.1 c follows a 2; {errors}; 100 a connects b"
+
+    assert ("c still can't serve clients" in diagnosed(outage, tmp_path).ending) == is_stuck
+
+
+def test_the_summary_names_a_total_outage_that_is_not_the_main_finding(tmp_path: Path) -> None:
+    blocked = "11 c boots; 11 c fails listen tcp c:1: bind: address already in use"
+    back = "30 bc starts 2; 30.5 a leads 3; 30.5 bc follows a 3"
+
+    found = diagnosed(f"healthy; 9 b stops; 10 c stops; {blocked}; {back}", tmp_path)
+
+    assert found.findings[0].kind == "already-running"
+    assert "From 02:00:10 on, nobody could write for at least 20 s" in found.remarks

@@ -187,14 +187,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Find out which node owns each data directory.
       command: |-
         etcdctl --endpoints=EACH_NODE endpoint status -w table
-        etcdctl member list -w table
+        etcdctl --endpoints=EACH_NODE member list -w table
       reason: The first table shows the ID that each running process has read from its data directory. Find this ID in the second table. The column `PEER ADDRS` shows the owner's address. Ignore the names and client URLs there, because they can be swapped too.
     - text: "{?are_needed}Stop {nodes}, and make a copy of each data directory. If the directories are swapped, move them back, or correct `--data-dir`. Then start each node with its own data and its own address."
       risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."
     - text: "{?!are_needed}Stop {nodes}, and make a copy of each data directory. If the directories are swapped, move them back, or correct `--data-dir`. Then start each node with its own data and its own address."
       risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
     - text: Print both tables again. For each ID, compare `ENDPOINT` in the first table with `PEER ADDRS` in the second table. Both addresses must belong to the same node.
-      reason: The two addresses aren't equal. `ENDPOINT` is the node's address for clients, and `PEER ADDRS` is its `--initial-advertise-peer-urls`.
+      reason: It is normal that the two addresses differ. `ENDPOINT` is the node's address for clients, and `PEER ADDRS` is its `--initial-advertise-peer-urls`.
   second-process:
     - text: "{?error}The second process has stopped. Don't start it again with this data, and don't remove {node}."
       reason: "Perhaps this process is another node with a copy of {node}'s data. Then give that node its own data back. If its own data is gone, you must replace that node."

@@ -42,7 +42,7 @@ second-process:
     first: "A process starts with {node}'s ID."
     error: "This process stops with this error: `{error.error}`."
 swapped:
-  traits: [mixes-ids, data-can-differ]
+  traits: [mixes-ids]
   until: works-again
   sign: wrong-id
   about: cluster
@@ -987,10 +987,11 @@ killed:
     - "Leader {node} ended suddenly. {long_timeout} replaced it late, because {long_timeout}'s election timeout was {timeout}."
     - "Leader {node} ended suddenly, and {new_leader} replaced it."
     - "{?begins_later}{node} ended suddenly. Perhaps an older part of its log file shows why."
-    - "{?back}{node} ended suddenly, and then restarted."
+    - "{?back}{?!added_again}{node} ended suddenly, and then restarted."
     - "{node} ended suddenly."
   effect:
     - "{?ignoring}After the last heartbeat, a follower ignores vote requests for one election timeout."
+    - &replaced "{?added_again}Later, somebody removed {node} and added it again. It started as a new node at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
     - "{?unseen}{node} restarts at {back.time}. raftlab can't tell when it ended."
@@ -1004,7 +1005,7 @@ killed:
     ignored: "{ignored} still waits for a heartbeat, and ignores {node}'s vote request."
     new_leader: *leads
     election: "{election} hears nothing from a leader, and starts an election."
-    back: *restarts
+    back: &returns ["{?added_again}{node} starts as a new node.", *restarts]
 leaders-killed:  # Other kinds become this kind: see their `merges_into`.
   traits: [spares-the-node, series]
   headline: "At least {count} times in a row, the leader ended suddenly."
@@ -1025,11 +1026,12 @@ stopped:
   add: [add_transfer]
   unless: [node]
   headline:
-    - "{?handover}{?back}Leader {node} was stopped with a signal, and then restarted."
+    - "{?handover}{?back}{?!added_again}Leader {node} was stopped with a signal, and then restarted."
     - "{?handover}Leader {node} was stopped with a signal."
-    - "{?back}{node} was stopped with a signal, and then restarted."
+    - "{?back}{?!added_again}{node} was stopped with a signal, and then restarted."
     - "{node} was stopped with a signal."
   effect:  # A shutdown can take many seconds, and the node still votes in this time.
+    - *replaced
     - "{node} got the signal at {time}, and restarted {length} later.{?back}"
     - "{node} restarts at {back.time}."
     - "{node} got the signal at {time}. The files show no restart in the next {length}."
@@ -1039,7 +1041,7 @@ stopped:
     handover: "{node} tries to transfer its leadership to {handover.peer}."
     new_leader: *leads
     next_leader: "{next_leader} leads term {next_leader.term}."
-    back: *restarts
+    back: *returns
 rolling-restart:  # Other kinds become this kind: see their `merges_into`.
   traits: [explained, restart, spares-the-node]
   headline:

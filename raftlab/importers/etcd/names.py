@@ -27,6 +27,7 @@ class Names:
         self._taken: set[str] = set()
         self.group = ""  # the chosen channel of Hyperledger Fabric
         self.settings: dict[tuple[str, str], set[str]] = {}  # by (flag, node), where the node "" means all nodes
+        self.client_urls: dict[str, set[str]] = {}  # by the `--name` of the process
         self.clusters: dict[str, list[str]] = {}  # the files of each cluster id
 
     def set_cluster(self, file: str, cluster: str) -> None:

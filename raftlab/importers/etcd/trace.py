@@ -126,6 +126,8 @@ def _add_settings(imported: Imported, names: Names, streams: Sequence[Sequence[F
     for (flag, node), values in names.settings.items():
         if flag == "advertise-client-urls" and node and len(values) == 1:
             imported.client_urls[names.key(node)] = min(values)
+    # After a swap of data directories, an ID has two URLs. But each `--name` still has only one.
+    imported.client_urls |= {name: min(urls) for name, urls in names.client_urls.items() if len(urls) == 1}
     for start in (it for facts in streams for it in facts if it.form == "process_started" and it.node):
         if token := re.search(r"initial-cluster-token: ([\w.-]+)\)", "".join(start.args[1:2])):
             imported.cluster_tokens.setdefault(names.key(start.node), token[1])

@@ -224,7 +224,7 @@ statenew-34:
 - n3 was removed and added again, so it got a new ID. But it started with its old ID.
 unpromoted-35:
 - n2 was down, so the cluster lost its majority. The learner n3 had no vote.
-- n3 was stopped with a signal, and then restarted.
+- n3 was stopped with a signal.
 update-35:
 - Somebody changed the address of n3 to http://127.0.0.1:28273. n1 and n2 could not reach this address.
 rename-34:

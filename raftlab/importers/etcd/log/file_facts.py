@@ -131,14 +131,16 @@ class FileFacts:
         """Return one node's facts as a stream. Threads can log out of order, so fix times that go back a little."""
         facts = []
         keys = silent | {each.key for each in lines}
-        latest_us, resolution_us = 0, 1_000
+        latest_us, resolution_us, name = 0, 1_000, ""
         for each in lines:
             fact = each.fact
             if fact.form in _NAMERS:
-                self.names.set_name(node, fact.args[0])
+                self.names.set_name(node, name := fact.args[0])
             if fact.form in _STARTS:
                 for flag, _, value in (it[2:].partition("=") for it in fact.args):
                     self.names.settings.setdefault((flag, "" if flag in SHARED else node), set()).add(value)
+                    if flag == "advertise-client-urls" and name:
+                        self.names.client_urls.setdefault(name, set()).add(value)
             if each.exact_stamps is not None:
                 fact.at_us = _narrowed(fact.at_us, [stamp for key, stamp in each.exact_stamps.items() if key in keys])
                 fact.uncertainty_us = SECOND_US - fact.at_us % SECOND_US
