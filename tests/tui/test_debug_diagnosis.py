@@ -186,3 +186,8 @@ def test_a_command_in_a_sentence_stays_in_one_row(words: str) -> None:
     rows = Pane().rows((Piece(f"{words} `etcdctl endpoint health --cluster`."),), 40)
 
     assert rows[-1][0].text == "`etcdctl endpoint health --cluster`."
+
+
+async def test_the_picture_explains_the_number_beside_a_node() -> None:
+    async with showing(etcd, SMALL) as (app, _):
+        assert "beside n1 is its term." in words_in(app, "#scene")

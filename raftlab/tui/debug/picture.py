@@ -6,8 +6,11 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.core.widths import cells
 from raftlab.language import tr
+from raftlab.scene.cells.places import MARGIN
 from raftlab.scene.moment import Moments
+from raftlab.scene.short_names import short_name
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import DebugView
 from raftlab.session.diagnosed_picture import with_remarks
@@ -15,10 +18,27 @@ from raftlab.session.log_state import with_voters
 from raftlab.tui.debug.details import line_name
 from raftlab.tui.debug.notes import written_for
 from raftlab.tui.fitting import join
+from raftlab.tui.scene_view import SceneView
 
 if TYPE_CHECKING:
+    from raftlab.scene.cells import Canvas
     from raftlab.scene.scene import Scene
     from raftlab.session.diagnosed_run import DiagnosedRun
+
+
+class ClusterView(SceneView):
+    """Shows the picture. If there is room, its last line explains the number beside a node."""
+
+    def draw(self) -> Canvas | None:
+        canvas = super().draw()
+        if canvas is None or self._scene is None:
+            return canvas
+        if row := next((it for it in self._scene.after.rows if it.term and it.term < 1000), None):  # 3 digits fit.
+            text = tr("The {term} beside {node} is its term.", term=row.term, node=short_name(row.name))
+            is_drawn = not canvas.is_free(0, 0, canvas.width)
+            if is_drawn and canvas.is_free(0, canvas.height - 1, MARGIN + cells(text) + 1):
+                canvas.text(MARGIN, canvas.height - 1, text, self.palette.muted)
+        return canvas
 
 
 class Scenes:

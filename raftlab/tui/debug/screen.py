@@ -28,7 +28,7 @@ from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS, NEXT_BROKEN_RULE, NEXT_FAULT, ONLY_IN_WIDE_WINDOW
 from raftlab.tui.debug.moves import Moves
 from raftlab.tui.debug.notes import NoteKeys
-from raftlab.tui.debug.picture import Scenes
+from raftlab.tui.debug.picture import ClusterView, Scenes
 from raftlab.tui.debug.searches import Searches
 from raftlab.tui.debug.tabs import Tabs
 from raftlab.tui.debug.time_scale import TimeScale
@@ -102,7 +102,7 @@ class DebugScreen(Screen[None]):
         with Horizontal(id="body"):
             yield EventList(self.seek, id="events")
             with Vertical(id="stage"):
-                yield SceneView(id="scene")
+                yield ClusterView(id="scene")
                 yield TabLine(self.tabs.bring, id="tabs")
                 detail = Pane(id="detail")
                 detail.scroll_key = "ctrl+"
