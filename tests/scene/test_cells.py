@@ -497,6 +497,6 @@ def test_the_label_of_an_unknown_last_entry_is_never_cut(height: int) -> None:
 def test_a_candidate_among_the_followers_has_a_ring() -> None:
     picture = Picture((Row("n1", is_passed_candidate=True), Row("n2")))
 
-    lines = CellDrawing(80, 13, DARK).draw(Scene("", "", picture, picture, 1)).lines()
+    lines = CellDrawing(80, 13, DARK).draw(Scene("", "", picture, picture, 1, (), (1,), 0, 0)).lines()
 
     assert [line.count("▎") for line in lines if "n" in line] == [2, 0]

@@ -55,7 +55,7 @@ def test_an_election_changes_no_colour_and_explains_the_ring(clicks):
 
     assert {it.term for scene in scenes for row in scene.after.rows for it in (row, *row.log)} == {1}
     assert not any("term" in it.sentence + it.reason for it in scenes)
-    assert any("marks a candidate" in it.reason for it in scenes)
+    assert any("is a candidate" in it.reason for it in scenes)
 
 
 def test_a_visitor_hears_nothing_about_who_knows_a_commit():
