@@ -27,7 +27,7 @@ from raftlab.content import data_path
 from raftlab.lab.live import LiveEtcd
 from raftlab.language import LANGUAGE, LANGUAGES
 from raftlab.scene.colours import DARK
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.parts import lecture_parts, lesson_parts
 from raftlab.session.presenter import Presenter
 from raftlab.session.room import Room

@@ -103,7 +103,7 @@ def _check(names: tuple[str, ...], form: str) -> None:
 
 def _problems(name: str) -> tuple[str, list[str]]:
     """Return a lesson's name and its problems, including mistakes in its files."""
-    from raftlab.session.lesson_check import check_lesson
+    from raftlab.session.lesson.check import check_lesson
     from raftlab.tutor import lesson_names, open_lesson
 
     try:

@@ -134,10 +134,10 @@ def lesson_parts(name: str) -> list[Part]:
     """
     from raftlab.boards.result import Result
     from raftlab.scene.slides import SlideShow
-    from raftlab.session.lesson_details import add_details
-    from raftlab.session.lesson_play import LessonPlay
-    from raftlab.session.lesson_slides import solve_on_slides
-    from raftlab.session.slide_texts import paragraphs, plain
+    from raftlab.session.lesson.details import add_details
+    from raftlab.session.lesson.play import LessonPlay
+    from raftlab.session.lesson.slide_texts import paragraphs, plain
+    from raftlab.session.lesson.slides import solve_on_slides
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress
 

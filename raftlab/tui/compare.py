@@ -18,9 +18,9 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
-from raftlab.session.scans import Scans
-from raftlab.session.what_if import compared, first_difference, summary_of
-from raftlab.session.workbench import Workbench
+from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.what_if import compared, first_difference, summary_of
+from raftlab.session.debug.workbench import Workbench
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import STEP_KEYS
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from textual.app import ComposeResult
 
     from raftlab.session import Session
-    from raftlab.session.what_if import RunSummary
+    from raftlab.session.debug.what_if import RunSummary
 
 _SCAN_S: Final = 2.0
 """The time limit for scanning a run, in seconds. The runs are short, so one scan usually reads all events."""

@@ -193,7 +193,7 @@ class HomeScreen(Screen[None]):
 
     def show_cluster(self) -> None:
         """Show a preview of the chosen lesson, at the step where the learner will continue."""
-        from raftlab.session.lesson_controls import preview
+        from raftlab.session.lesson.controls import preview
 
         name = self._lessons[self._current].name
         with suppress(RaftlabError):  # Show no preview. The user sees the error when they open the lesson.

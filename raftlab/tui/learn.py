@@ -11,9 +11,9 @@ from textual.containers import Container, Vertical
 from raftlab.core.errors import LessonError, RaftlabError
 from raftlab.core.widths import cells
 from raftlab.language import tr
-from raftlab.session.lesson_controls import LessonControls
-from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.controls import LessonControls
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.tui.acting import Acting
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TitleLine

@@ -100,7 +100,7 @@ def learn_screen(name: str) -> LearnScreen:
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
     """
-    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson.play import LessonPlay
     from raftlab.tui.learn import LearnScreen
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress

@@ -15,8 +15,8 @@ from raftlab.tutor.course import lesson_after
 from raftlab.view.markdown import without_buttons
 
 if TYPE_CHECKING:
-    from raftlab.session.lesson_controls import LessonControls
-    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson.controls import LessonControls
+    from raftlab.session.lesson.play import LessonPlay
 
 
 def step_parts(controls: LessonControls, *, is_tight: bool = False) -> list[list[Line]]:

@@ -1,6 +1,6 @@
 """This package reads lessons, judges the answers, and saves the learner's progress.
 
-A lesson is data: lesson.yaml and text.en.md. Nothing here acts on a cluster. `session.lesson_play` does that.
+A lesson is data: lesson.yaml and text.en.md. Nothing here acts on a cluster. `session.lesson.play` does that.
 """
 
 from raftlab.tutor.judge import FULL_CREDIT, Judge, Verdict

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from raftlab.language import tr
-from raftlab.session.lesson_controls import LessonControls
+from raftlab.session.lesson.controls import LessonControls
 from raftlab.web.elements import Child, Element, tag
 from raftlab.web.prose import inline
 

@@ -11,8 +11,8 @@ from raftlab.boards.board import Board, Key
 from raftlab.core.errors import CommandError, LessonError
 from raftlab.documents import Reader
 from raftlab.scene.sheet import Box, Sheet
-from raftlab.session.lesson_check import check_lesson
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.check import check_lesson
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor.progress import Progress
 from tests.tui.screens import SMALL, WIDE, showing, words_in

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.starting import learn_screen
 from raftlab.tutor.library import open_lesson

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from raftlab.boards.recorded_lines import read_lines
 from raftlab.boards.recording import Files, Recording
 from raftlab.core.errors import CommandError
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import open_lesson
 from raftlab.tutor.progress import Progress

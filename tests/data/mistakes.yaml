@@ -172,11 +172,11 @@
   old: del self._before[1:]
   new: del self._before[2:]
   why: After two actions of the teacher, the story goes back only to the moment before the second one.
-- file: raftlab/session/stepping.py
+- file: raftlab/session/debug/stepping.py
   old: return cause is not None and cause in group and _same_node_and_time(timeline, cause, position)
   new: return cause is not None and cause in group
   why: Step over in an imported trace also skips the arrival of a message that the step has sent, on another node and later.
-- file: raftlab/session/lesson_show.py
+- file: raftlab/session/lesson/show.py
   old: "self._from = [lane.position for lane in self.play.session.lanes]\n        self._since_us = self.play.session.now_us"
   new: self._from = [lane.position for lane in self.play.session.lanes]
   why: 'The times of a step''s own beats (`at: 45ms`) count from the start of the cluster, not of the step. In a later step the author''s sentences are missing.'
@@ -184,20 +184,20 @@
   old: skipped[reason] = skipped.get(reason, 0) + count
   new: skipped[reason] = count
   why: With the logs of several nodes, the number of skipped lines is only that of the last file.
-- file: raftlab/session/criteria.py
+- file: raftlab/session/debug/criteria.py
   old: "found.append((*(f\"message:{name}\" for name in sorted(self.messages)),\
     \ \"MessageDropped\"))"
   new: found.append(tuple(f"message:{name}" for name in sorted(self.messages)))
   why: The filter or breakpoint `message AppendEntries` misses the events at which such a message is lost.
-- file: raftlab/session/lesson_play.py
+- file: raftlab/session/lesson/play.py
   old: "played.result_saved = True\n        self._recorder.is_on = was_on"
   new: self._recorder.is_on = was_on
   why: 'A learner goes back to a solved step (1 point), leaves, and opens the lesson again: raftlab solves the step by itself and records 3 points for it.'
-- file: raftlab/session/played_step.py
+- file: raftlab/session/lesson/played_step.py
   old: "self._seen[number] = position\n            self.clusters[self.names[number]] = self.lanes[number].timeline.state(position)"
   new: self._seen[number] = position
   why: 'A learner goes back and acts in the past: the judge adds the new events to the old future''s state, so goals are judged wrongly.'
-- file: raftlab/session/event_index.py
+- file: raftlab/session/debug/event_index.py
   old: event.importance() >= level
   new: event.importance() > level
   why: The list of events that is limited to an importance hides the events of exactly this importance.

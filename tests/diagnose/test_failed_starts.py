@@ -12,7 +12,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.diagnose import as_text
 from raftlab.diagnose.answer import history_of
 from raftlab.session import open_traces
-from raftlab.session.debug_view import words_of
+from raftlab.session.debug.view import words_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 
 

@@ -19,8 +19,8 @@ from raftlab.cli import main
 from raftlab.core.errors import TraceError
 from raftlab.importers import read
 from raftlab.session import open_traces
+from raftlab.session.debug.source_lines import line_of
 from raftlab.session.following import Following
-from raftlab.session.source_lines import line_of
 
 DATA = Path(__file__).parents[1] / "data"
 OUTAGE = DATA / "outages" / "force-34"

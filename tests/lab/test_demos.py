@@ -13,7 +13,7 @@ from raftlab.content import data_path
 from raftlab.lab import cluster
 from raftlab.lab.demos import DEMOS
 from raftlab.lab.demos.client import Client, watch
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.demo import DemoScreen, LiveScreen
 from raftlab.tui.learn import LearnScreen

@@ -10,7 +10,7 @@ from raftlab.core.model import Config
 from raftlab.scene.colours import DARK
 from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.story import tell
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.show import LessonShow
 from raftlab.view.describe import describe
 from tests.scene.shows import show as story
 from tests.session.test_lesson_tables import STRUCTURE, play

@@ -1,6 +1,6 @@
 """Searches without a screen."""
 
-from raftlab.session.hit_search import HitSearch
+from raftlab.session.debug.hit_search import HitSearch
 
 
 def find_now(search: HitSearch) -> int | None:

@@ -12,9 +12,9 @@ from raftlab.core.errors import QueryError
 from raftlab.core.events import BecameLeader, InvariantBroken, MessageDropped, VoteGranted
 from raftlab.core.model import Cluster
 from raftlab.session import open_traces
-from raftlab.session.breakpoints import Breakpoints, Condition, checked_query
-from raftlab.session.criteria import Criteria, is_criteria, message_of, parse_criteria
-from raftlab.session.hit_search import Track, Tracks, check_block, times_of
+from raftlab.session.debug.breakpoints import Breakpoints, Condition, checked_query
+from raftlab.session.debug.criteria import Criteria, is_criteria, message_of, parse_criteria
+from raftlab.session.debug.hit_search import Track, Tracks, check_block, times_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import BLOCK, VERSION
 from raftlab.trace.terms import event_terms
@@ -161,7 +161,7 @@ def test_a_search_goes_on_in_slices_and_folds_no_block_twice(monkeypatch: pytest
         looked.append(number)
         check_block(timeline, number, length, tracks)
 
-    monkeypatch.setattr("raftlab.session.hit_search.check_block", look)
+    monkeypatch.setattr("raftlab.session.debug.hit_search.check_block", look)
 
     search = found.search(-1, 1)
     slices = 0

@@ -7,7 +7,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from raftlab.session import open_traces
-from raftlab.session.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.diagnosed_run import DiagnosedRun
 from tests.cli.test_contract import raftlab
 from tests.diagnose.test_outages import OUTAGES, recorded
 

@@ -37,9 +37,9 @@ from raftlab.scene.shapes import SOLID, Box, Circle, Text
 from raftlab.scene.story import status, tell
 from raftlab.scene.tables import Table, _round_trips
 from raftlab.session.actions import next_value
-from raftlab.session.lesson_controls import LessonControls
-from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.controls import LessonControls
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.tutor import Progress
 from raftlab.tutor.library import lesson_names, open_lesson
 from raftlab.view.looks import to_the_leader

@@ -26,8 +26,8 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.story import status
 from raftlab.session.changes import parameter_change
-from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.tutor import Progress
 from raftlab.tutor.library import lesson_names, open_lesson
 from tests.scene.test_cells import Strict

@@ -16,9 +16,9 @@ from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
+from raftlab.session.lesson.slide_texts import paragraphs, plain
 from raftlab.session.parts import lesson_parts
 from raftlab.session.presenter import Presenter
-from raftlab.session.slide_texts import paragraphs, plain
 from raftlab.tutor.library import lesson_names, open_lesson
 from tests.scene.test_drawing import box, covers
 

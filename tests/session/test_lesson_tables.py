@@ -10,8 +10,8 @@ from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.sheet import Box
 from raftlab.scene.tables import Table
-from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress

@@ -13,7 +13,7 @@ from raftlab.core.origin import Origin
 from raftlab.importers import read
 from raftlab.importers.registry import detect
 from raftlab.session import open_traces
-from raftlab.session.source_lines import line_of
+from raftlab.session.debug.source_lines import line_of
 from raftlab.trace import TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import TraceWriter

@@ -9,9 +9,9 @@ import pytest
 
 from raftlab.core.events import TURN, NodeObserved, TermAdvanced
 from raftlab.session import open_traces
-from raftlab.session.criteria import Criteria, parse_criteria
-from raftlab.session.event_index import Listing
-from raftlab.session.stepping import Trail, back_over, into, out, over
+from raftlab.session.debug.criteria import Criteria, parse_criteria
+from raftlab.session.debug.event_index import Listing
+from raftlab.session.debug.stepping import Trail, back_over, into, out, over
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from tests.session.test_session import DATA

@@ -8,8 +8,8 @@ import pytest
 
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
-from raftlab.session.hit_search import Tracks
-from raftlab.session.watches import Watches
+from raftlab.session.debug.hit_search import Tracks
+from raftlab.session.debug.watches import Watches
 from raftlab.trace.expression import Expression, value_text
 from tests.session.searches import find_now
 from tests.tui.screens import recorded

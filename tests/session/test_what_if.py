@@ -8,7 +8,7 @@ from raftlab.core.commands import Crash
 from raftlab.core.errors import CommandError
 from raftlab.core.events import BecameCandidate, BecameLeader, CommandGiven, CommandLeftOut, InvariantBroken
 from raftlab.session import Lane, open_scenario, open_traces
-from raftlab.session.what_if import RunSummary, first_difference, instead, summary_of, without
+from raftlab.session.debug.what_if import RunSummary, first_difference, instead, summary_of, without
 from raftlab.sim import Simulation
 from raftlab.trace import Timeline
 from tests.importers.recordings import COPY, logs

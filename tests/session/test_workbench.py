@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from raftlab.session.breakpoints import Breakpoint
-from raftlab.session.criteria import KINDS, MESSAGES, WORDS, parse_criteria
-from raftlab.session.event_index import Listing
-from raftlab.session.scans import Scans
-from raftlab.session.workbench import Workbench
+from raftlab.session.debug.breakpoints import Breakpoint
+from raftlab.session.debug.criteria import KINDS, MESSAGES, WORDS, parse_criteria
+from raftlab.session.debug.event_index import Listing
+from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.workbench import Workbench
 from tests.session.searches import find_now
 from tests.tui.screens import recorded
 

@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 
 from raftlab.core.errors import QueryError
 from raftlab.core.events import TURN, Event, SourceNoted, TimerFired
-from raftlab.session.event_index import EventIndex
-from raftlab.session.text_search import TextSearch
+from raftlab.session.debug.event_index import EventIndex
+from raftlab.session.debug.text_search import TextSearch
 from raftlab.trace import Timeline
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.node_view import NodeView

@@ -8,8 +8,8 @@ from raftlab.core.commands import Propose, Restart, SetLink, SetParameters, SetT
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Parameters
 from raftlab.session.changes import link_delay, parameter_change
-from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import SMALL, given, press_at_once, showing, watching, words_in

@@ -10,9 +10,9 @@ from textual.widgets import Input
 
 from raftlab.core.events import BecameLeader, VoteGranted
 from raftlab.session import open_traces
-from raftlab.session.breakpoints import Breakpoints
-from raftlab.session.hit_search import Tracks
-from raftlab.session.stepping import out
+from raftlab.session.debug.breakpoints import Breakpoints
+from raftlab.session.debug.hit_search import Tracks
+from raftlab.session.debug.stepping import out
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.debug import DebugScreen
@@ -236,8 +236,8 @@ async def test_a_long_run_shows_how_far_it_is_and_escape_stops_it(monkeypatch: p
     async with showing(debugger) as (app, pilot):
         screen = screen_of(app)
         await type_in(pilot, "b", "term > 99")
-        monkeypatch.setattr("raftlab.session.hit_search.perf_counter", lambda: 0.0)
-        monkeypatch.setattr("raftlab.session.hit_search.HitSearch.step", lambda self, budget_s=0.0: None)
+        monkeypatch.setattr("raftlab.session.debug.hit_search.perf_counter", lambda: 0.0)
+        monkeypatch.setattr("raftlab.session.debug.hit_search.HitSearch.step", lambda self, budget_s=0.0: None)
         await pilot.press("r")
         await pilot.pause(0.1)
         assert "for a breakpoint" in words_in(app, "#keys")

@@ -12,7 +12,7 @@ from textual.events import Key
 from raftlab.core.errors import TraceError
 from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced, Event
 from raftlab.session import open_traces
-from raftlab.session.debug_view import words_of
+from raftlab.session.debug.view import words_of
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import TraceWriter
@@ -64,7 +64,7 @@ async def test_a_key_that_finds_a_changed_file_closes_nothing(monkeypatch: pytes
     def read(*_: object) -> None:
         raise TraceError("the file has changed")
 
-    monkeypatch.setattr("raftlab.session.stepping.over", read)
+    monkeypatch.setattr("raftlab.session.debug.stepping.over", read)
     async with showing(debugger) as (app, pilot):
         await pilot.press("s")
 

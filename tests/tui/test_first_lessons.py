@@ -8,8 +8,8 @@ from msgspec.structs import replace
 from raftlab.core.commands import AnyCommand, Crash, Partition, Pause, Propose, Read, SetTimer
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
-from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.modal import Box
 from raftlab.tutor import Progress

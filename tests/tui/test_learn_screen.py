@@ -10,7 +10,7 @@ import pytest
 from textual.pilot import Pilot
 from textual.screen import Screen
 
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.home import HomeScreen

@@ -10,7 +10,7 @@ from textual.pilot import Pilot
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Restart, SetLink, SetTimer
 from raftlab.session.actions import present
 from raftlab.session.changes import link_changes
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.sim.command_checks import resolve
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.scene_view import SceneView

@@ -188,6 +188,6 @@ async def test_raft_as_it_is_has_no_label() -> None:
 
 async def test_a_lesson_about_a_broken_rule_is_labelled(monkeypatch: pytest.MonkeyPatch) -> None:
     lesson = play(at="crash-one")
-    monkeypatch.setattr("raftlab.session.lesson_play.variants_of", lambda recording, cluster: ("commit_any_term",))
+    monkeypatch.setattr("raftlab.session.lesson.play.variants_of", lambda recording, cluster: ("commit_any_term",))
     async with showing(lambda: LearnScreen(lesson), SMALL) as (app, _):
         assert " modified Raft " in words_in(app, "#title")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from raftlab.core.commands import Crash, Propose
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.prose import prose

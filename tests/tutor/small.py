@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tutor import Lesson, Progress, Words
 from raftlab.tutor.lesson_file import read_lesson
 from raftlab.tutor.text_file import read_words

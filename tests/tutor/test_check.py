@@ -12,7 +12,7 @@ from click.testing import CliRunner
 from raftlab.cli.lessons import command
 from raftlab.content import data_path
 from raftlab.core.errors import LessonError
-from raftlab.session.lesson_check import check_lesson
+from raftlab.session.lesson.check import check_lesson
 from raftlab.tutor import lesson_names, open_lesson
 from raftlab.tutor.lesson_file import read_lesson
 from raftlab.tutor.steps import ActStep, ReadStep

@@ -11,8 +11,8 @@ from click.testing import CliRunner
 
 from raftlab.cli.progress import command
 from raftlab.core.errors import CommandError, LessonError
-from raftlab.session.lesson_check import check_lesson
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.check import check_lesson
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.exam import questions, result_sheet

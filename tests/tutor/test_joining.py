@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raftlab.core.errors import LessonError
-from raftlab.session.lesson_check import check_lesson
+from raftlab.session.lesson.check import check_lesson
 from raftlab.tutor.lesson_file import read_lesson
 from raftlab.tutor.text_file import read_words
 from tests.tutor.small import STRUCTURE, TEXT

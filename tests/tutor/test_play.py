@@ -7,7 +7,7 @@ import pytest
 from raftlab.core.commands import Crash, Heal, Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tutor import Progress
 from tests.tutor.small import STRUCTURE, play, run, small
 

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from raftlab.session.lesson_check import check_lesson
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.check import check_lesson
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.lesson import Answer, WrongPath
 from raftlab.tutor.step_fields import StepFields

@@ -2,7 +2,7 @@
 
 import pytest
 
-from raftlab.session.slide_texts import paragraphs
+from raftlab.session.lesson.slide_texts import paragraphs
 from raftlab.view.markdown import Block, blocks, spans
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hashlib import sha256
 
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.opening import open_scenario, scenario_names
 from raftlab.session.parts import recorded
 from raftlab.trace.codec import encode_block

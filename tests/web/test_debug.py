@@ -26,9 +26,9 @@ from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.short_names import short_name
 from raftlab.session import Opened
-from raftlab.session.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.source_lines import line_of
 from raftlab.session.opening import open_traces
-from raftlab.session.source_lines import line_of
 from raftlab.trace import Timeline
 from raftlab.web.elements import abbreviated, tag
 from raftlab.web.finding import Findings, _advice, command

@@ -6,8 +6,8 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from raftlab.language import sentences, tr, tr_as, tr_count
-from raftlab.session.criteria import message_of
-from raftlab.session.hit_search import HitSearch
+from raftlab.session.debug.criteria import message_of
+from raftlab.session.debug.hit_search import HitSearch
 from raftlab.tui.chooser import EditableList, Option, RowAction
 from raftlab.tui.debug.option_lines import place_words, tab_lines
 from raftlab.tui.fitting import join
@@ -15,10 +15,10 @@ from raftlab.tui.pane import Line
 from raftlab.tui.prompt import Prompt
 
 if TYPE_CHECKING:
-    from raftlab.session.breakpoints import Breakpoint
-    from raftlab.session.debug_view import DebugView
-    from raftlab.session.hit_search import Track
-    from raftlab.session.workbench import Workbench
+    from raftlab.session.debug.breakpoints import Breakpoint
+    from raftlab.session.debug.hit_search import Track
+    from raftlab.session.debug.view import DebugView
+    from raftlab.session.debug.workbench import Workbench
     from raftlab.tui.debug.screen import DebugScreen
 
 

@@ -16,8 +16,8 @@ from raftlab.core.widths import padded
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
-from raftlab.session.debug_view import words_of
-from raftlab.session.source_lines import line_of
+from raftlab.session.debug.source_lines import line_of
+from raftlab.session.debug.view import words_of
 from raftlab.tui.debug.breaks import break_lines
 from raftlab.tui.debug.notes import note_lines
 from raftlab.tui.debug.watches import watch_lines
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
     from raftlab.diagnose.finding import Diagnosis
     from raftlab.diagnose.playbook import Action
-    from raftlab.session.debug_view import DebugView
+    from raftlab.session.debug.view import DebugView
     from raftlab.trace import Timeline
 
 _FACTS: Final = {

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
     from raftlab.session import Opened
-    from raftlab.session.diagnosed_run import DiagnosedRun
+    from raftlab.session.debug.diagnosed_run import DiagnosedRun
     from raftlab.tui.debug.screen import DebugScreen
 
 DIAGNOSE_AT_ONCE: Final = 20_000
@@ -53,7 +53,9 @@ class Diagnosing:
             screen.call_after_refresh(screen.set_timer, _DELAY_S, later)
 
     def _diagnose(self, opened: Opened, *, opens_tab: bool) -> None:
-        from raftlab.session.diagnosed_run import DiagnosedRun  # A large trace shows its first events before this.
+        from raftlab.session.debug.diagnosed_run import (
+            DiagnosedRun,  # A large trace shows its first events before this.
+        )
 
         screen = self.screen
         self.run = run = DiagnosedRun.of(opened, self._title)

@@ -18,7 +18,7 @@ from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.session.clock import row_time
-from raftlab.session.debug_view import FILTERS, words_of
+from raftlab.session.debug.view import FILTERS, words_of
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.scene.cells import Canvas
-    from raftlab.session.debug_view import DebugView
+    from raftlab.session.debug.view import DebugView
 
 TOP: Final = 1
 """The height of the heading, which says which events are hidden."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
-from raftlab.session import stepping
+from raftlab.session.debug import stepping
 from raftlab.tui.debug.event_list import EventList
 
 if TYPE_CHECKING:

@@ -17,7 +17,7 @@ from raftlab.view.clauses import followed_by
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
-    from raftlab.session.debug_view import DebugView
+    from raftlab.session.debug.view import DebugView
     from raftlab.trace import Timeline
     from raftlab.tui.debug.screen import DebugScreen
 

@@ -16,7 +16,7 @@ from raftlab.tui.pane import Line, Piece
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.session.workbench import Workbench
+    from raftlab.session.debug.workbench import Workbench
 
 
 def place_words(workbench: Workbench, position: int) -> str:

@@ -12,9 +12,9 @@ from raftlab.scene.cells.places import MARGIN
 from raftlab.scene.moment import Moments
 from raftlab.scene.short_names import short_name
 from raftlab.session.clock import short_time
-from raftlab.session.debug_view import DebugView
-from raftlab.session.diagnosed_picture import with_remarks
-from raftlab.session.log_state import with_voters
+from raftlab.session.debug.diagnosed_picture import with_remarks
+from raftlab.session.debug.log_state import with_voters
+from raftlab.session.debug.view import DebugView
 from raftlab.tui.debug.details import line_name
 from raftlab.tui.debug.notes import written_for
 from raftlab.tui.fitting import join
@@ -23,7 +23,7 @@ from raftlab.tui.scene_view import SceneView
 if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
     from raftlab.scene.scene import Scene
-    from raftlab.session.diagnosed_run import DiagnosedRun
+    from raftlab.session.debug.diagnosed_run import DiagnosedRun
 
 
 class ClusterView(SceneView):

@@ -14,11 +14,11 @@ from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.language import tr, tr_count
-from raftlab.session.criteria import Criteria, parse_criteria
-from raftlab.session.debug_view import FILTERS, DebugView
+from raftlab.session.debug.criteria import Criteria, parse_criteria
+from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.view import FILTERS, DebugView
+from raftlab.session.debug.workbench import Workbench
 from raftlab.session.following import same_place
-from raftlab.session.scans import Scans
-from raftlab.session.workbench import Workbench
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TabLine, TitleLine
 from raftlab.tui.debug.background import Background
@@ -376,7 +376,7 @@ class DebugScreen(Screen[None]):
     def action_what_if(self) -> None:
         """Simulate the run again without the current event's command, and show both runs side by side."""
         from raftlab.session import Lane, Session
-        from raftlab.session.what_if import without
+        from raftlab.session.debug.what_if import without
         from raftlab.tui.compare import CompareScreen
 
         lane = self.session.lane

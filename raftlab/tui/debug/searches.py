@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-from raftlab.session.breakpoints import checked_query
 from raftlab.session.clock import parse_place
-from raftlab.session.text_search import TextSearch
+from raftlab.session.debug.breakpoints import checked_query
+from raftlab.session.debug.text_search import TextSearch
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from raftlab.session.hit_search import HitSearch
+    from raftlab.session.debug.hit_search import HitSearch
     from raftlab.trace.query import Query
     from raftlab.tui.debug.screen import DebugScreen
 

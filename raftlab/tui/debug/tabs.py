@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.session.debug_view import DebugView
+from raftlab.session.debug.view import DebugView
 from raftlab.tui.bars import TabLine
 from raftlab.tui.debug.details import DETAILS, LABELS, warning
 from raftlab.tui.pane import Pane

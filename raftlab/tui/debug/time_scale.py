@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from textual import events
 
     from raftlab.scene.cells import Canvas
-    from raftlab.session.debug_view import DebugView
+    from raftlab.session.debug.view import DebugView
     from raftlab.view.overview import Span
 
 SYMBOLS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}

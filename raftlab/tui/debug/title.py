@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.language import tr, tr_count
-from raftlab.session.debug_view import DebugView
+from raftlab.session.debug.view import DebugView
 from raftlab.trace import TraceHeader
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.fitting import join

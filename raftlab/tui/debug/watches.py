@@ -18,8 +18,8 @@ from raftlab.view.clauses import one_after_another
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.session.debug_view import DebugView
-    from raftlab.session.watches import Watch
+    from raftlab.session.debug.view import DebugView
+    from raftlab.session.debug.watches import Watch
     from raftlab.tui.debug.screen import DebugScreen
 
 

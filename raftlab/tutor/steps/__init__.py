@@ -3,7 +3,7 @@
 Each kind is one class. The class defines its keys in lesson.yaml, its sections in the text, and its valid answers. It
 also decides when the learner can go on. Most other code uses only the fields of `LessonStep`. To add a kind, write a
 class in this package and put it into KINDS. If the kind needs new keys or a new look, also change
-`session.lesson_controls` and the screens.
+`session.lesson.controls` and the screens.
 """
 
 from raftlab.tutor.steps.activities import ActStep, ReadStep, WatchStep

@@ -21,7 +21,7 @@ from raftlab.own_raft.results import RESULTS
 from raftlab.scene.scene import Scene
 from raftlab.session import open_traces
 from raftlab.session.clock import short_time
-from raftlab.session.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.diagnosed_run import DiagnosedRun
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import command, headline
 from raftlab.web.page import Address, Browser, Page

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from raftlab.core.errors import LessonError
 from raftlab.language import tr
-from raftlab.session.lesson_controls import preview
+from raftlab.session.lesson.controls import preview
 from raftlab.tutor.course import Entry, Group, course
 from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress, loses_answers, write_records

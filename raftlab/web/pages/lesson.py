@@ -16,9 +16,9 @@ from msgspec.structs import replace
 from raftlab.boards.board import Key
 from raftlab.language import tr
 from raftlab.scene.sheet import Sheet
-from raftlab.session.board_show import BoardShow
-from raftlab.session.lesson_controls import LessonControls
-from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson.board_show import BoardShow
+from raftlab.session.lesson.controls import LessonControls
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.questions import Choice, Field, Option
 from raftlab.tutor.course import course
 from raftlab.tutor.library import open_lesson

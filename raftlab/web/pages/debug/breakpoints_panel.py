@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from functools import partial
 
 from raftlab.language import sentences, tr
-from raftlab.session.breakpoints import Breakpoint, Breakpoints
-from raftlab.session.hit_search import HitSearch
+from raftlab.session.debug.breakpoints import Breakpoint, Breakpoints
+from raftlab.session.debug.hit_search import HitSearch
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.pages.debug.cursor import Cursor, progress
 from raftlab.web.pages.debug.text_field import TextField

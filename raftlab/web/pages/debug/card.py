@@ -13,7 +13,7 @@ from raftlab.core.model import Status
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr
 from raftlab.scene.scene import Scene
-from raftlab.session.selection import Selection
+from raftlab.session.debug.selection import Selection
 from raftlab.web.elements import Child, Element, button, highlighted, tag
 from raftlab.web.pages.debug.cursor import Cursor
 from raftlab.web.pages.debug.log_lines import Quote, quoted

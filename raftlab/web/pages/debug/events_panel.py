@@ -10,8 +10,8 @@ from typing import Final
 from raftlab.core.events import SourceNoted
 from raftlab.core.origin import Origin
 from raftlab.language import tr
-from raftlab.session.debug_view import FILTERS
-from raftlab.session.text_search import TextSearch
+from raftlab.session.debug.text_search import TextSearch
+from raftlab.session.debug.view import FILTERS
 from raftlab.web.elements import Child, Element, button, highlighted, tag
 from raftlab.web.pages.debug.cursor import Cursor, progress
 from raftlab.web.pages.debug.event_rows import EventRow, event_list, event_words

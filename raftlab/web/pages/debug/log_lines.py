@@ -10,8 +10,8 @@ from raftlab.core.events import NodeObserved, SourceNoted
 from raftlab.core.model import Cluster
 from raftlab.core.screen_text import screen_text
 from raftlab.language import sentences, tr
-from raftlab.session.debug_view import DebugView
-from raftlab.session.source_lines import LONGEST_LINE, line_of
+from raftlab.session.debug.source_lines import LONGEST_LINE, line_of
+from raftlab.session.debug.view import DebugView
 from raftlab.trace import Timeline
 from raftlab.web.elements import Child, marked, tag
 

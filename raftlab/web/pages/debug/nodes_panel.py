@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from raftlab.core.model import UNKNOWN
 from raftlab.language import tr
-from raftlab.session.loaded_run import LoadedRun
+from raftlab.session.debug.loaded_run import LoadedRun
 from raftlab.view.node_words import log_words, node_facts, unknown_fields, without_guesses
 from raftlab.web.elements import Child, Element, tag
 from raftlab.web.pages.debug.cursor import Cursor

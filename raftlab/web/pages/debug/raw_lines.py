@@ -8,7 +8,7 @@ from typing import Final
 from raftlab.core.origin import Origin
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr
-from raftlab.session.source_lines import LONGEST_LINE, line_of, lines_around
+from raftlab.session.debug.source_lines import LONGEST_LINE, line_of, lines_around
 from raftlab.web.elements import Child, Element, highlighted, tag
 from raftlab.web.pages.debug.cursor import Cursor
 from raftlab.web.pages.debug.log_lines import card_words, id_note, message_note, without_stack

@@ -15,7 +15,7 @@ from raftlab.diagnose.finding import Diagnosis
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.short_names import short_name
 from raftlab.session import Opened
-from raftlab.session.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.diagnosed_run import DiagnosedRun
 from raftlab.trace import Timeline
 from raftlab.view.clock_words import clock_note, date_and_zone, span
 from raftlab.view.modified import modified_label, variants_of

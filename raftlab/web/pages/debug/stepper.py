@@ -13,8 +13,8 @@ from raftlab.diagnose.history import UNNAMED
 from raftlab.language import tr
 from raftlab.scene.scene import Scene
 from raftlab.scene.short_names import short_name
-from raftlab.session.diagnosed_run import DiagnosedRun
-from raftlab.session.selection import Selection
+from raftlab.session.debug.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.selection import Selection
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.page import Browser
 from raftlab.web.pages.debug.breakpoints_panel import BreakpointsPanel

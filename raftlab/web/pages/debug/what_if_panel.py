@@ -10,8 +10,8 @@ from raftlab.core.commands import AnyCommand
 from raftlab.language import tr
 from raftlab.session import Lane
 from raftlab.session.clock import short_time
-from raftlab.session.debug_view import words_of
-from raftlab.session.what_if import compared, instead, summary_of, without
+from raftlab.session.debug.view import words_of
+from raftlab.session.debug.what_if import compared, instead, summary_of, without
 from raftlab.trace import Timeline
 from raftlab.web.acting import Acting, switch
 from raftlab.web.elements import Child, button, marked, tag

@@ -8,7 +8,7 @@ from raftlab.core.events import InvariantBroken
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.finding import ProofStep
 from raftlab.language import shown, tr
-from raftlab.session.causes import causes_of
+from raftlab.session.debug.causes import causes_of
 from raftlab.web.elements import Child, button, marked, tag
 from raftlab.web.pages.debug.cursor import Cursor
 from raftlab.web.pages.debug.event_rows import EventRow, event_list, event_words

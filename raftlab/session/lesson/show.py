@@ -16,14 +16,14 @@ from raftlab.scene.sheet import Box
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.scene.words import RING
-from raftlab.session.board_show import BoardShow
-from raftlab.session.lesson_details import add_details
-from raftlab.session.lesson_outlook import look_ahead
-from raftlab.session.lesson_playlist import Playlist, adapt_beats
-from raftlab.session.lesson_stills import last_committed, still_player, why_outdated
-from raftlab.session.lesson_tables import StepTables
+from raftlab.session.lesson.board_show import BoardShow
+from raftlab.session.lesson.details import add_details
+from raftlab.session.lesson.outlook import look_ahead
+from raftlab.session.lesson.playlist import Playlist, adapt_beats
+from raftlab.session.lesson.shown_position import position_on_screen
+from raftlab.session.lesson.stills import last_committed, still_player, why_outdated
+from raftlab.session.lesson.tables import StepTables
 from raftlab.session.player import Player
-from raftlab.session.shown_position import position_on_screen
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
     from raftlab.scene.sheet import Rows
     from raftlab.session.lane import Lane
-    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson.play import LessonPlay
     from raftlab.trace import Timeline
 
 _AFTER_US: Final = 1_500_000

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from raftlab.language import tr
-from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.tutor.lesson import LATE, NOT_YET
 from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress

@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.errors import QueryError
 from raftlab.language import tr
-from raftlab.session.criteria import WORDS, is_criteria, parse_criteria
-from raftlab.session.hit_search import HitSearch, Tracks
+from raftlab.session.debug.criteria import WORDS, is_criteria, parse_criteria
+from raftlab.session.debug.hit_search import HitSearch, Tracks
 from raftlab.trace.node_view import field_hint
 from raftlab.trace.query import Query
 from raftlab.view.describe import describe
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
-    from raftlab.session.hit_search import Track
+    from raftlab.session.debug.hit_search import Track
     from raftlab.trace import Timeline
     from raftlab.trace.postings import Alternatives
 

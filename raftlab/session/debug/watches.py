@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr
-from raftlab.session.breakpoints import refuse_unknown_names
-from raftlab.session.hit_search import HitSearch, Tracks
+from raftlab.session.debug.breakpoints import refuse_unknown_names
+from raftlab.session.debug.hit_search import HitSearch, Tracks
 from raftlab.trace.expression import Expression, value_text
 from raftlab.view.describe import describe
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
-    from raftlab.session.hit_search import Track
+    from raftlab.session.debug.hit_search import Track
     from raftlab.trace.postings import Alternatives
 
 

@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.diagnose import Diagnosis
-    from raftlab.session.event_index import EventIndex, Listing
-    from raftlab.session.workbench import Workbench
+    from raftlab.session.debug.event_index import EventIndex, Listing
+    from raftlab.session.debug.workbench import Workbench
     from raftlab.trace import Timeline
 
     Corrections = Sequence[tuple[Event, range]]  # See `DiagnosedRun.corrections`.

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.tutor.progress import FirstTry, StepRecord
 
 if TYPE_CHECKING:
-    from raftlab.session.played_step import PlayedStep
+    from raftlab.session.lesson.played_step import PlayedStep
     from raftlab.tutor.lesson import Lesson
     from raftlab.tutor.progress import LessonRecord, Progress
 

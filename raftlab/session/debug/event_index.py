@@ -17,7 +17,7 @@ from raftlab.view.overview import Overview
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.session.criteria import Criteria
+    from raftlab.session.debug.criteria import Criteria
     from raftlab.trace import Timeline
     from raftlab.trace.search import Matcher
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.boards.result import Result
 from raftlab.session.lane import Lane
-from raftlab.session.played_step import PlayedStep
+from raftlab.session.lesson.played_step import PlayedStep
 from raftlab.tutor.exam import result_sheet
 
 if TYPE_CHECKING:

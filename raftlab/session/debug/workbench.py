@@ -9,17 +9,17 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import QueryError
-from raftlab.session.breakpoints import Breakpoints
-from raftlab.session.criteria import KINDS, MESSAGES, WORDS
-from raftlab.session.hit_search import Tracks, times_of
+from raftlab.session.debug.breakpoints import Breakpoints
+from raftlab.session.debug.criteria import KINDS, MESSAGES, WORDS
+from raftlab.session.debug.hit_search import Tracks, times_of
+from raftlab.session.debug.stepping import Trail
+from raftlab.session.debug.watches import Watches
 from raftlab.session.notes import Notes
-from raftlab.session.stepping import Trail
-from raftlab.session.watches import Watches
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from raftlab.session.criteria import Criteria
+    from raftlab.session.debug.criteria import Criteria
     from raftlab.trace import Timeline
 
 _MOST_BREAK_TIMES = 2000

@@ -10,7 +10,7 @@ from raftlab.scene.reach import longer_logs
 
 if TYPE_CHECKING:
     from raftlab.scene.show import Show
-    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson.play import LessonPlay
 
 
 class ListedBeat(NamedTuple):

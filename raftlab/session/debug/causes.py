@@ -11,7 +11,7 @@ from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.diagnose.finding import Finding, ProofStep
-    from raftlab.session.selection import Selection
+    from raftlab.session.debug.selection import Selection
 
 _SAME_TIME_US: Final = 10_000
 """A node logs one warning for each other node, at slightly different times. So a finding also covers this margin."""

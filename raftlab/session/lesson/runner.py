@@ -15,7 +15,7 @@ from raftlab.tutor.lesson import Give, Move
 
 if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
-    from raftlab.session.played_step import PlayedStep
+    from raftlab.session.lesson.played_step import PlayedStep
     from raftlab.session.session import Session
 
 _LONGEST_US = 120_000_000  # `finish_script` and `conclude` each simulate at most this much time.

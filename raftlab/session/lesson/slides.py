@@ -23,15 +23,15 @@ from raftlab.scene.story import status
 from raftlab.scene.story.beat import Question
 from raftlab.scene.story.beat_families import Deletion
 from raftlab.scene.tables import of_each_node
-from raftlab.session.lesson_outlook import outcome
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.outlook import outcome
+from raftlab.session.lesson.show import LessonShow
+from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
 from raftlab.session.part import Task
-from raftlab.session.slide_texts import paragraphs, plain, sentences_of
 from raftlab.tutor.lesson import Give
 from raftlab.view.markdown import blocks
 
 if TYPE_CHECKING:
-    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson.play import LessonPlay
     from raftlab.trace import Timeline
     from raftlab.tutor.steps import LessonStep
 

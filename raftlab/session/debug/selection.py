@@ -11,8 +11,8 @@ from raftlab.diagnose.playbook import kinds_with
 if TYPE_CHECKING:
     from raftlab.diagnose.finding import Finding, ProofStep
     from raftlab.scene.scene import Scene
-    from raftlab.session.debug_view import DebugView
-    from raftlab.session.loaded_run import LoadedRun
+    from raftlab.session.debug.loaded_run import LoadedRun
+    from raftlab.session.debug.view import DebugView
     from raftlab.trace import Timeline
 
 _START_OF_MESSAGE: Final = 30

@@ -18,7 +18,7 @@ from raftlab.scene.scene import STAYS_AT, Flying
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite, status
 from raftlab.scene.words import as_sentence
-from raftlab.session.lesson_details import check_and_entry, with_open_check
+from raftlab.session.lesson.details import check_and_entry, with_open_check
 from raftlab.session.player import Player
 
 if TYPE_CHECKING:
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.scene.acts.director import Flight
     from raftlab.session.lane import Lane
-    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson.play import LessonPlay
 
 _UNSEEN_ENTRIES: Final = 3
 """A log can grow by this many entries before the learner needs a new picture."""

@@ -8,7 +8,7 @@ from raftlab.scene.reach import has_majority
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session.lane import Lane
-from raftlab.session.played_step import fold_in_order
+from raftlab.session.lesson.played_step import fold_in_order
 from raftlab.tutor.goals import WatchedGoal
 
 if TYPE_CHECKING:
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
-    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson.play import LessonPlay
     from raftlab.tutor.steps import LessonStep
 
 _LEAST_AHEAD_US: Final = 1_500_000

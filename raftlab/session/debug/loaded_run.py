@@ -18,19 +18,19 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.picture import UNTOLD
 from raftlab.scene.reach import members
 from raftlab.session.clock import position_at, short_time
-from raftlab.session.debug_view import corrected_event, with_corrections
-from raftlab.session.diagnosed_picture import with_remarks
-from raftlab.session.log_state import with_nodes, with_voters, with_whole_line
-from raftlab.session.source_lines import LONGEST_LINE, line_of
+from raftlab.session.debug.diagnosed_picture import with_remarks
+from raftlab.session.debug.log_state import with_nodes, with_voters, with_whole_line
+from raftlab.session.debug.source_lines import LONGEST_LINE, line_of
+from raftlab.session.debug.view import corrected_event, with_corrections
 from raftlab.session.time_of_day import typed_time_us
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.scene.scene import Scene
-    from raftlab.session.debug_view import DebugView
-    from raftlab.session.diagnosed_run import DiagnosedRun
-    from raftlab.session.scans import Scans
+    from raftlab.session.debug.diagnosed_run import DiagnosedRun
+    from raftlab.session.debug.scans import Scans
+    from raftlab.session.debug.view import DebugView
 
 _SECOND_US: Final = 1_000_000
 _TYPED_TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")

@@ -8,13 +8,13 @@ from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import NodeObserved, SourceNoted
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP
-from raftlab.session.debug_view import DebugView, with_corrections
-from raftlab.session.event_index import SHORT_SCAN_S, EventIndex, Listing
+from raftlab.session.debug.event_index import SHORT_SCAN_S, EventIndex, Listing
+from raftlab.session.debug.view import DebugView, with_corrections
 from raftlab.trace.why import explain
 
 if TYPE_CHECKING:
-    from raftlab.session.debug_view import Corrections
-    from raftlab.session.workbench import Workbench
+    from raftlab.session.debug.view import Corrections
+    from raftlab.session.debug.workbench import Workbench
     from raftlab.trace import Timeline
 
 

@@ -13,8 +13,8 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.scene.picture import Picture, Row
-    from raftlab.session.debug_view import DebugView
-    from raftlab.session.diagnosed_run import DiagnosedRun
+    from raftlab.session.debug.diagnosed_run import DiagnosedRun
+    from raftlab.session.debug.view import DebugView
 
 
 def with_remarks(picture: Picture, run: DiagnosedRun, view: DebugView) -> Picture:

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.language import tr
-from raftlab.session.lesson_details import with_timers, with_trips
+from raftlab.session.lesson.details import with_timers, with_trips
 
 if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
     from raftlab.scene.sheet import Rows
-    from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson.play import LessonPlay
     from raftlab.trace import Timeline
 
 

@@ -14,9 +14,9 @@ from msgspec import Struct
 
 from raftlab.core.errors import CommandError
 from raftlab.language import tr, typed
-from raftlab.session.lesson_clusters import LessonClusters
-from raftlab.session.lesson_record import LessonRecorder
-from raftlab.session.lesson_runner import LessonRunner
+from raftlab.session.lesson.clusters import LessonClusters
+from raftlab.session.lesson.record import LessonRecorder
+from raftlab.session.lesson.runner import LessonRunner
 from raftlab.session.session import Session
 from raftlab.tutor.script import Script
 from raftlab.view.modified import variants_of
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from raftlab.boards.board import Board, Key
     from raftlab.core.commands import AnyCommand
-    from raftlab.session.played_step import PlayedStep, StepStart
+    from raftlab.session.lesson.played_step import PlayedStep, StepStart
     from raftlab.tutor.judge import Verdict
     from raftlab.tutor.lesson import Action, Lesson
     from raftlab.tutor.progress import Progress

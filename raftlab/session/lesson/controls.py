@@ -10,8 +10,8 @@ from raftlab.core.errors import CommandError
 from raftlab.core.events import ClientAnswered
 from raftlab.core.model import LEADER, UP
 from raftlab.language import sentences, tr, tr_as
-from raftlab.session.lesson_play import LessonPlay
-from raftlab.session.lesson_show import LessonShow
+from raftlab.session.lesson.play import LessonPlay
+from raftlab.session.lesson.show import LessonShow
 from raftlab.tutor.exam import where_to_learn
 from raftlab.tutor.lesson import Give
 from raftlab.tutor.library import open_lesson

@@ -20,7 +20,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.model import UNKNOWN, Cluster
 from raftlab.importers.etcd.raft_lines import voters_last_entry
-from raftlab.session.source_lines import line_of
+from raftlab.session.debug.source_lines import line_of
 from raftlab.trace import Timeline
 
 _MOST_EVENTS_OF_A_LINE = 10

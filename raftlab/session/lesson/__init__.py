@@ -1,0 +1,1 @@
+"""Run a lesson. `play` decides what is right, `show` animates it, and `controls` offers the learner's actions."""
