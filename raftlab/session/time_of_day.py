@@ -56,11 +56,11 @@ def asked_range(timeline: Timeline, first: str | None, last: str | None) -> rang
     """Return the numbers of the events from `--from` to `--to`. Raise RaftlabError if the range is empty."""
     start = 0 if first is None else _first_of(first, timeline)
     stop = len(timeline) if last is None else parse_position(last, timeline) + 1
-    if first is not None and last is not None and 0 < stop < start < len(timeline):
-        raise RaftlabError(tr("`--from {first}` is after `--to {last}`. Swap the two values", first=first, last=last))
     asked = range(max(0, start), min(stop, len(timeline)))
     if not asked:
-        raise RaftlabError(sentences(tr("there is no event in this range."), known_events(timeline)))
+        is_swapped = 0 < stop < start < len(timeline)
+        advice = tr("`--from` must come before `--to`") if is_swapped else known_events(timeline)
+        raise RaftlabError(sentences(tr("there is no event in this range."), advice))
     return asked
 
 

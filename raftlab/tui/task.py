@@ -25,7 +25,8 @@ def step_parts(controls: LessonControls, *, is_tight: bool = False) -> list[list
     With `is_tight`, there are no empty lines, and the reply's title doesn't get its own line.
     """
     goal = [(), *prose(controls.goal, attributes=BOLD)] if controls.goal else []
-    parts = [prose(without_buttons(controls.play.text)), goal, _answers(controls), _reply(controls, is_tight)]
+    ink = "muted" if controls.reply() and not controls.is_open else "ink"  # The eye must go to the new text.
+    parts = [prose(without_buttons(controls.play.text), ink), goal, _answers(controls), _reply(controls, is_tight)]
     return [[line for line in part if line or not is_tight] for part in parts]
 
 

@@ -92,7 +92,7 @@ def test_json_names_what_broke_in_the_range(tmp_path: Path) -> None:
         (["-o", "story.json", "--from", "99999"], "there is no event in this range"),
         (
             ["-o", "story.json", "--from", "20", "--to", "10"],
-            "there is no event in this range. The events have",
+            "there is no event in this range. `--from` must come before `--to`",
         ),
         (["-o", "nowhere/story.json"], "there is no folder"),
     ],

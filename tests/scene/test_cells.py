@@ -286,7 +286,7 @@ STILL = """
   2 of 3 nodes are enough to commit it.
 
 
-                majority       ▁▐▄█▄▌▁                   entry 1   2      3
+                majority       ▁▐▄█▄▌▁             node  entry 1   2      3
   ▄▄▄▄▄▄▄▄ ┌──────┐ ┃ ┌──────┐ ▎      ▎     ▄▄▄▄          term 1 term 2
      n1    │      │ ┃ │      │ ▎n1  2 ▎ · ·  n2 · · · ·     x=1  ┆ x=2┆
   ▄▄▄▄▄▄▄▄ └──────┘ ┃ └──────┘ ▎      ▎     ▄▄▄▄          ▄▄▄▄▄▄ └╌╌╌╌┘
@@ -494,9 +494,10 @@ def test_the_label_of_an_unknown_last_entry_is_never_cut(height: int) -> None:
     assert ("last" in text) == ("known" in text)
 
 
-def test_a_candidate_among_the_followers_has_a_ring() -> None:
-    picture = Picture((Row("n1", is_passed_candidate=True), Row("n2")))
+@pytest.mark.parametrize("side", "▎┆")
+def test_a_candidate_among_the_followers_has_a_ring(side: str) -> None:
+    picture = Picture((Row("n1", is_passed_candidate=True, is_pre_candidate=side == "┆"), Row("n2")))
 
     lines = CellDrawing(80, 13, DARK).draw(Scene("", "", picture, picture, 1, (), (1,), 0, 0)).lines()
 
-    assert [line.count("▎") for line in lines if "n" in line] == [2, 0]
+    assert [line.count(side) for line in lines if "n" in line] == [2, 0]

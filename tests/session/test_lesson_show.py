@@ -8,6 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core.commands import (
+    ChangeMembers,
     Crash,
     Heal,
     Partition,
@@ -773,3 +774,25 @@ def test_a_commit_counts_even_if_the_only_node_that_knew_it_crashes_twice() -> N
     play.conclude()
 
     assert play.verdict.right
+
+
+@pytest.mark.parametrize(
+    ("step", "result"),
+    [("take-the-lock", "lock=bob` succeeds"), ("token", "file=alice` fails"), ("queue", "job2=you` succeeds")],
+)
+def test_a_solution_shows_the_transaction_that_decides_the_task(step: str, result: str) -> None:
+    show = LessonShow(LessonPlay(*open_lesson("uses"), Progress(), step))
+
+    show.solve()
+
+    assert any(result in it.reason for it in show.players[0].show.beats)
+
+
+def test_a_partition_counts_the_voters_from_before_a_change_at_the_same_time() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("single-server-changes"), Progress(), "two-majorities"))
+    show.play.do(Partition((("n1",),)))
+    show.play.do(ChangeMembers(("n1",)))
+
+    show.watch()
+
+    assert "n1 is alone on its side" in show.players[0].show.beats[0].reason

@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.widths import cells, cut, wrap
+from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD, Canvas, between
 from raftlab.scene.cells.logs import paint_groups
 from raftlab.scene.cells.nodes import paint_node
@@ -24,6 +25,10 @@ if TYPE_CHECKING:
 
 _PAST: Final = 0.6
 """The marks of earlier beats keep this part of their colour."""
+_WIDEST_MARK: Final = 3
+"""A wider mark would look like an entry, and would draw the eye away from the cluster."""
+_CLOCK: Final = 28
+"""The progress bar leaves this many columns for the time."""
 _GAP: Final = 3
 """This many columns separate the end of a sentence from a reason in the same line."""
 
@@ -108,8 +113,10 @@ class CellDrawing:
 
     def _beats(self, canvas: Canvas, scene: Scene) -> None:
         """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
-        palette, y, clock = self.palette, self.height - 1, f"{scene.at_us / 1e6:.3f} s" if scene.shows_time else ""
-        width = max(1, (self.width - 2 * MARGIN - 12) // max(1, len(scene.terms)) - 1)
+        palette, y = self.palette, self.height - 1
+        clock = tr("{seconds:.3f} s since the start", seconds=scene.at_us / 1e6) if scene.shows_time else ""
+        room = self.width - 2 * MARGIN - _CLOCK
+        width = max(1, min(_WIDEST_MARK, room // max(1, len(scene.terms)) - 1))
         for place, term in enumerate(scene.terms):
             letter, ink = "─", palette.faint
             if place == scene.beat:
@@ -117,7 +124,7 @@ class CellDrawing:
             elif place < scene.beat:
                 letter, ink = "━", palette.dim(_PAST).lines[hue(term)]
             canvas.text(MARGIN + place * (width + 1), y, letter * width, ink)
-        canvas.text(self.width - MARGIN - len(clock), y, clock, palette.muted)
+        canvas.text(self.width - MARGIN - cells(clock), y, clock, palette.muted)
 
 
 def _sliding(before: Picture, after: Picture) -> Collection[str]:

@@ -26,8 +26,7 @@ def paint_columns(painting: Painting) -> None:
         return
     top, bottom = places.ys[0] - 1 - places.edge, places.ys[-1] + places.edge
     width = places.entry_width - 1
-    if not places.high:  # A flat node looks much like an entry.
-        painting.canvas.text(places.follower_x, top, tr("node"), palette.muted)
+    painting.canvas.text(places.follower_x, top, tr("node"), palette.muted)  # A node looks much like an entry.
     for place, index in enumerate(painting.columns):
         x, lit = places.log_x + place * places.entry_width, index in (picture.lit, *picture.also_lit)
         if lit:

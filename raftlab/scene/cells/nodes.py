@@ -53,7 +53,7 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
     elif painting.picture.is_cut(row) and not painting.picture.working:
         canvas.text(x - 6, y, _CUT_LINKS[row.lost_way], palette.bad)
     if row.is_passed_candidate and not in_front:
-        _low_ring(painting, x, y, palette)
+        _low_ring(painting, row, x, y, palette)
     if row.status == "crashed" and not row.never_ran:
         # The cross must not touch the term: "×2" would look like a product.
         canvas.text(x + width - 2 if high else name_x + len(name), y - places.edge, "×", palette.bad, style=BOLD)
@@ -61,16 +61,22 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
         canvas.text(x + width - (2 if high else 1), y - places.edge, "║", palette.ground, palette.ink)
 
 
-def _low_ring(painting: Painting, x: int, y: int, palette: Palette) -> None:
+def _ring_lines(row: Row) -> tuple[str, str, str]:
+    """Return the characters for a line at the top of a cell, at its bottom, and at its side."""
+    return ("╌", "╌", "┆") if row.is_pre_candidate else ("▔", "▁", "▎")
+
+
+def _low_ring(painting: Painting, row: Row, x: int, y: int, palette: Palette) -> None:
     """Draw the outline of a candidate in the followers' column. The outline must not reach into other rows."""
     width = painting.places.follower_width
-    for side in (x, x + width):
-        painting.canvas.text(side, y, "▎", palette.ink)
+    upper, lower, side = _ring_lines(row)
+    for column in (x, x + width):
+        painting.canvas.text(column, y, side, palette.ink)
     if painting.places.high:
         painting.canvas.fill(x, y - 1, width, 1, palette.ground)
         painting.canvas.fill(x, y + 1, width, 1, palette.ground)
-        painting.canvas.text(x, y - 1, "▁" * width, palette.ink)
-        painting.canvas.text(x, y + 1, "▔" * width, palette.ink)
+        painting.canvas.text(x, y - 1, lower * width, palette.ink)
+        painting.canvas.text(x, y + 1, upper * width, palette.ink)
 
 
 def _ring(painting: Painting, row: Row, x: int, y: int, palette: Palette) -> None:
@@ -81,7 +87,7 @@ def _ring(painting: Painting, row: Row, x: int, y: int, palette: Palette) -> Non
     near = {painting.y[other.name] - y for other in painting.picture.rows if other.role != "follower"}
     is_tight_above = -3 in near or y - 2 in painting.places.cuts
     is_tight_below = 4 in near or y + 2 in painting.places.cuts or y + 2 >= painting.canvas.height
-    upper, lower, side = "╌╌┆" if row.is_pre_candidate else "▔▁▎"
+    upper, lower, side = _ring_lines(row)
     if high:
         canvas.text(x, y - 1 if is_tight_above else y - 2, (upper if is_tight_above else lower) * width, colour)
         canvas.text(x, y + 1 if is_tight_below else y + 2, (lower if is_tight_below else upper) * width, colour)

@@ -86,6 +86,8 @@ def _weight(beat: Beat, about: tuple[str, ...], repetitions: int) -> int:
         return 0
     if isinstance(beat, ElectionBeat) and beat.is_about("elect.start", "elect.again", "pre.") and beat.is_alone:
         return 0  # The only voter asks nobody.
+    if isinstance(beat, Commit) and beat.has_own_result:
+        repetitions = 0
     cost = _REPEATED_FAULT_OR_WIN if beat.is_about("elect.win", "fault") else _REPEATED
     bonus = _ON_TOPIC if beat.is_about(*about) else 0
     weight = beat.definition.weight + bonus - cost * min(2, repetitions)

@@ -91,6 +91,7 @@ class NewCommits:
             "entry.commit", *walk.now, node=leader.name, action_start=stored_at, index=entry.index,
             what=entry_name(entry), config=config, voters=self._counted_copies(leader, entry, config),
         )  # fmt: skip
+        commit.has_own_result = walk.start > 0 and entry.text.startswith(("if ", "lease revoke"))  # not translated
         blocked = walk.noted("entry.wait", WaitingEntries)
         if stored_at < walk.start or any((it.index, it.node) == (entry.index, leader.name) for it in blocked):
             # This entry has waited. Its picture continues after the repair, and keeps the earlier confirmations.
@@ -115,7 +116,7 @@ class NewCommits:
             self._shown_situation, self._more = walk.situation, None
         elif not is_own_term:
             return  # An entry of an older term isn't committed "in the same way" (5.4.2).
-        elif self._shown_situation != walk.situation or self._is_users_first(entry, commit):
+        elif self._shown_situation != walk.situation or self._is_users_first(entry, commit) or commit.has_own_result:
             walk.note(replace(commit, kind="entry.can", draft=_whole_commit_draft(commit)))
             self._shown_situation, self._more = walk.situation, None
         else:
@@ -173,7 +174,7 @@ class NewCommits:
             return tr("All earlier entries are committed, too.")
         are_many = len(older) > NAMED_ENTRIES
         names = indices(older[0].index, older[-1].index) if are_many else listed(map(entry_name, older))
-        text = tr("{leader} commits an entry of term {term}.", leader=leader.name, term=term)
+        text = tr("{leader} commits a new entry of term {term}.", leader=leader.name, term=term)
         return sentences(text, tr("This also commits the older {entries}.", entries=names))
 
     def _is_users_first(self, entry: Entry, commit: Commit) -> bool:
@@ -254,6 +255,8 @@ def _whole_commit_draft(commit: Commit) -> Draft:
 
 
 def _majority(commit: Commit) -> str:
+    if commit.config.outgoing:
+        return tr("Now each list of voters has its majority.")
     if commit.config.learners:
         return tr("{needed_share} voters are a majority.", needed_share=need_words(commit.config))
     return tr("{needed_share} nodes are a majority.", needed_share=need_words(commit.config))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
+from raftlab.core.commands import ChangeMembers
 from raftlab.core.model import LEADER
 from raftlab.core.widths import cells
 from raftlab.language import sentences
@@ -32,6 +33,7 @@ class Faults:
             e.ParameterSet: self.parameter,
             e.LinkChanged: self.link,
             e.NodeJoined: lambda event: self.finish(),
+            e.CommandGiven: lambda event: self.finish() if isinstance(event.command, ChangeMembers) else None,
         }
 
     def collect(self, event: e.Event) -> None:
