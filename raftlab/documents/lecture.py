@@ -22,6 +22,7 @@ from typing import Final
 from msgspec import Struct
 
 from raftlab.core.errors import ScenarioError
+from raftlab.core.rulebook import VARIANT_IDS
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.story import read_line, read_story
 from raftlab.documents.yaml_reader import Document, Reader
@@ -81,6 +82,8 @@ def read_lecture(text: str, file: str) -> Lecture:
     document = Document(text, file, ScenarioError)
     fields = document.reader().fields(("title", "scenes"), ("about",))
     parts = tuple(_part(item) for item in fields["scenes"].items()) if "scenes" in fields else ()
+    if "scenes" in fields and all(it.only for it in parts):
+        fields["scenes"].wrong(tr("a lecture needs at least one scene that has no key `only`. Add such a scene"))
     title = fields["title"].text() if "title" in fields else ""
     about = fields["about"].text() if "about" in fields else ""
     document.finish()
@@ -89,7 +92,8 @@ def read_lecture(text: str, file: str) -> Lecture:
 
 def _part(item: Reader) -> LecturePart:
     fields = item.fields(("title", "beats"), _OPTIONAL)
-    if ("scenario" in fields) == ("trace" in fields):
+    words: dict[str, str] = {key: fields[key].text() for key in ("scenario", "trace") if key in fields}
+    if sum(map(bool, words.values())) != 1:
         item.wrong(tr("a scene needs the key `scenario` or the key `trace`, but not both"))
     if "beats_without" in fields and "without" not in fields:
         item.wrong(tr("`beats_without` needs the key `without`. Add this key, and name the rule to turn off"))
@@ -98,7 +102,6 @@ def _part(item: Reader) -> LecturePart:
     minutes = fields["minutes"].number() if "minutes" in fields else 0
     if not 0 <= minutes < inf:
         fields["minutes"].wrong(tr("`minutes` must be a number (0 or more), such as 4.5"))
-    words: dict[str, str] = {key: fields[key].text() for key in ("scenario", "trace", "without") if key in fields}
     translated = ("title", "rule", "notes", "long_notes", "before_buyer")
     words |= {key: tr(fields[key].text()) for key in translated if key in fields}
     return LecturePart(
@@ -107,6 +110,7 @@ def _part(item: Reader) -> LecturePart:
         beats_without=read_story(fields["beats_without"], is_lecture=True) if "beats_without" in fields else (),
         rule_beat=read_line(fields["rule_beat"], is_lecture=True) if "rule_beat" in fields else StoryLine(),
         minutes=minutes,
+        without=fields["without"].choice(VARIANT_IDS) if "without" in fields else "",
         only=fields["only"].choice(("long", "extra")) if "only" in fields else "",
         is_live="live" in fields and fields["live"].boolean(),
         hide=fields["hide"].texts() if "hide" in fields else (),
