@@ -19,7 +19,7 @@ from raftlab.diagnose.outcome_words import how_all_ended, how_it_ended
 from raftlab.diagnose.playbook import Advice, Sentences, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.values import values_of
-from raftlab.diagnose.windows import SLACK
+from raftlab.diagnose.windows import ELECTION_TIMEOUT, SLACK
 from raftlab.language import sentences, tr
 
 MOST_STEPS: Final = 4
@@ -118,8 +118,12 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
         tuple(steps), next((it.event for it in steps), case.first.position),
         actions, can_be_earlier=case.general.can_be_earlier or case.kind == "paused-voter",
         named_times=named_times, leaderless_us=leaderless_us, last_when=_last_when(known, case, values, steps),
-        cases_us=tuple((it.start_us, it.end_us) for it in cases),
+        cases_us=tuple((it.start_us, it.end_us) for it in cases), is_small_delay=all(map(_is_small_delay, cases)),
     )  # fmt: skip
+
+
+def _is_small_delay(case: Case) -> bool:
+    return case.is_minor and case.first.name == "heartbeat-late" and case.slowness.took_us < ELECTION_TIMEOUT
 
 
 def _case_to_show(known: Evidence, cases: list[Case], ended: list[Case]) -> Case:

@@ -43,6 +43,8 @@ class Finding(Struct, frozen=True):
     """The effect names these times."""
     cases_us: tuple[tuple[int, int], ...] = ()
     """Trouble can repeat. Each pair has the start and the end of one case. `from_us` and `to_us` show only one."""
+    is_small_delay: bool = False
+    """Heartbeats were a little late, and the leader stayed. Below another finding, the terminal shows one line."""
 
     def with_action(self, place: int, action: Action) -> Finding:
         """Return the finding with one more action, at this place in `do_first`."""

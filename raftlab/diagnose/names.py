@@ -41,6 +41,6 @@ Mark = Literal[
     "long_timeout", "lookup", "meets", "mismatch", "new", "newer", "next_leader", "old", "old_leader", "old_side",
     "older", "other", "own", "owner", "owner_panic", "panic", "plain", "promoted", "quiet",
     "raised", "refusal", "refused", "removed", "restart", "restarted", "restored_too", "rival", "runs", "slow",
-    "snapshot", "starts_alone", "still_slow", "stopped", "timeout", "update", "wakes",
+    "snapshot", "starts_alone", "still_slow", "stopped", "timeout", "unblocked", "update", "wakes",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

@@ -50,11 +50,17 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         lines.extend(line.replace("\0", " ") for line in wrapped)
 
     for number, finding in enumerate(diagnosis.findings):
-        lines += ["", tr("Also found: {headline}", headline=finding.headline)] if number else [finding.headline]
+        also = tr("Also found: {headline}", headline=finding.headline)
+        see = tr("See {places}.", places=", ".join(dict.fromkeys(_places(finding))))
+        if number and finding.is_small_delay:
+            lines.append("")
+            add(sentences(also, see))
+            continue
+        lines += ["", also] if number else [finding.headline]
         add(finding.effect)
         add("" if number else sentences(diagnosis.ending, diagnosis.remarks))
         if number >= _IN_FULL:
-            add(tr("See {places}.", places=", ".join(dict.fromkeys(_places(finding)))))
+            add(see)
             continue
         lines.append("")
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):

@@ -57,5 +57,5 @@ def test_a_rejected_connection_counts_for_a_certificate_only_if_it_comes_from_th
 
     main = diagnosed(tmp_path).findings[0]
 
-    assert main.effect.startswith(f"The files show this at {time}.")
+    assert main.effect.startswith(f"A node logs the error at {time}.")
     assert main.do_first[0].text.startswith("Check the dates of n3's certificate")

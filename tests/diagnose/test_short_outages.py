@@ -33,6 +33,8 @@ HEALTHY = "0 abc voters 10 11 12; 1 a leads 2; 1 bc follows a 2"
 HUNG = "5 a reads-eof c; 14 b asks 3; 16 b asks 4; 18 b asks 5; 29 b asks 6"
 """The follower c crashes. Later, the leader a logs nothing more."""
 SWAP = "healthy; 20 b is-taken-for c; 20 c is-taken-for b"
+LOCKED = "healthy; 10 c stops; 12 b stops; 14 a gives-up 2; 25 b warns db file is flocked; 28 a asks 3"
+FAILING = "healthy; 10 c stops; 20 b fails boom; 22 a gives-up 2; 30 b starts 2; 30.5 a leads 3; 30.6 b fails boom"
 RAFT = "I | raft: {node} "
 FAILS = "W | rafthttp: health check for peer {0} could not connect: "
 LINES = {
@@ -241,6 +243,14 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         ),
         (f"{SWAP}; 30 bc starts 2; 31 b leads 3; 31 ac follows b 3", "each with its own ID", "mixed up"),
         (f"{SWAP}; 30 b starts 2; 31 b leads 3; 31 ac follows b 3", "mixed up", "each with its own ID"),
+        (f"{FAILING}; 35 b starts 3; 36 a leads 4", "write for at least 10 s", "write for at least 15 s"),
+        (f"{FAILING.replace('c stops', 'c fails boom')}; 40 a asks 4", "nobody can write", "ran again"),
+        (LOCKED, "b still waits for a locked", "Start b"),
+        (f"{LOCKED}; 30 b starts 2; 31 a leads 3", "b is no longer blocked", "kill -9"),
+        (f"{LOCKED}; 30 b starts 2; 31 a leads 3", "lost its majority", "b restarts"),
+        ("healthy; 10 b fails write w: file too large; 20 b starts 2", "high enough now", "raise this limit"),
+        ("healthy; 10 a hands-over c; 12 a hands-over c; 14 a hands-over c", "^Leader a tried at least 3", "Also"),
+        ("healthy; 5 a is-late 200ms; 20 c fails boom", r"Also found: a [^\n]* See a.log:3.$", "vmstat"),
         ("healthy; 20 abc starts 2", "between 02:00:01 and 02:00:20", "or before"),
         (
             "0 abc voters 10 11 12; 5 a asks 3; 5 bc is-asked a 3; 5 bc refuses a 3; 7 b leads 4",

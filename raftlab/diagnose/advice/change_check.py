@@ -55,6 +55,10 @@ def _suspects(history: ClusterHistory, finding: Finding, changes: list[Change], 
     kind = kinds()[finding.kind]
     nodes = finding.nodes or (() if kind.symptom else history.files)
     own = [it for it in changes if it.is_new_flag and it.node in nodes]
+    if finding.kind == "wrong-flags" and any(
+        _TLS_FLAG.search(it.flag) and f" {it.new}:" in finding.headline for it in own
+    ):
+        return []  # The error names the new file, so there is nothing to ask.
     recent = [it for it in own if _has_just_started(history, it.sign, main_us)]
     if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in kinds_with("explained"):
         return recent[:_MOST_SUSPECTS]

@@ -23,7 +23,8 @@ def without_repeats(cases: list[Case]) -> list[Case]:
 def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
     """Return whether a case says nothing new after the main case. With `stops_once`, its node has only one stop."""
     if case.kind == "majority-lost":  # The remarks already say that nobody can write.
-        return set(case.stops.ended_with_error) >= set(case.nodes) and not case.is_back
+        is_same_outage = not case.is_back or (case.start_us >= main.start_us and not main.is_back)
+        return set(case.stops.ended_with_error) >= set(case.nodes) and is_same_outage
     if main.marks.get("refusal") in case.signs or main.marks.get("still_slow") in case.signs:
         return True  # The main finding already has a step with this line.
     match main.kind, case.kind:

@@ -39,6 +39,12 @@ def add_failed_starts(case: Case) -> None:
     case.stops.starts = starts if starts > 1 else 0
 
 
+def add_end_of_the_wait(case: Case) -> None:
+    """Add the event in which a node loads its data, after it has waited for its locked database file."""
+    if not case.has("ends"):
+        case.mark("back", case.history.first("started", case.node, case.last.at_us + 1))
+
+
 def add_old_directory(case: Case) -> None:
     """Add the node's earlier data directory if the error names another, and whether the path has a wrong file."""
     known = (case.history.last(name, case.node, end_us=case.first.at_us) for name in ("flags", "place"))

@@ -36,6 +36,12 @@ def writer_leads(case: Case) -> bool:
     return not roles or (roles[-1].name in ("leads", "follows") and roles[-1].peer == sign.node)
 
 
+def leader_stays(case: Case) -> bool:
+    """Check that one leader logs all signs over some time, and that nobody wins an election between them."""
+    new = case.history.first("new-leader", ANY_NODE, case.start_us, case.end_us)
+    return not new and len({it.node for it in case.signs}) == 1 and case.end_us > case.start_us + SLACK
+
+
 def term_comes_from_lost_elections(case: Case) -> bool:
     """Check that the node's higher term comes from elections that it has lost.
 
@@ -67,7 +73,8 @@ def add_lost_elections(case: Case) -> None:
     case.marks = {"first": sign}
     if search and case.mark("asks", search.marks.get("first_try")):
         case.start_us = search.at_us
-        case.mark("lost_majority", search.marks.get("lost_majority"))
+        if case.mark("lost_majority", search.marks.get("lost_majority")):
+            case.mark("elected", history.last("leads", sign.node, search.at_us - ELECTION_TIME, sign.at_us))
         case.mark("heard", history.first_about("refused-lease", case.node, search.at_us, sign.at_us - SLACK))
         has_led_for_a_while = leader and leader.at_us < sign.at_us - ELECTION_TIMEOUT
         has_healed = history.first("healed", ANY_NODE, search.at_us + 1, sign.at_us)

@@ -106,6 +106,9 @@ def _until_a_majority_runs(case: Case) -> Sign:
             again = history.first("down", needed.node, at_us + 1, at_us + SLACK)
             if not again or again.how != "fatal":
                 return needed
+            short_run = at_us, again.at_us + MOMENT
+            if history.first("leads", ANY_NODE, *short_run) or history.first("follows", needed.node, *short_run):
+                return needed  # A short run with a leader is enough to commit entries.
             at_us = again.at_us
             continue
         needed = min(downs, key=lambda it: (it.end_us, not it.is_back))
@@ -134,8 +137,20 @@ def add_reasons_of_the_stops(case: Case) -> None:
     case.stops.signalled = sorted({it.node for it in others if it.is_signal})
     silent = {it.node for it in others if it.how in ("sudden", "unknown")}
     case.stops.ended_without_reason = sorted(silent.difference(case.stops.ended_with_error))
-    case.stops.to_restart = sorted({it.node for it in stops if not it.is_back}.difference(history.gone()))
+    away = {it.node for it in stops if not it.is_back}.difference(history.gone())
+    case.stops.blocked = sorted(it for it in away if _waits_for_a_lock(history, it, history.end_us))
+    case.stops.to_restart = sorted(away.difference(case.stops.blocked))
+    if (back := case.marks.get("back")) and _waits_for_a_lock(history, back.node, back.at_us):
+        case.mark("unblocked", back)
     case.stops.still_down = [it for it in case.stops.to_restart if it not in case.stops.ended_with_error]
+
+
+def _waits_for_a_lock(history: ClusterHistory, node: str, at_us: int) -> bool:
+    """Return whether the node has logged that it waits for its database file, and no start or end since then."""
+    if not (wait := history.last("already-running", node, end_us=at_us)):
+        return False
+    lines = history.all("line", node, wait.at_us, at_us - 1)
+    return not any(it.logged.fatal or it.name in ("flags", "started", "signal") for it in lines)
 
 
 def _last_fatal_error(history: ClusterHistory, node: str) -> Sign | None:

@@ -21,7 +21,8 @@ advice:
       reason: raftlab doesn't know this error, so it can't name the cause.
     - text: "Copy {node}'s data before you change anything. Don't restart the nodes that still work."
   disk-error:
-    - text: "{?size_limit}If {node}'s process has a limit for file sizes, raise this limit. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
+    - text: "{?size_limit}{?back}{node} restarted at {back.time}. Check that its limit for file sizes is high enough now: `ulimit -f`, or `LimitFSIZE` in systemd."
+    - text: "{?size_limit}{?!back}If {node}'s process has a limit for file sizes, raise this limit. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
     - {text: "Check that {node}'s disk has free space and reports no errors.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
     - text: "{?ends}{?!back}When the disk works and has free space, start {node} with its old data."
   damaged-files:
@@ -46,6 +47,9 @@ advice:
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, restore a backup."
     - text: "If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
+  repeated-transfers:
+    - text: Find the script or the person that asks for these transfers. Make sure that these requests end.
+    - text: "Before the next transfer, check that {peer} is running and has the leader's newest entries."
   majority-lost:
     - text: "{?commanded}Open this run with `raftlab debug`, and press `f` to go to the next fault."
       reason: "A command in `raftlab etcd up` stopped {commanded}."
@@ -60,6 +64,7 @@ advice:
       reason: Run this on each machine where a node stopped. The output shows whether the kernel ended a process to free memory.
     - text: "Read the error that stopped {ended_with_error}. Remove the cause that this error names."
       reason: "{fatal} logs this message: `{fatal.text}`."
+    - text: "Check whether {blocked} still <blocked:waits|wait> for a locked database file. When the lock is free, a waiting node continues without a restart."
     - text: "{?!back}Start {to_restart}, if <to_restart:its|their> data is good."
       starts: [to_restart]
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.

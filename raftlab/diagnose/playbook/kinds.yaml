@@ -383,7 +383,7 @@ certificate-expired:
   together: "{nodes} had certificates that expired on {date}."
   effect: &refuse
     - "{?is_shut_out}{node} is cut off from the other nodes."
-    - "{?start}The files show this at {time}."
+    - "{?start}A node logs the error at {time}."
     - "This problem affects new connections."
   steps: &tls-steps
     first:
@@ -623,7 +623,7 @@ peer-url-mismatch:
   steps: *fatal-steps
 already-running:
   traits: [only-at-a-start]
-  add: [add_failed_starts]
+  add: [add_failed_starts, add_end_of_the_wait]
   headline:
     - "{node} failed to start at least {starts} times: another process was using {address}."
     - "An attempt to start {node} failed: another process was using {address}."
@@ -637,7 +637,7 @@ already-running:
       - *logs
     attempt: "{?stop.seen}{?!start}{node} tries to restart."
     stop: *stops
-    back: "{?stop}{node} starts, this time without the error."
+    back: ["{?!ends}{node} is no longer blocked, and loads its data.", "{?stop}{node} starts, this time without the error."]
     last: *again
 version-too-old:
   until: works-again
@@ -837,6 +837,7 @@ majority-lost:
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
+    - "{?ends_without_majority}{?back}From {time} on, nobody could write for at least {length}."
     - "From {time} on, nobody could write for at least {length}.{?back} Then enough nodes ran again."
     - "From {time} on, nobody can write."
   steps:
@@ -844,7 +845,7 @@ majority-lost:
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
-    back: "{back} restarts."
+    back: ["{unblocked} is no longer blocked, and loads its data.", "{back} restarts."]
     last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   traits: [stops-writes, removal]
@@ -1017,6 +1018,17 @@ leaders-killed:  # Other kinds become this kind: see their `merges_into`.
     second: "The process of leader {second} ends (case 2 of {count})."
     last: "The process of leader {last} ends (case {count} of {count})."
     third: "The process of leader {third} ends (case 3 of {count})."
+repeated-transfers:
+  sign: handover
+  about: cluster
+  each: peer
+  least: 3
+  when: [leader_stays]
+  headline: "Leader {first} tried at least {count} times to transfer its leadership to {peer}."
+  effect: "From {time} to {end}, the files show no new leader. During each try, the leader refuses to write."
+  steps:
+    first: "{first} starts to transfer its leadership to {peer}."
+    last: "{first} is still the leader, and tries again."
 stopped:
   traits: [needs-only-a-start, restart, spares-the-node]
   merges_into: rolling-restart
@@ -1157,7 +1169,7 @@ returning-node:
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
-    first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
+    first: ["{first} became the leader at {elected.time}. Now it sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: ["{?asks.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow_begins: "{node} is slow: one request takes {request}, and ends at {slow.time}. Perhaps this delay is also the reason for {node}'s election."

@@ -199,6 +199,11 @@ class CaseFacts:
         return self._known.ending.support.has_majority and self._known.is_shut_out(self._case)
 
     @property
+    def ends_without_majority(self) -> bool:
+        """At the end, the cluster can't commit."""
+        return self._known.ending.cannot_commit
+
+    @property
     def all_run(self) -> bool:
         """At the end, none of `nodes` is down or removed."""
         return {*self.nodes}.isdisjoint({*self._known.ending.down, *self._history.gone()})
