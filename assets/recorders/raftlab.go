@@ -15,6 +15,7 @@ package raft
 //
 // If log[0] is a real entry, write Last: len(rf.log), and use rf.log[i-1]. If it has index 0, add 1 to Commit.
 // If your tests crash nodes, add Down: rf.killed(). Then raftlab ignores what a node does after its crash.
+// To record the crash, end Kill() with: go func() { rf.mu.Lock(); rf.mu.Unlock() }()
 //
 // 2. Change three lines:
 //
