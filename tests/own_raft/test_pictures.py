@@ -50,6 +50,13 @@ def test_the_stored_entries_are_in_the_picture(tmp_path):
     assert {6, 7, 8} <= set(last_picture(timeline, "EntriesAppended").columns)
 
 
+@pytest.mark.parametrize("height", [8, 14])
+def test_a_log_that_ends_before_the_picture_shows_its_last_term(tmp_path, height):
+    timeline = opened(tmp_path, {"node": "b", "log": LOG[:1]}, {"log": LOG[:6]}, {"log": LOG[:8], "role": "candidate"})
+    scene = Moments(timeline).scene(timeline.postings("EntriesAppended")[-1], "")
+    assert "(term 1)" in "".join(CellDrawing(60, height, DARK).draw(scene).lines())
+
+
 def test_a_commit_index_that_falls_is_in_the_picture(tmp_path):
     lines = [{"node": node, "log": LOG, "commit": commit} for node, commit in (("b", 9), ("a", 9), ("a", 7))]
     timeline = opened(tmp_path, lines[0], *({**it, "role": "leader"} for it in lines[1:]))

@@ -64,9 +64,19 @@ def paint_log(painting: Painting, row: Row) -> None:
     if columns and row.snapshot >= columns[0]:
         _snapshot(painting, row, y, palette)
     elif columns and row.log and row.log[-1].index < columns[0]:
-        end = tr("log ends at {index}", index=row.log[-1].index)
-        canvas.text(places.log_x, y, end if places.log_x + cells(end) <= places.width else "…", muted)
+        _hidden_end(painting, row, y)
     _deleted(painting, row, palette)
+
+
+def _hidden_end(painting: Painting, row: Row, y: int) -> None:
+    """Say where a log ends, if that is before the first column. Add the last term if it fits: it decides votes."""
+    places, last = painting.places, row.log[-1]
+    end, term = tr("log ends at {index}", index=last.index), f"({tr('term {term}', term=last.term)})"
+    for lines in ([f"{end} {term}"], [end, term] if places.high else [f"… {last.index} {term}"], [end], ["…"]):
+        if places.log_x + max(map(cells, lines)) <= places.width:
+            for down, line in enumerate(lines):
+                painting.canvas.text(places.log_x, y + down, line, painting.palette.muted)
+            return
 
 
 def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> None:
