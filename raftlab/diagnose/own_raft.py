@@ -12,8 +12,9 @@ from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import facts
-from raftlab.own_raft.rules import RULES
+from raftlab.own_raft.rules import RULES, texts_for
 from raftlab.trace import Timeline
+from raftlab.view.describe import describe
 
 
 def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
@@ -29,7 +30,9 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
 
     for position in timeline.postings("InvariantBroken"):
         event = timeline.event(position)
-        if isinstance(event, InvariantBroken) and event.proofs and (rule := RULES.get(event.invariant)):
+        if isinstance(event, InvariantBroken) and event.proofs and event.invariant in RULES:
+            node = timeline.state(position).nodes.get(event.node or "")
+            rule = texts_for(event.invariant, node.current_term if node else UNKNOWN)
             name_of_rule = shown(event.invariant)
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
             action = Action(rule.look_at, reason=rule.advice)
@@ -49,11 +52,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         main = unrest.steps.election.position
         return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, main, action)
     for position in timeline.postings("NodeObserved"):
-        # The reader reports a vote without a term only if the node has kept it from an older term.
-        if isinstance(it := timeline.event(position), NodeObserved) and it.term is UNKNOWN and isinstance(it.vote, str):
-            term = timeline.state(position).nodes[str(it.node)].current_term
-            values = {"node": it.node, "term": term, "vote": it.vote}
-            text = tr("{node} moves to term {term}, but keeps its old vote for {vote}.").format(**values)
+        if isinstance(it := timeline.event(position), NodeObserved) and it.keeps_vote():
+            text = describe(it)
             action = Action(tr("Check that a node resets its vote when it sees a higher term."))
             return found("vote-not-reset", text, "", [(position, text)], position, action)
     if not timeline.postings("BecameLeader"):

@@ -20,7 +20,7 @@ from raftlab.own_raft import timers
 from raftlab.own_raft.facts import facts
 from raftlab.own_raft.notes import false_assumption, notes_on
 from raftlab.own_raft.proof_lines import ProofLine, quote
-from raftlab.own_raft.rules import RULES, RuleTexts
+from raftlab.own_raft.rules import RuleTexts, texts_for
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -149,7 +149,7 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         proofs = zip(violation.proofs, event.proofs, strict=True)
         steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
-        text, rule = shown(violation.text), RULES[event.invariant]
+        text, rule = shown(violation.text), texts_for(event.invariant, violation.state.term)
         yield Finding(event.invariant, position, violation.state.line, text, rule, steps, votes, violation.is_harmless)
 
 

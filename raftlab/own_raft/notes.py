@@ -112,8 +112,8 @@ def _saving_hints(recording: Recording) -> Iterator[str]:
         )
     if Assumption.SAVES not in recording.assumptions:
         yield tr(
-            "The recording shows no call of the recorder's `saved()`. So raftlab can't check the rule Saved "
-            "Before Seen."
+            "The recording shows no call of the recorder's `saved()` (in Go: `Saved()`). So raftlab can't check "
+            "the rule Saved Before Seen."
         )
 
 
@@ -147,7 +147,7 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     """Yield the possible causes of the first broken rule that the rule's advice doesn't name."""
     state, states = first.state, recording.states
     lacks_majority = first.invariant in ("Step Down", "Election Quorum", "Quorum Commit")
-    if lacks_majority and Assumption.NUMBERED in recording.assumptions:
+    if lacks_majority and state.term and Assumption.NUMBERED in recording.assumptions:
         yield tr(
             "You can also get this result if your code records a change too late, or never. Each node must record its"
             " state before it sends a message."

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.language import tr
 
@@ -166,8 +167,7 @@ RULES: Final = {
         _LEADER_COMMIT,
         tr(
             "It is not enough that a majority has stored the entry. The entry at the new commit index must also be "
-            "from the current term. The paper names an exception: if the older entry is on all nodes, the commit is "
-            "safe. But Figure 2 doesn't use this exception, so raftlab reports such a commit, too."
+            "from the current term."
         ),
     ),
     "Quorum Commit": RuleTexts(
@@ -228,9 +228,10 @@ RULES: Final = {
         tr("If a node answers first and then crashes, it can vote twice or lose a committed entry."),
         tr("Look at the code that makes this change."),
         tr(
-            "A late save is safe if it comes before the node's next message. But a recording shows no "
-            "messages, so raftlab can't check that. Save each change at once, before the node releases the lock. "
-            "If your code already does this, check that it calls the recorder's `saved()` after each write to the disk."
+            "Save each change at once, before the node releases the lock. A recording shows no messages, so raftlab "
+            "can't see whether a later save is early enough. "
+            "If your code already saves at once, call the recorder's `saved()` (in Go: "
+            "`Saved()`) after each save."
         ),
     ),
     "Persistent State": RuleTexts(
@@ -244,3 +245,15 @@ RULES: Final = {
         ),
     ),
 }
+
+
+def texts_for(invariant: str, term: int) -> RuleTexts:
+    """Return the texts for a rule that a node breaks in this term. A leader of term 0 gets its own advice."""
+    if term != 0 or invariant not in ("Election Quorum", "Election Safety"):
+        return RULES[invariant]
+    advice = tr(
+        "The first election is in term 1, so term 0 can't have a leader. If you give the recorder a list of roles, "
+        "its order is probably wrong. Use the order of your own constants. Also check that each node starts as a "
+        "follower."
+    )
+    return replace(RULES[invariant], look_at=tr("Look at the code that records the role."), advice=advice)

@@ -380,8 +380,12 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=2", ["the field `first`"], "`boot`"),
         (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder again"], "`boot`"),
         ("a term=1 role=candidate vote=a; a role=leader", ["with only its own vote."], "line is missing"),
-        (f"{ELECTED}; c term=1 unsaved=true", ["can't know whether c sends a message"], "must save[^.]* lock"),
-        (f"{SECOND}; c log=1; b commit=1", ["Own Term", "on all nodes, the commit is safe"], "too early"),
+        (
+            f"{ELECTED}; c term=1 unsaved=true",
+            ["This is a bug if c tells others about the change"],
+            "must save[^.]* lock",
+        ),
+        (f"{SECOND}; c log=1; b commit=1", ["Own Term", "This time the commit is safe"], "too early"),
         (f"{ELECTED}; c term=3 role=candidate vote=c", ["the start of an election", "Start the recorder"], "Look at"),
         (f"{ELECTED}; c term=1 vote=a unsaved=true", ["marks this state of c as not saved"], "AppendEntries|yet"),
         (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", ["Without its unsaved copy"], "counts"),
@@ -674,7 +678,16 @@ def test_the_debugger_shows_a_kept_vote_as_a_bug_and_not_as_a_new_vote(path):
     timeline = open_traces([str(path)]).timeline
 
     assert ("b", 2) not in [(it.node, it.term) for it in map(timeline.event, timeline.postings("VoteGranted"))]
-    assert diagnose(timeline).headline == "b moves to term 2, but keeps its old vote for a."
+    assert diagnose(timeline).headline == "Node b moves to term 2, but keeps its old vote for a."
+    assert describe(timeline.event(len(timeline) - 1)) == diagnose(timeline).headline
+
+
+def test_a_leader_of_term_0_points_to_the_list_of_roles(path):
+    text = said(path, "a role=leader; b term=1 role=candidate vote=b")
+
+    assert "list of roles" in text
+    assert not re.search("counts the votes|too late", text)
+    assert "list of roles" in diagnose(open_traces([str(path)]).timeline).findings[0].do_first[0].reason
 
 
 def test_an_unsafe_commit_of_an_old_entry_is_shown_before_a_safe_one(path, tmp_path):

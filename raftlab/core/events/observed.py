@@ -28,10 +28,14 @@ class NodeObserved(Event, frozen=True, gc=False):
     config: Config = UNKNOWN
     unknown: tuple[str, ...] = ()
     old_commit: int = UNKNOWN
-    old_vote: str = UNKNOWN  # This is set only if the node resets its vote within a term.
+    old_vote: str = UNKNOWN  # This is set only if the node resets its vote within a term, or keeps it in a new term.
+
+    def keeps_vote(self) -> bool:
+        """Return whether the node has moved to a new term without resetting its vote."""
+        return self.old_vote is not UNKNOWN and self.vote == self.old_vote
 
     def importance(self) -> int:
-        """Return STEP for a role, a status, a lower commit index or a reset vote. Otherwise return DETAIL."""
+        """Return STEP for a role, a status, a lower commit index or an `old_vote`. Otherwise return DETAIL."""
         return DETAIL if all(it is UNKNOWN for it in (self.role, self.status, self.old_commit, self.old_vote)) else STEP
 
     def evolve(self, cluster: Cluster) -> None:

@@ -143,7 +143,7 @@ class _Trace:
             if role is CANDIDATE:
                 cause = self._elections[term, state.node] = position
         if id(state) in self._kept_votes:
-            self.emit(e.NodeObserved, None, vote=state.vote)
+            self.emit(e.NodeObserved, None, term=term, vote=state.vote, old_vote=old.vote)
         elif state.has_new_vote and term >= old.term:
             position = self.emit(e.VoteGranted, cause, state.vote, term)
             self._votes.setdefault((term, state.vote), {})[state.node] = position

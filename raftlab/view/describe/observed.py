@@ -38,6 +38,9 @@ def _observed(event: e.NodeObserved) -> str:
         return text.format(node=event.node, commit=event.old_commit, lower=event.commit)
     if event.old_vote is not UNKNOWN and event.vote is None:
         return tr("{node} resets its vote, although it is still in term {term}.", node=event.node, term=event.term)
+    if event.keeps_vote():
+        text = tr("{node} moves to term {term}, but keeps its old vote for {vote}.")
+        return text.format(node=event.node, term=event.term, vote=event.vote)
     known = []
     if event.status is not UNKNOWN:
         known.append(state_word(event.status))

@@ -49,8 +49,8 @@ class Disks:
         else:
             text = stored("{node} changes its state, but doesn't save the change.", node=node)
         evidence = stored(
-            "The recording marks this state of {node} as not saved. raftlab can't know whether {node} sends a message "
-            "before it saves.",
+            "The recording marks this state of {node} as not saved. This is a bug if {node} tells others "
+            "about the change before it saves.",
             node=node,
         )
         self._found.add("Saved Before Seen", text, Proof(state, "unsaved", evidence))
