@@ -29,6 +29,7 @@ _ALLOWED: tuple[type[ast.AST], ...] = (
 _SIGNS: dict[type, str] = {
     ast.Mult: "`*`", ast.Div: "`/`", ast.FloorDiv: "`//`", ast.Mod: "`%`", ast.Pow: "`**`", ast.LShift: "`<<`",
     ast.RShift: "`>>`", ast.BitAnd: "`&`", ast.BitOr: "`|`", ast.BitXor: "`^`", ast.Invert: "`~`",
+    ast.MatMult: "`@`", ast.UAdd: "`+`",
 }  # fmt: skip
 _MOST_WORK = 300_000
 """raftlab refuses a query that needs more estimated steps than this. Three nested loops over the nodes are allowed."""
@@ -89,8 +90,8 @@ def _is_too_deep(tree: ast.AST) -> bool:
 def _check_part(part: ast.AST, text: str) -> None:
     """Raise QueryError if one part of the syntax tree is forbidden. Don't look at the parts inside it."""
     if not isinstance(part, _ALLOWED):
-        name = _SIGNS.get(type(part), type(part).__name__)
-        raise QueryError(tr("{text!r} is not a valid search: you can't use Python's {name} here", text=text, name=name))
+        name = _SIGNS.get(type(part)) or f"`{ast.get_source_segment(text, part)}`"
+        raise QueryError(tr("{text!r} is not a valid search: you can't use {name} here", text=text, name=name))
     match part:
         case ast.GeneratorExp() | ast.ListComp() if not _have_new_names(part.generators):
             # If a loop variable had the name of an allowed function, a query could call anything through it.
@@ -109,7 +110,8 @@ def _check_part(part: ast.AST, text: str) -> None:
             )
         case ast.Call():
             _check_function(part, text)
-            _check_arguments(part, text)
+            if not part.keywords:  # A named argument is a forbidden part, and gets its own error.
+                _check_arguments(part, text)
             return
         case _:
             return
@@ -125,10 +127,10 @@ def _misuses_is(comparison: ast.Compare) -> bool:
 
 
 def _check_function(call: ast.Call, text: str) -> None:
-    """Raise QueryError if a query calls an unknown function or method, or names an argument."""
+    """Raise QueryError if a query calls an unknown function or method."""
     is_function = isinstance(call.func, ast.Name) and call.func.id in FUNCTIONS
     is_method = isinstance(call.func, ast.Attribute) and call.func.attr in METHODS
-    if call.keywords or not (is_function or is_method):
+    if not (is_function or is_method):
         raise QueryError(
             tr(
                 "{text!r} is not a valid search: you can call only the functions {functions}. On a node, "

@@ -293,7 +293,7 @@ def test_a_node_that_no_event_has_spoken_of_yet_stops_nothing() -> None:
         ("n1.term >", "is not a valid search"),
         ("leader.term > 3 node", "is not a valid search"),
         ("n1.colour == 3", "a node has no field 'colour'"),
-        ('text * 10000000000 == ""', "you can't use Python's `*` here"),
+        ('text * 10000000000 == ""', "you can't use `*` here"),
         ("nonsense", "raftlab doesn't know 'nonsense'"),
         ('kind == "becameleader"', "there is no kind of event 'becameleader'. Did you mean `BecameLeader`?"),
         ('kind == "BecameLeadr"', "`BecameLeader`? Try"),
