@@ -62,6 +62,12 @@ def test_one_client_waits_for_raft_and_many_wait_for_cpus(load: Load, shared: bo
     assert speed.per_second == pytest.approx(per_second, rel=0.05)
 
 
+def test_a_plot_does_not_show_unknown_fsyncs_as_zero() -> None:
+    points = [(4, Row(Load(PUT, batch=4), Speed(100, 2), requests_per_fsync=it)) for it in (None, 1.5)]
+
+    assert [line.split()[-1] for line in text.plot("batch", points)[2:]] == ["?", "6.0"]
+
+
 def test_a_plot_counts_every_put_of_a_batch() -> None:
     points = [(size, Row(Load(PUT, batch=size), Speed(100, 2))) for size in (1, 4)]
 

@@ -84,7 +84,8 @@ def plot(name: str, points: Sequence[tuple[int, Row]]) -> list[str]:
     for (value, row), rate in zip(points, rates, strict=True):
         latency = row.measured.latency_ms
         bars = [f"{rate:,.0f}", _bar(rate / max(rates)), f"{latency:.1f} ms", _bar(latency / slowest_ms)]
-        table.append([f"{value:,}", *bars, f"{(row.requests_per_fsync or 0) * row.load.batch:.1f}"])
+        per_fsync = "?" if row.requests_per_fsync is None else f"{row.requests_per_fsync * row.load.batch:.1f}"
+        table.append([f"{value:,}", *bars, per_fsync])
     return [title, *columns(table)]
 
 
