@@ -51,6 +51,9 @@ class LessonShow:
     - `_follow` shows the future of a task. The learner can interrupt it, so it comes from copies of the clusters.
       The real clusters catch up after each beat.
 
+    After the last beat from `_follow`, the task has a verdict, or it is the `learners_turn`.
+    If the animation `stops_early` for this turn, `wait` plays the remaining beats.
+
     `paused` only stops the clock of the animation, whatever the playlist is.
     """
 
@@ -116,8 +119,8 @@ class LessonShow:
 
     def _tables_follow_picture(self, *, has_timers: bool) -> bool:
         """Return whether the tables stay at the picture's moment. The cluster can be further than its last beat."""
-        if self._playlist.now is not None or self.stops_early:
-            return True  # The animation plays, or waits before its next beat.
+        if self._playlist.is_unfinished:
+            return True
         if self.learners_turn:
             return has_timers  # The next command acts on the present. Only timers must match the picture's clock.
         if self._playlist.is_ahead:
@@ -329,7 +332,7 @@ class LessonShow:
     def _next(self) -> None:
         """Begin the next beat, or end the animation."""
         playlist = self._playlist
-        if playlist.is_ahead and playlist.now:
+        if playlist.is_playing_ahead:
             self._catch_up()
             if self.play.verdict is not None:  # Show the beats up to the verdict, and drop the later beats.
                 playlist.end_at(self.play.session.now_us)
@@ -364,7 +367,7 @@ class LessonShow:
 
     def _end(self) -> None:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `_AFTER_US`)."""
-        if self._playlist.is_ahead and self._playlist.now and self.play.verdict is None and not self.stops_early:
+        if self._playlist.is_playing_ahead and self.play.verdict is None and not self.stops_early:
             self.play.let_pass(_AFTER_US)
             if self.play.verdict is None:
                 self._replace_outdated_pictures()
@@ -408,12 +411,18 @@ class LessonShow:
             return
         player, place = self.players[self.front], playlist.now.beat
         player.at_ms += elapsed_ms
-        # After the last beat, the verdict appears at once. But if newer terms will replace the picture, people need
-        # time to read the beat.
-        has_more = playlist.coming or (playlist.is_ahead and player.show.terms[place] < player.show.terms[-1])
-        end_ms = player.show.duration_ms(place, with_reason=True) if has_more else player.show.result_ms(place)
+        # People need time to read a picture before it disappears. A picture that stays needs only its movement.
+        disappears = bool(playlist.coming) or self._will_be_outdated(player.show, place)
+        end_ms = player.show.duration_ms(place, with_reason=True) if disappears else player.show.result_ms(place)
         if player.at_ms >= end_ms:
             self._next()
+
+    def _will_be_outdated(self, show: Show, beat: int) -> bool:
+        """Guess whether `_replace_outdated_pictures` will replace the picture of the playlist's last beat.
+
+        A playlist can skip lost elections. They still raise the term, so the last picture then shows an old term.
+        """
+        return self._playlist.is_ahead and show.terms[beat] < show.terms[-1]
 
     def skip(self) -> None:
         """Skip to the end of the current beat's movement. If the movement is over, go to the next beat."""
