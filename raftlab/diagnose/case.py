@@ -121,21 +121,30 @@ class Case:
         The trouble began `early_us` before the start of the case.
         """
         history, start_us, end_us = self.history, self.start_us - early_us, self.end_us + ELECTION_TIME
-        leaders = history.all("new-leader", ANY_NODE, start_us - MOMENT, end_us)
-        new = next((it for it in leaders if it.peer == old and not is_handover(history, it)), None)
-        # Slow writes can go on for hours. A slow write explains an election only if both happen at the same time.
-        slow = [it for it in self.signs if it.logged.took]
-        near = [it for it in slow if new and it.start_us - SLACK <= new.at_us <= it.end_us + ELECTION_TIME]
-        if not new or (slow and not near):
+        new = _replacement(history, old, start_us, end_us)
+        if new is None or new.node == old:
             return
-        at_us = near[0].start_us if near else start_us
-        # A node that ends must lead at that moment. In other trouble, it can also become the leader later.
-        if self.first.name != "down" and (won := history.last("leads", old, at_us, new.at_us)):
-            at_us = won.at_us + 1
-        if new.node != old and not history.has_stepped_down(old, at_us):
+        cause_us = self._cause_us(new, start_us)
+        if cause_us is not None and self._has_hit_leader(old, cause_us, new.at_us):
             self.mark("new_leader", new)
             self.mark("election", _first_election(history, new, start_us))
             self.mark("step_down", history.first("higher-term", old, new.at_us - SLACK, end_us))
+
+    def _cause_us(self, new: Sign, start_us: int) -> int | None:
+        """Return the start of the trouble that can explain the `new` leader, or None. Usually, this is `start_us`."""
+        slow = [it for it in self.signs if it.logged.took]
+        if not slow:
+            return start_us
+        # Slow writes can go on for hours. A slow write explains an election only if both happen at the same time.
+        return next((it.start_us for it in slow if it.start_us - SLACK <= new.at_us <= it.end_us + ELECTION_TIME), None)
+
+    def _has_hit_leader(self, old: str, at_us: int, replaced_us: int) -> bool:
+        """Return whether `old` can have been the leader during the trouble that began at `at_us`."""
+        # A slow node can win an election during its trouble, and then lose its role because of this trouble.
+        # But if a node wins after it was down, its trouble is already over. So that win doesn't count.
+        if self.first.name != "down" and (won := self.history.last("leads", old, at_us, replaced_us)):
+            at_us = won.at_us + 1
+        return not self.history.has_stepped_down(old, at_us)
 
     def warning(self) -> Sign | None:
         """Return the warning just before a fatal error, if this warning names a path or an address that failed."""
@@ -188,6 +197,12 @@ def election_before(history: ClusterHistory, new: Sign, start_us: int = -EVER) -
     """Return the new leader's last election. Return None if this election has a higher term than the win."""
     election = history.last("election", new.node, start_us, new.at_us)
     return None if election and new.term and (election.term or 0) > new.term else election
+
+
+def _replacement(history: ClusterHistory, old: str, start_us: int, end_us: int) -> Sign | None:
+    """Return the first sign of a leader that comes after `old` in this period. Skip planned handovers."""
+    leaders = history.all("new-leader", ANY_NODE, start_us - MOMENT, end_us)  # Another node can log a little earlier.
+    return next((it for it in leaders if it.peer == old and not is_handover(history, it)), None)
 
 
 def _first_election(history: ClusterHistory, new: Sign, start_us: int) -> Sign | None:
