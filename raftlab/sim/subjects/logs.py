@@ -50,14 +50,14 @@ class Disks(Sequences):
         self.give(SetTimer(first, 0), SetTimer(second, 0))
         self.now_us += dice.between(self.link.latency_us, self.timeout_us // 4)
         self.give(Crash(voter), Restart(voter))
-        self.wait(1, 4)
+        self.wait_quarter_timeouts(1, 4)
         self.give(SetLink(second, voter, latency_us=self.link.latency_us))
 
     def _lose_entries(self, voter: str, away: str) -> None:
         """Let a node lose entries that it has confirmed. Then let a node without these entries start an election."""
         self.torn = [voter]
         self.cut_off([away])
-        self.wait(8, 16)
+        self.wait_quarter_timeouts(8, 16)
         self.give(Crash(voter, self.dice.between(1, 8)), Restart(voter), Crash("leader"), Heal())
         self.start_election(away)
 
@@ -80,17 +80,17 @@ class FigureEight(Sequences):
         self.heal_all()
         self.start_election(one)
         self.cut_off([one, two])
-        self.wait(2, 10)
+        self.wait_quarter_timeouts(2, 10)
         self.give(Crash(one), Heal())
         self.start_election(five)
         self.cut_off([five])
-        self.wait(2, 10)
+        self.wait_quarter_timeouts(2, 10)
         self.give(Crash(five), Restart(one), Heal())
         self.start_election(one)
         self.cut_off([one, two, three])
-        self.wait(0, 4)
+        self.wait_quarter_timeouts(0, 4)
         self.start_election(one)
         self.give(Crash(one), Restart(five), Heal())
         self.start_election(five)
         self.start_election(five)
-        self.wait(2, 8)
+        self.wait_quarter_timeouts(2, 8)

@@ -51,9 +51,9 @@ class Members(Sequences):
         self.heal_all()
         # An earlier sequence may have changed the voters, so restore them. Then let the first leader commit something.
         self.give(ChangeMembers(tuple(self.nodes), (), "joint"))
-        self.wait(4, 8)
+        self.wait_quarter_timeouts(4, 8)
         self.give(TransferLeadership(order[0]))
-        self.wait(8, 16)
+        self.wait_quarter_timeouts(8, 16)
         if len(order) == 4 and self.dice.one_in(2):
             self._two_changes(order)
         else:
@@ -69,14 +69,14 @@ class Members(Sequences):
             self.cut_off(others[-1:])  # This node gets no message about the change.
         for wanted in self._voter_lists(first):
             self.give(ChangeMembers(tuple(wanted), (), "single"))
-            self.wait(0, 1 if is_cut_off_early else 3)
+            self.wait_quarter_timeouts(0, 1 if is_cut_off_early else 3)
         if self.dice.one_in(2):
             forgetful = second if self.dice.one_in(2) else first
             self.give(Crash(forgetful), Restart(forgetful))
         self.cut_off(joined)
-        self.wait(4, 6)
+        self.wait_quarter_timeouts(4, 6)
         self.start_election(second)
-        self.wait(2, 12)
+        self.wait_quarter_timeouts(2, 12)
 
     def _two_changes(self, order: list[str]) -> None:
         """Create two leaders that each miss the other's membership change (raft-dev, July 2015)."""
@@ -85,16 +85,16 @@ class Members(Sequences):
         self.cut_off(joined)
         self.give(ChangeMembers((*self.nodes, self.spares[0]), (), "single"))
         # Wait first, because a voter ignores candidates for an election timeout after it has heard from the leader.
-        self.wait(4, 5)
+        self.wait_quarter_timeouts(4, 5)
         self.give(SetTimer(second, 0))
         self.now_us += self.dice.between(2 * self.link.latency_us, self.timeout_us // 4)
         # `third` has voted for the second leader. Connect `third` to the first leader before new entries arrive.
         self.cut_off([*joined, third])
         self.give(ChangeMembers(tuple(name for name in self.nodes if name != first), (), "single"))
-        self.wait(4, 6)
+        self.wait_quarter_timeouts(4, 6)
         for _ in range(self.dice.between(1, 3)):
             self.start_election(first)
-        self.wait(2, 8)
+        self.wait_quarter_timeouts(2, 8)
 
     def _voter_lists(self, first: str) -> list[list[str]]:
         """Return the list of voters for each membership change. A correct leader refuses some of these changes."""
@@ -124,9 +124,9 @@ class Leaving(Sequences):
         first, *others = self.dice.shuffled(self.nodes)
         self.heal_all()
         self.give(ChangeMembers(tuple(self.nodes), (), "joint"))
-        self.wait(4, 8)
+        self.wait_quarter_timeouts(4, 8)
         self.give(TransferLeadership(first))
-        self.wait(8, 16)
+        self.wait_quarter_timeouts(8, 16)
         joint = dice.one_in(4)
         learners = () if dice.one_in(3) else (first,)
         self.give(ChangeMembers(tuple(others), learners, "joint" if joint else "single"))
@@ -134,9 +134,9 @@ class Leaving(Sequences):
         trip_us = self.link.latency_us + self.link.jitter_us // 2
         self.now_us += self.parameters.batch_delay_us + dice.between(trip_us, (5 if joint else 2) * trip_us)
         self.give(*[SetLink(first, name, cut=True) for name in others], Propose("last=1", first))
-        self.wait(1, 3)
+        self.wait_quarter_timeouts(1, 3)
         if not dice.one_in(3):
             self.give(TakeSnapshot(first))
         if dice.one_in(3):
             self.give(Crash(first), Restart(first))
-        self.wait(0, 4)
+        self.wait_quarter_timeouts(0, 4)

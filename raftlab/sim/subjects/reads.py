@@ -43,7 +43,9 @@ class Reads(Sequences):
         # With a lease, a read needs no messages. So frequent reads don't make the run much longer.
         pace_us = self.timeout_us // (8 if leases else 2)
         readers = [
-            Workload(pace_us, "a", dice.between(0, pace_us), f"r{name}", "linearizable", None, name)
+            Workload(
+                pace_us, "a", start_us=dice.between(0, pace_us), client=f"r{name}", reads="linearizable", node=name
+            )
             for name in ([self.slow] if leases else self.nodes)
         ]
         return (Workload(self.timeout_us // (6 if leases else dice.between(1, 4)), "a=w{n}"), *readers)
@@ -53,13 +55,13 @@ class Reads(Sequences):
         name = self.slow if self.dice.one_in(2) else self.dice.pick(self.nodes)
         self.heal_all()
         self.give(TransferLeadership(name))
-        self.wait(4, 8)
+        self.wait_quarter_timeouts(4, 8)
         if self.dice.one_in(3):
             self.give(Crash("leader"))
         else:
             companions = [self.dice.pick(self.nodes)] if len(self.nodes) > 4 else []
             self.cut_off(list(dict.fromkeys([name, *companions])))
-        self.wait(6, 16)
+        self.wait_quarter_timeouts(6, 16)
 
 
 class Leases(Reads):
@@ -80,25 +82,30 @@ class Leases(Reads):
         return (Workload(self.dice.between(4, 12) * self.timeout_us, "a=w{n}"), *readers)
 
     def sequence(self) -> None:
-        """Delay the messages from node `late` to node `lone`. Cut `lone` off from a new leader while they travel."""
+        """Let the follower `late` learn a higher term from the cut-off node `lone`, while `slow` has a lease."""
         dice, slow = self.dice, self.slow
         late, lone = [name for name in self.dice.shuffled(self.nodes) if name != slow]
         self.heal_all()
         delay_us = dice.between(3 * self.timeout_us, 5 * self.timeout_us)
         arrives_us = self.now_us + delay_us
+        # 1. `late` leads term T. Its messages to `lone` travel until about `arrives_us`.
         self.give(TransferLeadership(late), SetLink(late, lone, latency_us=delay_us, reorder=True))
-        self.wait(1, 3)
+        self.wait_quarter_timeouts(1, 3)
+        # 2. `slow` leads term T+1. The answers of its follower `late` renew its lease.
         self.give(TransferLeadership(slow), SetLink(late, lone, latency_us=self.link.latency_us))
-        self.wait(1, 3)
+        self.wait_quarter_timeouts(1, 3)
+        # 3. `lone` misses the leader, and starts elections in T+2 and above. `late` ignores them, and stays in T+1.
         self.give(SetLink(slow, lone, both=True, cut=True))
-        # Only `late` could still tell `slow` about a higher term, so cut this link too.
-        self.now_us = arrives_us
-        self.wait(-3, 0)  # Go back to a moment shortly before the delayed messages arrive.
+        # 4. `slow` must not learn the higher term from `late`. So cut this link shortly before step 5.
+        earliest_us = arrives_us - 3 * (self.timeout_us // 4)
+        self.now_us = dice.between(earliest_us, arrives_us)
         self.give(SetLink(late, slow, cut=True))
+        # 5. `lone` refuses the delayed messages of term T. From these answers, `late` learns the higher term.
         self.now_us = arrives_us
-        self.wait(0, 2)
+        self.wait_quarter_timeouts(0, 2)
+        # 6. If `late` votes too soon, `lone` wins and commits new values, while `slow` still reads the old value.
         self.give(SetTimer(lone, 0))
         for number in range(3):
             self.now_us += dice.between(1, self.timeout_us // 4)
             self.give(Propose(f"a=d{number}"))
-        self.wait(4, 8)
+        self.wait_quarter_timeouts(4, 8)

@@ -20,10 +20,10 @@ class Sequences(RandomCampaign):
     def add_faults(self, count: int) -> None:
         for _ in range(1 + count // _FAULTS_PER_SEQUENCE):
             for _ in range(self.dice.between(0, 2)):
-                self.wait(0, 8)
+                self.wait_quarter_timeouts(0, 8)
                 self.give(self.fault())
             self.sequence()
-        self.wait(0, 4)
+        self.wait_quarter_timeouts(0, 4)
 
     def sequence(self) -> None:
         """Add the commands of one sequence."""
@@ -32,20 +32,20 @@ class Sequences(RandomCampaign):
     def is_about_members(self) -> bool:
         return False
 
-    def wait(self, fewest_quarters: int, most_quarters: int) -> None:
+    def wait_quarter_timeouts(self, fewest: int, most: int) -> None:
         """Move `now_us` on by a random time. Both limits count quarters of the shortest election timeout."""
         quarter_us = self.timeout_us // 4
-        self.now_us += self.dice.between(fewest_quarters * quarter_us, most_quarters * quarter_us)
+        self.now_us += self.dice.between(fewest * quarter_us, most * quarter_us)
 
     def heal_all(self) -> None:
         """Restart and connect all nodes. Then give them time to elect a leader."""
         self.give(Heal(), *[Restart(name) for name in self.nodes])
-        self.wait(8, 16)
+        self.wait_quarter_timeouts(8, 16)
 
     def start_election(self, name: str) -> None:
         """Let a node start an election at once. Then give it time to win."""
         self.give(SetTimer(name, 0))
-        self.wait(1, 3)
+        self.wait_quarter_timeouts(1, 3)
 
     def cut_off(self, side: list[str]) -> None:
         """Cut off these nodes from all others."""
