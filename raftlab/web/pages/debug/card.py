@@ -48,7 +48,7 @@ def card(cursor: Cursor, draw: Callable[[Callable[[], Scene]], Element], search_
         snapshot_note(scene.after),
         draw(lambda: scene),
         picture_notes(scene.after, cursor.group, run.diagnosed.without_lines, is_own_raft=is_own_raft),
-        data_reveal=cursor.reveals or None,
+        data_reveal=cursor.scroll_request,
     )
 
 

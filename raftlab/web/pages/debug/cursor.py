@@ -33,7 +33,7 @@ class Cursor:
         search: The running search. Each item is a status line for one more piece of its work.
         message: This text appears above the open panel until the next move.
         found_line: A search has found this log line, which has no event.
-        reveals: When this number grows, the page scrolls to the picture.
+        scroll_request: This is the number of the last request to scroll to the picture. None cancels the request.
         shows_context: The reader wants to see the lines around the selected event's log line.
     """
 
@@ -43,7 +43,7 @@ class Cursor:
         self.search: Iterator[str] | None = None
         self.message = ""
         self.found_line: Origin | None = None
-        self.reveals = 0
+        self.scroll_request: int | None = None
         self.shows_context = False
         self.turn_to(diagnosed, 0)
 
@@ -62,7 +62,11 @@ class Cursor:
         self.selection, self.search, self.message, self.found_line = selection, None, "", None
         # In one column, the list and the search field are below the picture. The page must not scroll away from them.
         if self.browser.width >= TWO_COLUMNS_PX:
-            self.reveals += 1
+            self._scroll_to_picture()
+
+    def _scroll_to_picture(self) -> None:
+        # The browser scrolls only when `data_reveal` changes. So each request needs another number than the last one.
+        self.scroll_request = (self.scroll_request or 0) + 1
 
     def turn_to(self, diagnosed: DiagnosedRun, position: int) -> None:
         """Go to an event of another run. The breakpoints stay."""
@@ -80,11 +84,14 @@ class Cursor:
     def seek_step(self, position: int, finding: Finding | None, *, scrolls: bool) -> None:
         """Go to the step of `finding` that points to this event. If there is no such step, go only to the event."""
         self._select(self.selection.seek_step(position, finding))
-        self.reveals = self.reveals + 1 if scrolls else 0
+        if scrolls:
+            self._scroll_to_picture()
+        else:
+            self.scroll_request = None
 
     def step(self, way: int) -> None:
         """Go to the list's next (`way` = 1) or previous (-1) event."""
-        self.reveals += 1
+        self._scroll_to_picture()
         if (position := self.run.neighbour(self.selection.view, way)) is not None:
             self.seek(position)
         else:
