@@ -16,7 +16,7 @@ def link_causes(records: Sequence[Fact], others: Sequence[Fact]) -> None:
     states: dict[tuple[str, int], list[Fact]] = {}
     for fact in records:
         if isinstance(fact.payload, HardState):
-            states.setdefault((fact.node, fact.payload.term), []).append(fact)
+            states.setdefault((fact.node, fact.payload.state.term), []).append(fact)
     for (node, term), facts in states.items():
         candidate, leader = facts[0].payload.state.vote, leaders.get(term, node)
         if candidate != node:  # The candidate votes for itself before it gets other votes.

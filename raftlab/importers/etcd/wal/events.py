@@ -3,7 +3,7 @@
 from raftlab.core import events as e
 from raftlab.core.model import UNKNOWN, UP, Entry
 from raftlab.importers.etcd.cluster import Builder, Member, SavedVote
-from raftlab.importers.etcd.wal.records import REPEATS, HardState, Payload, SnapshotMark, State, Stored
+from raftlab.importers.etcd.wal.records import REPEATS, HardState, NewWal, Payload, SnapshotMark, State, Stored
 from raftlab.importers.fact import Fact
 from raftlab.language import stored
 
@@ -25,7 +25,7 @@ def record(builder: Builder, member: Member, fact: Fact) -> str:
             _commit(builder, member, payload)
         case SnapshotMark():
             _snapshot(builder, member, payload)
-        case _:
+        case NewWal():
             _open(member)
     if member.has_undated_wal and not all(isinstance(it, e.EntryAppended) for it in builder.trace.events[before:]):
         # These events have happened, but we don't know when. So the state at this time is unknown.

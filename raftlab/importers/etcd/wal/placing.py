@@ -180,7 +180,7 @@ def _without_clocks(records: list[Fact]) -> list[Fact]:
         match payload:
             case Stored():
                 step = 2 * payload.entry.index
-            case HardState() if payload.term == term:
+            case HardState() if payload.state.term == term:
                 step = 2 * payload.commit + 1
             case SnapshotMark():
                 step = 2 * payload.index + 1

@@ -22,6 +22,8 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.imported import FileReport
 
+_NORMAL_ENTRY: Final = 0
+"""etcd's other entry types are membership changes."""
 _ABOUT_THE_WAL: Final = stored("a record about the WAL itself (checksum or owner)")
 REPEATS: Final = stored("a WAL record that repeats earlier records")
 
@@ -34,16 +36,20 @@ class State(Struct):
 
 
 class Payload(Struct, kw_only=True):
-    """The content of a record. A plain `Payload` marks the start of a new WAL. `notes` describe problems."""
+    """The content of a record. `notes` describe problems."""
 
     state: State | None = None
     notes: tuple[str, ...] = ()
 
 
-class HardState(Payload):
+class NewWal(Payload):
+    """The start of the WAL of a new node."""
+
+
+class HardState(Payload, kw_only=True):
     """A saved term, vote and commit index. `configs` has (index, configuration) for each newly committed change."""
 
-    term: int
+    state: State
     commit: int
     configs: tuple[tuple[int, Config], ...]
 
@@ -155,7 +161,7 @@ class Reading:
             self._early_entry = added
         self._terms[index] = term
         self._last = index
-        if entry_type:
+        if entry_type != _NORMAL_ENTRY:
             self._changes[index] = entry_type, data
         self._add(record, added)
 
@@ -179,7 +185,7 @@ class Reading:
         if same:
             self._report.skip(REPEATS)
         else:
-            self._add(record, HardState(state.term, commit, self._applied(commit), state=state))
+            self._add(record, HardState(state=state, commit=commit, configs=self._applied(commit)))
 
     def _applied(self, commit: int) -> tuple[tuple[int, Config], ...]:
         """Return (index, configuration) for each membership change up to `commit` that wasn't committed before."""
@@ -198,7 +204,7 @@ class Reading:
         if not index:
             # Only the WAL of a new node begins with a snapshot at index 0.
             self._state_known, self._last, self._config = True, 0, Config()
-            self._add(record, Payload())
+            self._add(record, NewWal())
             return
         config = _config_of(octets(found, 3)) if 3 in found else None
         installed = self._last is not None and self._terms.get(index) != term
