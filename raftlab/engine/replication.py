@@ -154,6 +154,7 @@ def truncate(step: Step, index: int) -> None:
 def store_entries(step: Step, entries: tuple[Entry, ...]) -> None:
     """Append entries to this node's log (§5.3), and pass each configuration among them to `see_config` (§6)."""
     if len(entries) == 1:
+        # The first three values are the same as `*step.stamp`. This line runs very often, and `*` is slower.
         step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "append_entries", entries[0]))
     else:
         step.emit(EntriesAppended(*step.stamp, "append_entries", entries))

@@ -1,4 +1,4 @@
-"""The base class for widgets that draw character cells. It sends only changed cells to the terminal."""
+"""The base class for widgets that draw character cells. After a change, it redraws only parts of the changed rows."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ class Cells(Widget):
         raise NotImplementedError
 
     def redraw(self) -> None:
-        """Call `draw`, and send the changed cells to the terminal."""
+        """Call `draw`, and send the regions from `changes` to the terminal. If the size is new, send everything."""
         if not self.size or not self.display:
             return
         new, old = self.draw(), self.canvas
@@ -125,7 +125,10 @@ class Cells(Widget):
 
 
 def changes(old: Canvas, new: Canvas) -> list[Region]:
-    """Return the regions in which two canvases of the same size differ."""
+    """Return regions that cover all differences between two canvases of the same size.
+
+    In a changed row, the regions also cover every wide letter, and small gaps (see `NEAR`).
+    """
     found = []
     for y, (before, after) in enumerate(zip(old.rows, new.rows, strict=True)):
         if before == after:
