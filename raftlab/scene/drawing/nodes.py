@@ -148,15 +148,10 @@ def _timer(layout: Layout, row: Row, x: float, y: float) -> list[Shape]:
 def _crown_on(layout: Layout, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
     """Draw a crown on a node. If one crown has too little room, all get smaller, or all are at the side."""
     crowned = (it for it in layout.picture.rows if it is row or it.has_crown)
-    size = min(radius, *map(layout.largest_crown, crowned))
+    room = min(map(layout.largest_crown, crowned))
+    size = min(radius, room)
     if size >= _SMALLEST_CROWN or size == radius:
-        return _draw_crown(
-            layout,
-            row,
-            x,
-            y - radius - gap + (6 if layout.largest_crown(row) < radius + 12 or size < radius else 0),
-            size,
-        )
+        return _draw_crown(layout, row, x, y - radius - gap + (6 if room < radius + 12 else 0), size)
     return _draw_crown(layout, row, x + radius + 42, y - 14, 40)
 
 
