@@ -55,6 +55,7 @@ class KeptLogs:
 
     def __init__(self, logs: Iterable[Path], kind: str | None) -> None:
         self._first_logs, self._kind = list(logs), kind
+        self._first_times_ns = {log: _written_ns(log) for log in self._first_logs}
         self._waiting = list(self._first_logs)
         self._growing: dict[Path, _Copy] = {}
         self._rotated: dict[Path, Path] = {}
@@ -122,7 +123,8 @@ class KeptLogs:
     def _catch_up(self, present: list[Path]) -> None:
         for path in self._suspects.difference(present):
             self._growing.pop(path, None)
-        others = {path: _file_state(path) for path in present if path not in self._growing}
+        unnamed = set(self._rotated_since_start()).difference(present)  # These files can only continue a copy.
+        others = {path: _file_state(path) for path in (*present, *unnamed) if path not in self._growing}
         # A node can add lines to a moved file. Read it before the copies grow, or its last lines would seem new.
         changed = {
             path: self._log_lines(path) for path, state in others.items() if state != self._seen_states.get(path)
@@ -134,7 +136,7 @@ class KeptLogs:
         self._left_out &= others.keys() - changed.keys()
         for path, lines in sorted(changed.items()):
             is_known = bool(lines) and self._merge_if_known(lines)
-            if not lines or path in self._rotated:
+            if not lines or path in self._rotated or path in unnamed:
                 continue
             if is_known:
                 self._left_out.add(path)
@@ -143,6 +145,15 @@ class KeptLogs:
                 if path in self._growing:
                     self._growing[path].read()
         self._seen_states = others
+
+    def _rotated_since_start(self) -> Iterator[Path]:
+        """Yield the files such as n1.log.1 that can have new lines of the first log files."""
+        for folder in {log.parent for log in self._first_logs}:
+            with suppress(OSError):
+                for path in folder.iterdir():
+                    start_ns = self._first_times_ns.get(unrotated(path))
+                    if start_ns is not None and _written_ns(path) >= start_ns:
+                        yield path
 
     def _log_lines(self, path: Path) -> list[bytes]:
         """Return the complete lines of a log file, which can be compressed. Return [] if it is not a log file."""
@@ -184,6 +195,12 @@ def _file_state(path: Path) -> tuple[int, int, int]:
     except OSError:
         return 0, 0, 0
     return status.st_ino, status.st_size, status.st_ctime_ns
+
+
+def _written_ns(path: Path) -> int:
+    with suppress(OSError):
+        return path.stat().st_mtime_ns
+    return 0
 
 
 def _lines(path: Path) -> Iterator[bytes]:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import resource
 from contextlib import closing
 from typing import TYPE_CHECKING
 
 import pytest
 
+from raftlab.core.errors import TraceError
 from raftlab.session.kept_logs import KeptLogs
 
 if TYPE_CHECKING:
@@ -91,3 +93,40 @@ def test_a_file_of_repeated_lines_survives_the_next_rotation(files: list[str], i
                 log.unlink()
 
         assert kept.copies()[log].read_text().split() == " ".join((old, *files)).split()
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_the_late_lines_of_a_rotated_file_arrive_although_nobody_named_it(is_moved: bool, tmp_path: Path) -> None:
+    log, rotated = tmp_path / "n1.log", tmp_path / "n1.log.1"
+    log.write_text("again\none\nagain\nla")
+    with closing(KeptLogs([log], "etcd")) as kept:
+        kept.catch_up([log])
+
+        if is_moved:
+            log.rename(rotated)
+        write(log, "new")
+        write(tmp_path / "n1.log.2", "unrelated")
+        write(tmp_path / "n2.log.1", "again other")
+        for late in ("late", "late later"):
+            kept.catch_up([log])
+            write(rotated, f"again one again {late}")
+        kept.catch_up([log])
+
+        (copy,) = kept.copies().values()
+        assert copy.read_text() == "again\none\nagain\nlate\nlater\nnew\n"
+        assert copy.stat().st_mtime_ns == log.stat().st_mtime_ns
+
+
+def test_a_full_disk_leaves_no_half_line_in_the_copy(tmp_path: Path) -> None:
+    log, limits = tmp_path / "n1.log", resource.getrlimit(resource.RLIMIT_FSIZE)
+    write(log, "one two")
+    with closing(KeptLogs([log], "etcd")) as kept:
+        resource.setrlimit(resource.RLIMIT_FSIZE, (6, limits[1]))
+        try:
+            with pytest.raises(TraceError, match="Free some space"):
+                kept.catch_up([log])
+        finally:
+            resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+        kept.catch_up([log])
+
+        assert kept.copies()[log].read_text() == log.read_text()
