@@ -77,7 +77,7 @@ def check(configs: Sequence[ConfigFile]) -> list[Finding]:
 
 def _finding(config: ConfigFile, level: Level, flag: str, text: str) -> Finding:
     line = config.line(flag)
-    text = re.sub(r"<([a-z-]+)>", lambda it: f"`{config.spelled(it[1])}`", text)
+    text = re.sub(f"(?<!`)<({'|'.join(settings())})>", lambda it: f"`{config.spelled(it[1])}`", text)
     return Finding(level, config.file, line.number if line else None, text)
 
 
@@ -167,7 +167,11 @@ def _ports(config: ConfigFile) -> Iterator[_Found]:
             yield "error", flag, tr("A port can be at most 65535.")
         if any(one.covers(other) for one, other in permutations(listens, 2)):
             yield "error", flag, tr("With <{flag}>, etcd opens the same port twice. Remove one address.", flag=flag)
-    clients, peers = config.addresses("listen-client-urls"), config.addresses("listen-peer-urls")
+    # Clients can use `http` and `https` on one port. But they can't share a port with nodes in this way.
+    clients, peers = (
+        [it._replace(scheme=it.scheme.replace("https", "http")) for it in config.addresses(flag)]
+        for flag, _, _ in _SIDES
+    )
     if any(one.covers(other) or other.covers(one) for one in clients for other in peers):
         text = tr(
             "etcd can't use the same port for clients and for other nodes. Use 2379 for clients and 2380 for nodes."

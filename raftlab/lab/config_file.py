@@ -144,7 +144,9 @@ def open_config(file: str) -> ConfigFile:
 
 def read_config(text: str, file: str) -> ConfigFile:
     """Return the settings in a text. Raise `Located` for broken YAML."""
-    if re.search(r"(?m)^[a-z-]+:\s", text) and not re.search(r"(?m)^ETCD_\w+=", text):
+    keys = re.findall(r"""(?m)^[ \t{]*["']?([a-z0-9-]+)["']? *:""", text)  # YAML can be indented, and JSON is YAML too.
+    has_keys = re.search(r"(?m)^[a-z-]+:\s", text) or any(it in settings() or it in _GROUPS for it in keys)
+    if has_keys and not re.search(r"(?m)^ETCD_\w+=", text):
         return ConfigFile(file, tuple(_yaml_lines(text, file)), is_yaml=True)
     return ConfigFile(file, tuple(_variable_lines(text)))
 

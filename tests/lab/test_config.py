@@ -53,6 +53,13 @@ ONE_FILE = [
     ("LISTEN_CLIENT_URLS=http://127.0.24.1:99999", "error", "65535"),
     ("LISTEN_CLIENT_URLS=http://127.0.24.256:2379", "error", "IP address"),
     ("LISTEN_CLIENT_URLS=http://localhost:2379,http://127.0.0.1:2379", "error", "twice"),
+    ("LISTEN_PEER_URLS=https://127.0.24.1:2379 PEER_AUTO_TLS=true", "error", "use the same port"),
+    ("LISTEN_PEER_URLS=http://[::]:2379", "error", "use the same port"),
+    (f"LISTEN_CLIENT_URLS={CLIENT},https://127.0.24.1:2379 AUTO_TLS=true", "", ""),
+    ("LISTEN_PEER_URLS=https://127.0.24.1:2380 PEER_CERT_FILE=a", "error", "ETCD_PEER_KEY_FILE"),
+    (f"LISTEN_CLIENT_URLS={CLIENT},http://127.0.24.1:65535 ELECTION_TIMEOUT=50000", "", ""),
+    ("QUOTA_BACKEND_BYTES=-1", "warning", "8 GiB"),
+    (f"NAME=<name>-<abc> INITIAL_CLUSTER=n1={A}", "error", "called `<name>-<abc>`"),
 ]
 
 
@@ -117,6 +124,10 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b"force-new-cluster: yes", 1, "only one start"),
         (b"name: a\ncert-file: b", 1, "`cert-file` in the section `client-transport-security`"),
         (b"listen-peer-urls: https://localhost:2380", 1, "`key-file` in the section `peer-transport-security`"),
+        (b"  name: a\n  election-timeout: 300", 1, "300 ms"),
+        (b'{"name":"a","election-timeout":300}', 1, "300 ms"),
+        (b'{\n\t"election-timeout": 300\n}', 1, "300 ms"),
+        (b'{"level":"info","name":"a"}\n' * 2, 2, "no etcd settings"),
         (b"name: [", 2, "YAML"),
     ],
 )
@@ -157,3 +168,14 @@ def test_only_deep_nesting_is_too_much_for_a_yaml_file() -> None:
     assert check([read_config("name: a\n" + "# - [x]\n" * 500, "a")]) == []
     with pytest.raises(Located, match="400"):
         read_config("name: " + "['#', " * 500, "a")
+
+
+@pytest.mark.parametrize("odd", "abc")
+def test_the_file_that_differs_from_most_files_gets_the_warning(odd: str) -> None:
+    found = check([config("ELECTION_TIMEOUT=2000" if it == odd else "", it) for it in "abc"])
+
+    assert [it.file for it in found if "timer settings" in it.text] == [odd]
+
+
+def test_a_node_that_joins_gets_no_note_about_an_even_number_of_nodes() -> None:
+    assert check([config(f"INITIAL_CLUSTER=n1={A},n2={B} INITIAL_CLUSTER_STATE=existing")]) == []
