@@ -501,3 +501,12 @@ def test_a_candidate_among_the_followers_has_a_ring(side: str) -> None:
     lines = CellDrawing(80, 13, DARK).draw(Scene("", "", picture, picture, 1, (), (1,), 0, 0)).lines()
 
     assert [line.count(side) for line in lines if "n" in line] == [2, 0]
+
+
+@pytest.mark.parametrize(("x", "y", "row"), [(0, 0, ["\uff01", ""]), (1, 0, [" ", " "]), (0, -1, [" ", " "])])
+def test_a_wide_mark_needs_two_cells_inside_the_canvas(x: int, y: int, row: list[str]) -> None:
+    canvas = Canvas(2, 1, palette(DARK))
+
+    canvas.text(x, y, "\uff01", "red")
+
+    assert [cell[0] for cell in canvas.rows[0]] == row
