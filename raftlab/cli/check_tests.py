@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import sys
 from collections.abc import Iterator
-from contextlib import ExitStack, closing, contextmanager, nullcontext
+from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import Final
@@ -51,9 +52,11 @@ def run_command(
     """
     runs: list[Run] = []
     stop_code = 0
-    with _reserved(folder) if folder else nullcontext(), ExitStack() as cleanup:
+    with ExitStack() as cleanup, ExitStack() as reservation:
         scratch = mkdtemp(prefix="raftlab-")
         cleanup.callback(shutil.rmtree, scratch, ignore_errors=True)
+        if folder:
+            reservation.enter_context(_reserved(folder, scratch))
         tests = find_tests(command, names, Path(scratch))
         total = len(tests) * times
         if jobs is None and total > 1 and (reason := why_not_together(command)):
@@ -100,6 +103,9 @@ def run_command(
                     ) from None
         if folder and not stop_code:
             write_results(runs, folder)
+    if len(runs) < total and not stop_code:
+        text = tr("raftlab stopped after {count} of {total} runs, because no finished run has a readable recording.")
+        say(text.format(count=len(runs), total=total), err=True)
     order = list(tests)
     return sorted(runs, key=lambda it: order.index(it.test)), stop_code
 
@@ -119,14 +125,24 @@ def print_failure(run: Run) -> None:
 
 
 @contextmanager
-def _reserved(folder: Path) -> Iterator[None]:
-    """Reserve an empty folder during the block. A marker file keeps other `raftlab check` commands out."""
+def _reserved(folder: Path, scratch: str) -> Iterator[None]:
+    """Reserve an empty folder during the block. A marker file keeps other `raftlab check` commands out.
+
+    The marker names the folder `scratch`, because the runs stay there after `kill -9`.
+    """
     folder.mkdir(parents=True, exist_ok=True)
     mark = folder / "raftlab-is-running"
     with locked(folder):
+        if mark.is_file() and os.path.isdir(other := os.fsdecode(mark.read_bytes())):
+            text = tr(
+                "another `raftlab check` has reserved {folder}. If that command was killed, look for its runs in "
+                "{scratch}. Name a new folder with -o"
+            )
+            raise RaftlabError(text.format(folder=folder, scratch=other))
         if any(folder.iterdir()):
             raise RaftlabError(tr("{folder} is not empty. Name a new folder with -o", folder=folder))
-        mark.touch(exist_ok=False)
+        with mark.open("xb") as file:
+            file.write(os.fsencode(scratch))
     try:
         yield
     finally:

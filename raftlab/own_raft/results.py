@@ -14,6 +14,7 @@ from raftlab.language import tr
 from raftlab.own_raft.runs import RECORDING, Run
 
 RESULTS: Final = "raftlab-results.json"
+_UNREADABLE: Final = tr("raftlab can't read {path}. Run the tests again.")
 
 
 def write_results(runs: list[Run], folder: Path) -> None:
@@ -34,12 +35,15 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
             if any(it.result not in ("passed", "failed", "timeout", "skipped") for it in listed):
                 raise ValueError
         except (OSError, ValueError, *JSON_ERRORS):
-            listed = [Run(str(path), error=tr("raftlab can't read {path}. Run the tests again.", path=str(path)))]
+            listed = [Run(str(path), error=_UNREADABLE.format(path=path))]
         for run in listed:
             if run.answer and (run.went_wrong or not run.answer.files):
                 run.answer = None  # raftlab never saves this. A forged answer could make us open any file.
             run.stem = run.stem and str(path.parent / run.stem)
-            if kept := others.pop(run.stem + RECORDING, None):
-                run.answer, run.error = kept.answer, kept.error
+            names = [run.stem + RECORDING + ending for ending in ("", ".gz", ".zst")]
+            if kept := [others.pop(it) for it in names if it in others]:
+                run.answer, run.error = kept[0].answer, kept[0].error
+            elif run.stem and not run.failed:  # raftlab kept this run only because of its recording.
+                run.error = _UNREADABLE.format(path=names[0])
         runs += listed
     return [*runs, *others.values()]

@@ -79,7 +79,8 @@ class Run(Struct):
         found = (self.answer or Answer((self.test,), 0, 0, (), (), ())).as_json()
         if self.result:
             is_kept = self.went_wrong and (self.answer or self.error)
-            found |= {"test": self.test, "result": self.result, "file": self.stem + RECORDING if is_kept else None}
+            file = self.answer.files[0] if self.answer else self.stem + RECORDING
+            found |= {"test": self.test, "result": self.result, "file": file if is_kept else None}
         if self.error:
             found["error"] = self.error
         # A file's name can have bytes that are not UTF-8. JSON doesn't allow these bytes.

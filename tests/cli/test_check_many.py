@@ -68,6 +68,7 @@ def test_only_bad_runs_are_kept_the_shortest_first_and_older_ones_stay() -> None
     ("words", "advice"),
     [
         ("-n 999999 -- true", "raftlab adapter"),
+        ("-n 5 -- true", "after 1 of 5 runs"),
         ("-- no-such", "can't find the program"),
         ("go test -run 3A", "`--`"),
         (".", ".jsonl"),
@@ -378,3 +379,40 @@ def test_sigterm_shows_the_results_so_far() -> None:
     ran = raftlab("check -n 2 -j 1 -- sh -c", f'mv first "$RAFTLAB" || {{ kill {os.getpid()}; sleep 45; }}')
 
     assert (ran.exit_code, "Vote Once" in ran.stdout) == (143, True)
+
+
+@pytest.mark.parametrize(
+    ("tool", "code", "words", "file"),
+    [("gzip", 1, "S3 votes twice", "out/sh.1.jsonl.gz"), ("rm", 2, "can't read out/sh.1.jsonl", "out/sh.1.jsonl")],
+)
+def test_a_problem_stays_with_its_test_if_the_recording_is_compressed_or_deleted(tool, code, words, file) -> None:
+    record("bug", "S1", "S2")
+    raftlab("check -o out -- sh -c", 'cp bug "$RAFTLAB"')
+    subprocess.run([tool, "out/sh.1.jsonl"], check=True)
+
+    ran = raftlab("check out --gradescope r --strict --format json")
+
+    (test,) = json.loads(Path("r").read_text())["tests"]
+    assert (ran.exit_code, test["score"], json.loads(ran.stdout)[0]["file"]) == (code, 0, file)
+    assert words in test["output"]
+
+
+@pytest.mark.parametrize(
+    ("option", "script"),
+    [("--timeout 1", "sleep 90"), ("", "kill -9 $$"), (f"--test {'x' * 300}", "false {}")],
+    ids=["timeout", "signal", "long name"],
+)
+def test_each_kind_of_failed_run_is_kept(option: str, script: str) -> None:
+    ran = raftlab(f"check -o out {option} -- sh -c", script)
+
+    assert ("   failed   " in ran.stdout, len(list(Path("out").glob("*.txt")))) == (True, 1)
+
+
+def test_after_kill_9_the_next_check_says_where_the_runs_are(tmp_path) -> None:
+    record("bug", "S1", "S2")
+    script = 'mv bug "$RAFTLAB" || kill -9 $PPID'
+    command = [sys.executable, "-m", "raftlab", "check", "-j1", "-n2", "-o", "out", "--", "sh", "-c", script]
+    subprocess.run(command, env=os.environ | {"TMPDIR": str(tmp_path)}, check=False)
+
+    (kept,) = tmp_path.glob("*/0.jsonl")
+    assert str(kept.parent) in raftlab("check -o out -- true").stderr

@@ -91,7 +91,7 @@ def test_the_debugger_prints_the_notes_that_it_cannot_save(monkeypatch):
 def test_a_second_check_cannot_use_the_same_folder(monkeypatch):
     def start_second(*_):
         monkeypatch.setattr("raftlab.cli.check_tests.find_tests", lambda *_: {})
-        assert "is not empty" in CliRunner().invoke(main, "check -o out -- false").output
+        assert "Name a new folder" in CliRunner().invoke(main, "check -o out -- false").output
         return {}
 
     monkeypatch.setattr("raftlab.cli.check_tests.find_tests", start_second)
