@@ -107,13 +107,13 @@ def test_the_late_lines_of_a_rotated_file_arrive_although_nobody_named_it(is_mov
         write(log, "new")
         write(tmp_path / "n1.log.2", "unrelated")
         write(tmp_path / "n2.log.1", "again other")
-        for late in ("late", "late later"):
+        for late in ("late later", "late later last"):
             kept.catch_up([log])
             write(rotated, f"again one again {late}")
         kept.catch_up([log])
 
         (copy,) = kept.copies().values()
-        assert copy.read_text() == "again\none\nagain\nlate\nlater\nnew\n"
+        assert copy.read_text() == "again\none\nagain\nlate\nlater\nlast\nnew\n"
         assert copy.stat().st_mtime_ns == log.stat().st_mtime_ns
 
 
