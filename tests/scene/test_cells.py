@@ -128,7 +128,7 @@ STATES: dict[str, tuple[Picture, tuple[str, ...]]] = {
     "an entry that will be deleted": (
         Picture((Row("n1", log=(Cell(1, 1, "x=1", "lost"),)),), columns=(1, 2, 3)), ("╌×┐",),
     ),
-    "only the end of a log": (Picture((Row("n1", last=LogEnd(16, 4)),)), ("last entry", "4  16",)),
+    "only the end of a log": (Picture((Row("n1", last=LogEnd(16, 4)),)), ("last entry 16 (term 4)",)),
     "a client": (Picture((Row("n1"),), client=Client("client", "asks for x", "n1")), ("client", "asks for x", "┈┈┈")),
     "a cut network": (Picture((Row("n1"), Row("n2")), cuts=(1,)), ("━━━ ━━━", "no connection")),
     "two bars of one node": (

@@ -147,22 +147,16 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
 
 
 def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> None:
-    """Show where a log ends. If no row shows any entries, draw the last entry as a box under a heading."""
-    canvas, x = painting.canvas, painting.places.log_x
-    is_known = end.is_entry and end.term is not UNKNOWN
-    if not is_known or painting.picture.only_ends or any(other.log for other in painting.picture.rows):
-        words = tr("last {last}", last=end) if is_known else str(end)
-        lines = [words] if end.is_entry else wrap(words, max(2, painting.places.width - x))
-        if len(lines) <= (2 if painting.places.high else 1):  # Half of a label would only confuse the reader.
-            for down, line in enumerate(lines):
-                canvas.text(x, y + down, line, palette.muted)
-        return
-    index, term = str(end.index), end.term
-    width = len(index) + cells(str(term)) + 4
-    canvas.frame(x, y, width, palette.lines[hue(term)], high=painting.places.high)
-    canvas.text(x, y, str(term), palette.lines[hue(term)], style=BOLD)
-    canvas.text(x + width - len(index) - 2, y, index, palette.ink)
-    canvas.text(x, painting.places.ys[0] - (3 if painting.places.high else 1), tr("last entry"), painting.palette.muted)
+    """Say where a log ends."""
+    x, room = painting.places.log_x, painting.places.width - painting.places.log_x
+    words = str(end)
+    if end.is_entry and end.term is not UNKNOWN:
+        words = tr("last entry {last}", last=end)
+        words = words if cells(words) <= room else tr("last {last}", last=end)
+    lines = [words] if end.is_entry else wrap(words, max(2, room))
+    if len(lines) <= (2 if painting.places.high else 1):  # Half of a label would only confuse the reader.
+        for down, line in enumerate(lines):
+            painting.canvas.text(x, y + down, line, palette.muted)
 
 
 def _snapshot(painting: Painting, row: Row, y: int, palette: Palette) -> None:
