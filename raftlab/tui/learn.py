@@ -61,6 +61,7 @@ class LearnScreen(Acting):
         self.text, self.pictures = LessonText(self), LessonPictures(self)
         self._notice = ""  # The learner has already seen this notice about saving.
         self._last_change = last_change(play.lesson)  # If the lesson's files change, the screen loads them again.
+        self._is_held = False  # A dialog has paused the animation, and not the learner.
         self._number: int | None = None
         with suppress(LessonError):  # A lesson also works if the list of lessons is broken.
             self._number = lesson_number(play.lesson.name)
@@ -98,7 +99,11 @@ class LearnScreen(Acting):
     def on_resize(self) -> None:
         self.call_after_refresh(self.update_views)
 
-    on_screen_resume = on_resize
+    def on_screen_resume(self) -> None:
+        if self._is_held and self.is_active:
+            self._is_held = False
+            self.show.resume()
+        self.on_resize()
 
     def on_screen_suspend(self) -> None:
         self._clock.stop()
@@ -155,6 +160,7 @@ class LearnScreen(Acting):
     def action_do(self, name: str) -> None:
         """Call the method of `LessonControls` that has this name."""
         self.pause.end()
+        self._is_held = False
         getattr(self.controls, name)()
         self._changed()
 
@@ -297,6 +303,7 @@ class LearnScreen(Acting):
     # -- acting ------------------------------------------------------------------------------------------
 
     def hold(self) -> None:
+        self._is_held |= not self.show.paused
         self.show.hold()
         self.pictures.arrange()  # The picture has jumped to the beat's result, and no tick will draw it.
         self._clock.follow()

@@ -71,7 +71,7 @@ class LessonPictures:
                 title, others = titles[name], [it for key, it in titles.items() if key != name]
                 if others and not shows_both and not screen.show.is_playing:
                     title = tr("{title} (press tab to see: {other})", title=title, other=others[0])
-                view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
+                view.border_title = Content(f"{'▸ ' if name == focus and screen.play.step.is_task else ''}{title}")
             view.set_class(self.are_two, "one-of-two")
         self._draw()
 

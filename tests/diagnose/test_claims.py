@@ -285,7 +285,7 @@ def test_a_slow_request_is_logged_after_the_election_but_began_before_it(tmp_pat
 
     steps = diagnosed(tmp_path / "logs").findings[0].steps
 
-    assert steps[0].text.startswith("b is slow: one request takes 2 s, and ends at 02:00:21.")
+    assert steps[0].text.startswith("A request on b takes 2 s, and ends at 02:00:21.")
     assert steps[0].at_us < steps[1].at_us
 
 

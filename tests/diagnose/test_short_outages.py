@@ -278,7 +278,7 @@ def test_a_slow_request_before_the_elections_is_a_possible_reason(
     text = as_text(diagnose(open_traces([str(tmp_path / "logs")]).timeline), 500)
 
     assert text.startswith("c started elections although the cluster had a leader.")
-    assert ("c is slow: one request" in text) == is_named
+    assert ("A request on c takes" in text) == is_named
 
 
 @pytest.mark.parametrize(

@@ -510,3 +510,12 @@ def test_a_wide_mark_needs_two_cells_inside_the_canvas(x: int, y: int, row: list
     canvas.text(x, y, "\uff01", "red")
 
     assert [cell[0] for cell in canvas.rows[0]] == row
+
+
+def test_a_long_reason_stays_out_of_a_low_picture() -> None:
+    picture, end = Picture((Row("n1"),)), "So " + "long " * 14 + "end."
+    scene = Scene("n1 leads.", f"It has won. {end}", picture, picture, 1, (), (1,), 0, 0)
+
+    lines = CellDrawing(80, 13, DARK).draw(scene).lines()
+
+    assert [it.strip() for it in lines[:3]] == ["n1 leads.  It has won.", end, ""]

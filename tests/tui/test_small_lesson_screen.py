@@ -204,3 +204,12 @@ async def test_the_goal_stays_visible_when_an_animation_takes_lines_from_the_tex
         await pilot.press("p", "enter")
 
         assert "Goal:" in words_in(app, "#text")
+
+
+@pytest.mark.parametrize(("keys", "moves"), [("p escape", True), ("space p escape", False)])
+async def test_a_closed_dialog_leaves_the_animation_as_it_was(keys: str, moves: bool) -> None:
+    screen = screen_at("uses", 6)
+    async with showing(lambda: screen, SMALL) as (_, pilot):
+        await pilot.press("p", "enter", *keys.split())
+
+        assert screen.show.paused is not moves

@@ -1172,7 +1172,7 @@ returning-node:
     first: ["{first} became the leader at {elected.time}. Now it sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: ["{?asks.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
-    slow_begins: "{node} is slow: one request takes {request}, and ends at {slow.time}. Perhaps this delay is also the reason for {node}'s election."
+    slow_begins: "A request on {node} takes {request}, and ends at {slow.time}. Perhaps {node} can't hear the leader, or is too busy."
     lost_majority: *gives-up
     new_leader: *leads
     restarted: "{restarted} restarts."

@@ -44,7 +44,7 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
     yield tr("The simulation bases its predictions only on the measurements with 1 client.")
     limited = [row for row in rows if row.limited_by_generator]
     if limited:
-        yield tr("* In this row, raftlab sent the requests too slowly. etcd itself can be faster.")
+        yield tr("* In this row, the clients sent the requests too slowly. etcd itself can be faster.")
     for row in limited:
         rate, latency = row.measured.per_second, row.measured.latency_ms
         if row.is_generator_busy:

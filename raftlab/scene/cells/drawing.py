@@ -92,7 +92,8 @@ class CellDrawing:
     def _words(self, canvas: Canvas, scene: Scene) -> None:
         """Write the sentence and its reason.
 
-        On a canvas with fewer than 18 lines, the reason wraps only if the picture leaves room for it.
+        On a canvas with fewer than 18 lines, a long reason begins right after the sentence.
+        If it is still too long, it wraps only if the picture leaves room for it.
         """
         width, roomy = self.width - 2 * MARGIN, self.height >= ROOMY
         sentence, reason_x = _fitting(scene.sentence, width, 1), MARGIN
@@ -104,7 +105,11 @@ class CellDrawing:
             canvas.text(MARGIN, y, line, self.palette.ink, style=BOLD)
         width += MARGIN  # A full line is better than a second line with one word.
         reason = _fitting(scene.reason, width, 2)
-        if not roomy and not canvas.is_free(MARGIN, 2, cells(reason[-1]) + 1):
+        after_x = MARGIN + cells(sentence[0]) + _GAP - 1
+        if not roomy and len(reason) > 1 and (flowed := _flowed(scene.reason, self.width - after_x, width)):
+            canvas.text(after_x, 0, flowed[0], self.palette.muted)
+            reason = flowed[1:]
+        elif not roomy and not canvas.is_free(MARGIN, 2, cells(reason[-1]) + 1):
             reason = _fitting(scene.reason, width, 1)
         for y, line in enumerate(reason, 1):
             canvas.text(reason_x, y, line, self.palette.muted)
@@ -131,6 +136,16 @@ def _sliding(before: Picture, after: Picture) -> Collection[str]:
     """Return the nodes that become followers or stop being followers. These nodes move to the other column."""
     old = {row.name: row.role == "follower" for row in before.rows}
     return [row.name for row in after.rows if old.get(row.name, row.role == "follower") != (row.role == "follower")]
+
+
+def _flowed(text: str, first_width: int, width: int) -> list[str]:
+    """Split a text into two lines of these widths, if possible between sentences. Return [] if it doesn't fit."""
+    text = text.replace("`", "")
+    for gap in (r"\. |。", " |，"):
+        for end in reversed([it.end() for it in re.finditer(gap, text)]):
+            if cells(text[:end].rstrip()) <= first_width and cells(text[end:]) <= width:
+                return [text[:end].rstrip(), text[end:]]
+    return []
 
 
 def _fitting(text: str, width: int, lines: int) -> list[str]:

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
-from raftlab.core.events import EntryApplied
 from raftlab.core.widths import cut
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act
+from raftlab.scene.story.explanations.lessons import outcomes_in
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -39,12 +39,11 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     "if x==1 then x=2" becomes "x=2?". After the commit, it becomes "x=2" or "check fails".
     """
-    applied = map(timeline.event, timeline.postings("EntryApplied"))
-    failed = {it.index for it in applied if isinstance(it, EntryApplied) and it.result.outcome == "else"}
+    outcomes = outcomes_in(timeline)
 
     def labelled(cell: Cell) -> Cell:
         text, is_committed = re.sub(r"^lease | @\w+$", "", cell.command), cell.state == "committed"  # not translated
-        if is_committed and cell.index in failed:
+        if is_committed and outcomes.get(cell.index) == "else":
             text = tr("check fails")
             return replace(cell, text=text, command=f"{text}: {cell.command}")
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated

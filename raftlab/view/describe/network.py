@@ -62,9 +62,7 @@ _LOSSES: Final = {
     "cut": tr("A message from {sender} to {node} is lost: the link was cut"),
     "down": tr("A message from {sender} to {node} is lost: {node} is not running"),
     "command": tr("A message from {sender} to {node} is lost: raftlab drops it on purpose"),
-    "unseen": tr(
-        "raftlab stops waiting for {sender}'s earlier message to {node}. No log line shows whether it arrived"
-    ),
+    "unseen": tr("No log line shows whether {node} got {sender}'s earlier message"),
 }
 
 

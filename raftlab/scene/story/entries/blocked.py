@@ -73,7 +73,7 @@ def _draft(cluster: Cluster, leader: str, entries: list[Entry], reachable: list[
     if parameters.batch_delay_us or parameters.max_inflight or len(entries) > parameters.max_entries_per_message:
         text = tr("{leader} stores {what}, but too few voters can answer.", leader=leader, what=what)
     elif others:
-        nodes = list_or_count(others)
+        nodes = list_or_count([name for name in cluster.nodes if name in others])
         text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=nodes)
     else:
         text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)

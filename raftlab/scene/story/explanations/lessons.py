@@ -33,13 +33,20 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
             win.reason = sentences(win.reason, as_sentence(text))
 
 
+def outcomes_in(timeline: Timeline) -> dict[int, str]:
+    """Map the index of each applied entry to its outcome, such as "ok"."""
+    found: dict[int, str] = {}
+    for event in map(timeline.event, (*timeline.postings("EntryApplied"), *timeline.postings("EntriesApplied"))):
+        if isinstance(event, e.EntryApplied):
+            found[event.index] = event.result.outcome
+        elif isinstance(event, e.EntriesApplied):
+            found |= {index: it.outcome for index, it in enumerate(event.results, event.first)}
+    return found
+
+
 def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
     """At the commit of a transaction, say whether its check succeeds. At the end of a lease, say what this means."""
-    applied = map(timeline.event, timeline.postings("EntryApplied"))
-    outcomes = {it.index: it.result.outcome for it in applied if isinstance(it, e.EntryApplied)}
-    for batch in map(timeline.event, timeline.postings("EntriesApplied")):
-        assert isinstance(batch, e.EntriesApplied)
-        outcomes |= {index: it.outcome for index, it in enumerate(batch.results, batch.first)}
+    outcomes = outcomes_in(timeline)
     commits = (it for it in beats if isinstance(it, Commit) and it.is_about("entry.commit", "entry.can"))
     for beat in (it for it in commits if not it.wording.is_written):
         entry = timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)

@@ -46,7 +46,7 @@ class FutureVoters:
                 walk.forget(beat)
         draft = Draft(
             tr("{node} first sends the log to {who}.", node=leader, who=list_or_count(new)),
-            tr("A new node must copy the leader's log before it becomes a voter."),
+            tr("Otherwise, a new voter with an empty log could delay the commits."),
         )
         walk.note(
             NewNodes(
