@@ -41,6 +41,8 @@ Line = tuple[Piece, ...]
 class Pane(Cells):
     """Shows lines of text. A long line wraps if it has only one piece. Otherwise its end is cut off."""
 
+    is_shaded = False
+    """If no line is free for a border, another background separates the pane from its neighbour."""
     scroll_key = ""
     """If the arrow keys alone don't scroll this pane, the label for hidden rows begins with this text."""
 
@@ -65,7 +67,7 @@ class Pane(Cells):
 
     def draw(self) -> Canvas:
         theme = self.word_colours
-        canvas = self.blank(theme.ground)
+        canvas = self.blank(theme.panel if self.is_shaded else theme.ground)
         width, height = self.size
         room = width - 2 * self._margin
         rows = [row for line in self._lines for row in self.rows(line, room)]

@@ -385,7 +385,8 @@ def test_a_reason_that_is_too_long_loses_whole_sentences() -> None:
     picture = Picture(ROWS, (VOTING,))
 
     low, high = (
-        CellDrawing(80, height, DARK).draw(replace(still(picture), reason=long)).lines()[1:3] for height in (13, 26)
+        CellDrawing(80, height, DARK).draw(replace(still(picture), sentence="x" * 70, reason=long)).lines()[1:3]
+        for height in (13, 26)
     )
 
     assert low[0].strip() == "A restarted follower needs entries that are gone."

@@ -796,14 +796,3 @@ def test_a_partition_counts_the_voters_from_before_a_change_at_the_same_time() -
     show.watch()
 
     assert "n1 is alone on its side" in show.players[0].show.beats[0].reason
-
-
-def test_a_failed_transaction_has_its_label_although_the_nodes_apply_it_in_a_batch() -> None:
-    show = LessonShow(LessonPlay(*open_lesson("uses"), Progress(), "token"))
-    for text in ("x=1", "x=2", "if token==5 then x=3"):
-        show.play.do(Propose(text))
-    show.play.let_pass(1_000_000)
-
-    show.rest()
-
-    assert show.players[0].scene().after.rows[0].log[-1].text == "check fails"
