@@ -98,6 +98,7 @@ class KeyLine(Cells):
     def __init__(self, *, id: str | None = None, is_tight: bool = False) -> None:
         super().__init__(id=id)
         self.is_tight = is_tight
+        self.is_shaded = True  # Below a shaded pane, the line needs the normal background.
         self._status = ""
         self._columns: dict[range, str] = {}  # A click in these columns runs this action.
 
@@ -123,7 +124,7 @@ class KeyLine(Cells):
 
     def draw(self) -> Canvas:
         theme = self.word_colours
-        canvas = self.blank(theme.panel)
+        canvas = self.blank(theme.panel if self.is_shaded else theme.ground)
         gap, margin = (2, 0) if self.is_tight else (3, 1)
         keys = list(self._labelled())
         last = [it for it in keys if it.name in _ALWAYS]

@@ -123,7 +123,7 @@ class LearnScreen(Acting):
             self._notice = self.play.progress.notice
             self.notify(self._notice, severity="error", timeout=20)
         self._show_title()
-        self._keys.is_tight = is_crowded(self)
+        self._keys.is_tight, self._keys.is_shaded = is_crowded(self), self.beside
         self._keys.redraw()
         self._clock.follow()
 

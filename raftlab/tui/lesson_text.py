@@ -78,7 +78,7 @@ class LessonText:
         self.with_picture, self.is_too_long = layout.with_picture, layout.is_too_long
         screen.query_one("#lesson").set_class(screen.beside, "beside").set_class(layout.has_border, "ruled")
         screen.query_one("#clusters").display = self.with_picture or bool(screen.play.step.tables)
-        pane.is_shaded = not screen.beside and not layout.has_border
+        pane.is_shaded = not screen.beside
         pane.styles.height = layout.lines + 1 if layout.has_border else layout.lines
         to_picture = [] if self.with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]
         pane.show_lines([line for part in (*parts, to_picture) for line in part])

@@ -42,7 +42,7 @@ class Pane(Cells):
     """Shows lines of text. A long line wraps if it has only one piece. Otherwise its end is cut off."""
 
     is_shaded = False
-    """If no line is free for a border, another background separates the pane from its neighbour."""
+    """Another background separates the pane from its neighbours, even if no line is free for a border."""
     scroll_key = ""
     """If the arrow keys alone don't scroll this pane, the label for hidden rows begins with this text."""
 
