@@ -72,6 +72,11 @@ async def test_a_voter_without_a_log_file_is_in_the_picture() -> None:
         assert len(rows) > len(view.cluster.nodes)
 
 
+async def test_no_running_node_is_pale_like_a_stopped_one() -> None:
+    async with showing(etcd, WIDE) as (app, _):
+        assert not any(it.is_dim for it in app.screen._scene(app.screen.view).after.rows)
+
+
 async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
     async with showing(etcd, WIDE) as (app, pilot):
         places = []

@@ -57,7 +57,7 @@ class Scenes:
             return self._moments.scene(-1, view.sentence, tr("Press → for the first event."))
         cluster = with_voters(view.cluster, view.diagnosis.missing if view.diagnosis else ())
         scene = self._moments.scene(view.position, view.sentence, _second_line(view), cluster)
-        picture = scene.after if run is None else with_remarks(scene.after, run, view)
+        picture = scene.after if run is None else with_remarks(scene.after.without_pale_nodes(), run, view)
         return replace(scene, before=picture, after=picture)
 
 
