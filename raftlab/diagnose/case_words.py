@@ -83,6 +83,8 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     if effect and first.kind == "not-listening":  # Its headline names two things, so "this trouble" is unclear.
         effect = tr("Several connections fail, for example at {time}.", time=steps[0].when)
     lasts = [cases[-1] for cases in groups]
+    if effect and all(it.first.logged.fatal for it in lasts):  # "Several times" would sound like repeated crashes.
+        effect = tr("Each of these nodes logs an error, for example at {time}.", time=steps[0].when)
     if all(it.addresses.connects_itself for it in lasts):
         effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
     effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts), how_all_ended(known, lasts))

@@ -79,6 +79,12 @@ class Change(NamedTuple):
         return self.kind == "new-flag"
 
     @property
+    def raises_a_limit(self) -> bool:
+        """Return whether a size limit, such as the quota, can be higher than before. "" and "0" mean the default."""
+        old, new = (float(it) if it.isdecimal() else 0 for it in (self.old, self.new))
+        return self.flag.endswith("-bytes") and not 0 < new < old
+
+    @property
     def is_membership(self) -> bool:
         """Return whether somebody adds, promotes or removes a node."""
         return self.sign.name == "voters"
@@ -151,6 +157,11 @@ def is_correction(history: ClusterHistory, change: Change) -> bool:
     errors = history.all("wrong-flags", change.sign.node, change.sign.at_us - RECENT_CHANGE, change.sign.at_us - 1)
     texts = (it.logged.text.replace('\\"', '"') for it in errors)  # JSON log files have a backslash before a quote.
     return change.is_new_flag and any(f'"{change.old}"' in it for it in texts)
+
+
+def is_undone(history: ClusterHistory, change: Change) -> bool:
+    """Return whether a changed flag has its old value again at the node's last start."""
+    return change.is_new_flag and history.settings(change.flag, change.node)[-1].logged.value == change.old
 
 
 def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> list[str]:

@@ -35,6 +35,7 @@ class LostData(Struct):
     without_file: list[str] = []  # The nodes without log files that have probably lost their data, too.
     has_new_directory: bool = False  # All empty nodes have started with a changed `--data-dir`.
     directory_flag: str = ""  # The changed flag that explains the missing data: "data-dir" or "wal-dir".
+    old_wal: str = ""  # The value of `--wal-dir` before this change.
     is_etcd: bool = False  # The files come from etcd.
     has_data: bool = False  # The node has restarted with its old data.
     restored: bool = False  # All nodes of the case have started from a restored snapshot.

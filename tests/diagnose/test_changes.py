@@ -335,3 +335,43 @@ def test_missing_data_on_a_node_of_the_same_finding_is_not_another_problem(tmp_p
 
     assert found.findings[0].nodes == ("b", "c")
     assert "another problem" not in as_text(found, 500)
+
+
+@pytest.mark.parametrize(
+    ("outage", "right", "wrong"),
+    [
+        ("9 bc gets-error a proxyconnect tcp: dial tcp p:1: connection refused", "`NO_PROXY`", "address refused"),
+        ("9 abc fails rename wal/0.tmp wal/1.wal: no such file or directory", "spare file", "snapshot restore"),
+        ("9 abc fails boom", "Each of these nodes logs an error", "several times"),
+        ("2 c beats 100ms; 5 c beats 90ms; 5 c starts 2; 20 c starts 2", "ended suddenly", "--heartbeat-interval"),
+    ],
+)
+def test_the_answer_suggests_no_wrong_cause(outage: str, right: str, wrong: str, tmp_path: Path) -> None:
+    write_logs(f"healthy; {outage}", tmp_path / "logs")
+
+    text = as_text(diagnosed(tmp_path / "logs"), 500)
+
+    assert right in text
+    assert wrong not in text
+
+
+@pytest.mark.parametrize(
+    ("flag", "steps", "words", "is_shown"),
+    [
+        ("quota-size-bytes", "9 2 full", "undo the change and restart the node. Then run `etcdctl alarm", True),
+        ("quota-size-bytes", "2 9 full", "undo the change", False),
+        ("quota-size-bytes", "9 2 full 9", "was a mistake", False),
+        ("wal-dir", "/old /new empty", "ls -la /old", True),
+    ],
+)
+def test_the_advice_uses_a_flags_old_value(flag: str, steps: str, words: str, is_shown: bool, tmp_path: Path) -> None:
+    errors = {
+        "full": {"level": "warn", "msg": "message exceeded backend quota; raising alarm"},
+        "empty": {"level": "fatal", "msg": "member a has already been bootstrapped"},
+    }
+    lines = (errors.get(it, {"msg": "starting an etcd server", flag: it}) for it in steps.split())
+    start = {"level": "info", "ts": "", "local-member-id": "a"}
+    rows = (start | {"ts": f"2024-05-01T10:00:0{3 * at}Z"} | it for at, it in enumerate(lines))
+    (tmp_path / "a.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in rows))
+
+    assert (words in as_text(diagnosed(tmp_path), 500)) == is_shown

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from raftlab.diagnose.changes import Change
+from raftlab.diagnose.changes import Change, is_undone
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, shown_values
 from raftlab.diagnose.finding import Finding
@@ -25,7 +25,8 @@ _MOST_SUSPECTS: Final = 3
 
 def with_change_check(known: Evidence, finding: Finding, changes: list[Change], main_us: int) -> Finding:
     """If one of the changes could be the cause, add the advice to check it. `main_us` is the main step's time."""
-    if not (suspects := _suspects(known.history, finding, changes, main_us)):
+    suspects = [it for it in _suspects(known.history, finding, changes, main_us) if not is_undone(known.history, it)]
+    if not suspects:
         return finding
     first, *rest = suspects
     time, change = known.time(first.sign.at_us), fill(first.text, first.values)
@@ -33,8 +34,11 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
         check = sentences(tr("Check which of these values is right."), change)
     else:
         check = tr("Ask your team whether this change at {time} was a mistake: “{change}”", time=time, change=change)
-    stops = (first.node,) if _TLS_FLAG.search(first.flag) else ()
-    text = sentences(check, _how_to_undo(first.node, changes) if stops else "")
+    has_less_space = finding.kind == "no-space" and first.flag == "quota-backend-bytes" and not first.raises_a_limit
+    stops = (first.node,) if has_less_space or _TLS_FLAG.search(first.flag) else ()
+    text = sentences(check, _how_to_undo(first.node, [first] if has_less_space else changes) if stops else "")
+    if has_less_space and known.has_alarm():  # The next steps delete history, and nobody can undo that.
+        text = sentences(text, tr("Then run `etcdctl alarm disarm`. If writes succeed again, skip the next steps."))
     more = (tr("Also ask about this change: {change}", change=fill(it.text, it.values)) for it in rest)
     reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
     if finding.kind == "no-majority" and first.is_membership:  # Without a majority, nobody can undo this change.

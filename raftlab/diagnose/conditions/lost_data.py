@@ -122,3 +122,4 @@ def add_new_directory(case: Case) -> None:
         is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - SAME_TROUBLE
         if is_this_start and change.flag in ("data-dir", "wal-dir"):
             case.lost_data.directory_flag = change.flag
+            case.lost_data.old_wal = change.old if change.flag == "wal-dir" else ""

@@ -75,6 +75,7 @@ signs:
   jwt-options: ['problem loading JWT options(:| \(error:) {error…}']
   nobody-to-join: ['^fatal: …(?P<error>cannot fetch cluster info)']
   proxy-directory: ['both member and proxy directories exist']
+  spare-file-gone: ['^fatal: …rename \S*/[01]\.tmp \S+\.wal: no such file or directory']
   files-gone: ['^fatal: …(purge|save|release|rename)…(wal|snap)…no such file or directory']
   damaged-files:  # "failed to open" alone proves no damage.
     - '^fatal: …(?P<behind>(?P<error>failed to find database snapshot file|database snapshot file path error))'
@@ -93,6 +94,7 @@ signs:
     - '^fatal: …(?P<error>(?P<unequal>member count is unequal)|(?P<unmatched>no match found for existing member|unmatched member)(?!.*failed to resolve))'
     - '^fatal: …(?P<error>--initial-cluster has \S+ but missing from \S+|error validating peerURLs)'
   already-running: ['listen tcp {address}: bind: address already in use', 'holds the file lock|db file is flocked|file already locked']
+  http-proxy: ['^(?!fatal: )…(?P<error>proxyconnect tcp: [^()"]*[^()" ])']
   dns: ['lookup (?=_etcd-server(-ssl)?(?P<srv>[\w.-]+)|){host}( on \S+)?: (dial (udp|tcp) (?P<dns_server>\S+:53): connect: (network is unreachable|no route))?', '(failed resolving|could not resolve) host {host}', 'failed to resolve']
   discovery: ['discovery (server|service|token)(…error: {error…})?']
   version-too-old: ['current version: {version} is lower than determined cluster version: {needed_version}']
@@ -349,10 +351,20 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: You can overwrite the empty `db` that etcd has made in its place.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
+  spare-file-gone:
+    - text: "{?!back}Check that {node} still has its `.wal` files. If they are there, start {node} with its old data."
+      reason: These files are in the folder that the error names. The `.tmp` file is only a spare file, and etcd creates it again. Don't delete any data.
+    - text: "{?!back}If the `.wal` files are missing too, check whether somebody moved or unmounted them. Put them back before you start the node."
+      reason: If these files are lost, remove the node from the cluster and add it again. If too few nodes have good data, you need a backup.
+    - &who-removed {outlasts_restart: true, text: "Find out what removed {node}'s files, for example a cleanup job. Otherwise this can happen again."}
+  http-proxy:
+    - text: "Remove `HTTP_PROXY` and `HTTPS_PROXY` from {node}'s environment, or add the hosts of all nodes to `NO_PROXY`. Then restart {node}, and wait until it runs again."
+      stops: [node]
+      reason: etcd also reads these variables if their names are in lower case. If your nodes need the proxy, repair the proxy instead.
   files-gone:
     - {text: "Look for {node}'s data. If somebody only moved or unmounted the data, put it back, start {node}, and skip the next steps.", command: "ls -lR {directory}; findmnt"}
     - *repair
-    - {text: "Find out what removed {node}'s files, for example a cleanup job. Otherwise this can happen again."}
+    - *who-removed
   inconsistent-data:
     - *copy
     - text: If other nodes stop with the same error, skip the next steps. In that case, look for this error in etcd's changelog.
@@ -401,8 +413,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
   unknown-peer-removal: [*copy, *repair]
   already-bootstrapped:
+    - text: "{?old_wal}Look for {node}'s `.wal` files in its earlier `--wal-dir`."
+      command: "ls -la {old_wal}"
     - text: *undo-directory
-    - text: "Look for {node}'s data. If you find it, correct `--data-dir` or the mount, start {node}, and skip the next steps."
+    - text: "{?!old_wal}Look for {node}'s data. If you find it, correct `--data-dir` or the mount, start {node}, and skip the next steps."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
     - *repair
   corrupt-alarm:

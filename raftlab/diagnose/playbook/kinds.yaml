@@ -133,7 +133,7 @@ empty-disk:
   add: [add_start_as_new_node, add_new_directory]
   unless: [swapped, wrong-id, unexpected-commit]
   headline:
-    - &new-directory "{node} could not start: after a change of `--{directory_flag}`, it didn't find its log."
+    - &new-directory "{node} could not start: after a change of `--{directory_flag}`, it didn't find its write-ahead log (WAL)."
     - "{node} lost its data and could not start."
   together: "{nodes} found no data and could not start."
   effect: &start-fails
@@ -175,12 +175,18 @@ old-data:
 voter-lost-data:
   headline: "{node} noticed that the cluster's data was older than before. A voter had probably lost data."
   steps: {first: "{node} logs this message: `{text}`."}
+spare-file-gone:
+  until: works-again
+  headline: "{node} stopped: a temporary file for its write-ahead log (WAL) was missing."
+  together: "{nodes} stopped: temporary files for their write-ahead logs (WAL) were missing."
+  effect: *start-fails
+  steps: &file-steps {first: "{node} stops with this error: `{text}`.", back: *works, new_leader: ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 files-gone:
   until: works-again
   headline: ["{?new_leader}Leader {node} stopped: a part of its data directory was missing.", "{node} stopped: a part of its data directory was missing."]
   together: "{nodes} stopped: parts of their data directories were missing."
   effect: *start-fails
-  steps: {first: "{node} stops with this error: `{text}`.", back: *works, new_leader: ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
+  steps: *file-steps
 damaged-files:
   until: works-again
   headline:
@@ -560,6 +566,12 @@ discovery:
   headline: "{node} could not use the discovery service."
   together: "{nodes} could not use the discovery service."
   steps: &error-steps {first: ["{first} gets this error: `{error}`.", *logs], last: *again}
+http-proxy:
+  traits: [explained]
+  until: works-again
+  headline: "{node} tried to use an HTTP proxy, but could not connect to the proxy."
+  together: "{nodes} tried to use an HTTP proxy, but could not connect to the proxy."
+  steps: {first: "{node} can't connect to its proxy: `{error}`.", start: *restarts, stop: *stops}
 dns:
   until: works-again
   symptom: true

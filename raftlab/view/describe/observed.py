@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from raftlab.core import events as e
 from raftlab.core import notes
-from raftlab.core.etcd_flags import FORCED_START
+from raftlab.core.etcd_flags import COMPARED, FORCED_START
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import logged_duration
 from raftlab.language import listed, shown, tr, tr_as
@@ -78,6 +78,11 @@ def _noted(event: e.SourceNoted) -> str:
         return tr("{node} gets a signal to stop", node=event.node)
     if event.text == FORCED_START:
         return tr("{node} starts with `--force-new-cluster`", node=event.node)
+    flag, _, value = event.text.partition("=")
+    if event.node and flag.startswith("--") and flag[2:] in COMPARED - {"etcd-version"}:
+        if not value:
+            return tr("{node} starts without the flag `{flag}`", node=event.node, flag=flag)
+        return tr("{node} starts with the setting `{setting}`", node=event.node, setting=event.text)
     if late := notes.LATE_ANSWER.read(event.text):
         voter = late["peer"]
         return tr("{node} ignores {voter}'s answer: {node} is already in a higher term", node=event.node, voter=voter)
