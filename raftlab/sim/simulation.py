@@ -48,7 +48,7 @@ if TYPE_CHECKING:
 
 
 MOST_EVENTS = 1_000_000
-"""A scenario can have at most this many events, because its whole run stays in memory."""
+"""This is the default limit of `run_limited`. A screen keeps all events of its run in memory."""
 _MOST_EVENTS_BEFORE_COMMAND = 100_000
 """`resume` runs until the time of a command. This limit protects it from a damaged time in a trace file."""
 _MILLION = 1_000_000

@@ -13,8 +13,7 @@ Every event has four fields:
   files.
 """
 
-# A new event needs a class in one of these modules, and a sentence in raftlab/view/describe.
-# It also needs a row in TABLE and in WEIGHTS, in tests/core/test_events.py.
+# CONTRIBUTING.md says how to add an event.
 # Each module exports all its classes, so you don't have to list the new class here.
 # ruff: noqa: F403
 from __future__ import annotations

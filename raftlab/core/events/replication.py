@@ -77,7 +77,7 @@ class CommitAdvanced(Event, frozen=True, gc=False):
 
 
 class EntriesAppended(Event, frozen=True, gc=False):
-    """A node stores several entries of one message at the end of its log (5.3)."""
+    """A node stores several entries at once, at the end of its log (5.3)."""
 
     weight = STEP
     section = "5.3"

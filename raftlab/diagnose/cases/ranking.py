@@ -40,7 +40,7 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
 
 
 def _lasts(case: Case) -> bool:
-    """Return whether the node stays down or stays without a leader."""
+    """Return whether the node stays down or stays without a leader. The mark "ends" is the end of its process."""
     return not case.is_back and (case.first.name in ("down", "search") or case.has("ends"))
 
 

@@ -52,7 +52,7 @@ def _continues(history: ClusterHistory, node: str, at_us: int) -> bool:
 
 def _asks_for_votes(history: ClusterHistory, node: str, at_us: int) -> bool:
     """Return whether the node looks for a leader at about this time, as it would if it were cut off."""
-    return history.period("search", node, at_us + ELECTION_TIME, REPORT_DELAY) is not None
+    return history.period("search", node, at_us + ELECTION_TIME, after_us=REPORT_DELAY) is not None
 
 
 def find_late_step_down(case: Case) -> bool:

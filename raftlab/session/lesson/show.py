@@ -118,7 +118,10 @@ class LessonShow:
         return player.show.timeline, position if self._playlist.is_ahead else min(position, lane.position)
 
     def _tables_follow_picture(self, *, has_timers: bool) -> bool:
-        """Return whether the tables stay at the picture's moment. The cluster can be further than its last beat."""
+        """Return whether the tables stay at the picture's moment. The cluster can be further than its last beat.
+
+        Timers change all the time, so even a few milliseconds would make them contradict the picture.
+        """
         if self._playlist.is_unfinished:
             return True
         if self.learners_turn:
