@@ -140,9 +140,9 @@ class ActOrder:
         director, timeline = self._director, self._timeline
         limit = timeline.index_at(beat.at_us + ARRIVED_US)
         if following is not None:
-            # A refused request changes no picture. So all requests of that moment can arrive before the refusal's beat.
-            is_refusal = following.is_about("elect.no")
-            end = timeline.index_at(following.at_us) if is_refusal else director.before(following.first_position)
+            # A refused or lost request changes no picture. So all requests of that moment can arrive first.
+            is_in_vain = following.is_about("elect.no", "elect.lost")
+            end = timeline.index_at(following.at_us) if is_in_vain else director.before(following.first_position)
             limit = min(limit, end)
         flights = [it for it in act_for(director, beat).flights if not it.is_late]
         # We follow the real message for each flight, as a pair of sender and receiver. Answers must wait for a request.

@@ -22,7 +22,12 @@ from raftlab.scene.story.after_action import (
 )
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.explanations.buyers import explain_lost_answers
-from raftlab.scene.story.explanations.lost_terms import explain_gaps, name_skipped_elections, with_open_election
+from raftlab.scene.story.explanations.lost_terms import (
+    delay_losses,
+    explain_gaps,
+    name_skipped_elections,
+    with_open_election,
+)
 from raftlab.scene.story.explanations.surprises import explain_surprises, with_late_entries
 from raftlab.session.live_questions import ask_if_due, open_questions
 
@@ -90,6 +95,7 @@ class ActionEffects(Struct, frozen=True):
         story = tell(timeline, start=start, is_lecture=is_lecture, is_complete=True)
         beats = with_open_election(timeline, story.beats, self.position, self.seen)
         if is_lecture:
+            delay_losses(timeline, beats)
             beats = with_late_entries(timeline, beats)
         if request := self._missing_request(beats[0]):
             beats = [request, *beats]

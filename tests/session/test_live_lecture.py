@@ -1241,8 +1241,8 @@ def test_a_vote_that_the_winner_does_not_need_has_a_label() -> None:
 def test_after_late_restarts_the_captions_explain_each_vote_and_each_copy() -> None:
     keys = "2 c 3 c 4 c w > > > > > > > 1 c 5 c > 3 r 5 r"
 
-    assert "n2's vote request is still on its way" in after(5, 1, keys).reason
-    assert after(5, 1, keys + " >" * 6).sentence == "n5 sends Kim's entry to n2 and n3."
+    assert "on its way" not in after(5, 1, keys).reason  # The students saw the requests reach the crashed nodes.
+    assert after(5, 1, keys + " >" * 8).sentence == "n5 sends Kim's entry to n2 and n3."
 
 
 def test_the_last_picture_names_the_nodes_that_have_caught_up() -> None:
@@ -1423,3 +1423,23 @@ def test_only_the_crash_of_the_leader_gets_a_frame(key: str, framed: list[tuple[
     press(it, key, "c")
 
     assert [nodes for _, nodes in it.player.show.act(0).end.frames] == framed
+
+
+def test_a_node_is_not_just_in_time_for_an_election_that_is_over() -> None:
+    scene = after(2, 7, "3 z > > > 3 z")
+
+    assert scene.sentence == "n3 runs again."
+    assert "just in time" not in scene.reason
+
+
+def test_a_candidate_cannot_win_a_term_after_the_students_saw_it_lose() -> None:
+    lost = "2 c > 3 c > 4 c > > > > > > 1 c > >"
+
+    assert after(5, 1, lost).sentence == "n5 has only 1 of 5 votes."
+    assert "on its way" not in after(5, 1, lost + " 2 r").reason
+    assert "leader of term 2" not in after(5, 1, lost + " 2 r 3 r >").sentence
+
+
+def test_after_an_early_repair_the_captions_explain_the_second_entry_and_the_election() -> None:
+    assert after(12, 2, "x >").sentence == '"old+new" is committed. So n3 adds the entry "new".'
+    assert after(12, 2, "x > > >").reason.startswith("n1 never got the entry that removes it.")

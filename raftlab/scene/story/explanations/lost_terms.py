@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
-from raftlab.core.model import CANDIDATE
+from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.reach import config_of, has_majority, members, runs
+from raftlab.scene.reach import config_of, has_majority, members, messages_on_their_way, runs
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult, StepDown
 from raftlab.scene.words import list_or_count
@@ -48,8 +49,18 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
             beat.reason = sentences(beat.reason, _other_votes(timeline, beat))
         elif beat.is_about("entry.copy") and not beat.reason:
             beat.reason = tr("A leader also copies its entries from older terms.")
+        elif beat.is_about("conf.new"):
+            beat.sentence = _after_joint_commit(timeline, beat) or beat.sentence
         elif isinstance(beat, StepDown):
             beat.reason = sentences(beat.reason, _former_voter(timeline, beat))
+
+
+def _after_joint_commit(timeline: Timeline, beat: Beat) -> str:
+    """If a leader adds the new list because it has committed both lists, say so. Otherwise return ""."""
+    before = timeline.state(timeline.step_start(beat.position) - 1)
+    if before.nodes[beat.node].config.outgoing and before.parameters.config_on != "apply":
+        return tr('"old+new" is committed. So {node} adds the entry "new".', node=beat.node)
+    return ""
 
 
 def _why_it_wins(timeline: Timeline, beat: ElectionResult, won: int) -> str:
@@ -79,13 +90,23 @@ def _why_this_term(timeline: Timeline, beat: ElectionBeat, won: int) -> str:
     """
     cluster, node, term = timeline.state(beat.position), beat.node, beat.term
     if term <= won + 1:
-        return _own_list(cluster, node)
+        return _missed_removal(cluster, node) or _own_list(cluster, node)
     terms = [str(it) for it in range(won + 1, term)]
     failed = tr_count("Nobody has won term {terms}.", "Nobody has won terms {terms}.", len(terms), terms=listed(terms))
     if len(terms) > _NAMED_TERMS:
         failed = tr("Nobody has won terms {first} to {last}.", first=terms[0], last=terms[-1])
     text = tr("In term {term}, a candidate again needs {needs} votes.", term=term, needs=need_words(beat.config))
     return sentences(failed, _own_list(cluster, node) or text)
+
+
+def _missed_removal(cluster: Cluster, node: str) -> str:
+    """If a candidate doesn't know that the leader has removed it, say why it starts. Otherwise return ""."""
+    leader = cluster.leader()
+    if leader and node not in leader.config.members() and cluster.nodes[node].log.last_index < leader.config_index:
+        return tr(
+            "{node} never got the entry that removes it. It gets no heartbeats, so its timer has run out.", node=node
+        )
+    return ""
 
 
 def _own_list(cluster: Cluster, node: str) -> str:
@@ -116,6 +137,18 @@ def _former_voter(timeline: Timeline, beat: StepDown) -> str:
     if node and node in {*voters_of(config_of(cluster, node))} - {*voters_of(config_of(cluster, leader))}:
         return tr("{node} is a voter in its own list, but not in {leader}'s list.", node=node, leader=leader)
     return ""
+
+
+def delay_losses(timeline: Timeline, beats: list[Beat]) -> None:
+    """Let each lost election wait for its requests to crashed nodes. Otherwise a restart could undo the loss."""
+    for beat, following in pairwise(beats):
+        if not beat.is_about("elect.lost"):
+            continue
+        cluster = timeline.state(timeline.index_at(beat.at_us))
+        crashed = {it.name for it in cluster.nodes.values() if it.status is CRASHED}
+        for it in messages_on_their_way(cluster):
+            if it.node == beat.node and it.to in crashed and it.due_us and beat.at_us < it.due_us < following.at_us:
+                beat.position, beat.at_us = timeline.index_at(it.due_us), it.due_us
 
 
 def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> list[Beat]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.messages import RequestVote
-from raftlab.core.model import CANDIDATE
+from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
@@ -106,11 +106,17 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
 
 
 def _request_after_restart(before: Cluster, after: Cluster) -> str:
-    """If a node restarts while a vote request is on its way to it, say so. Otherwise return ""."""
+    """If a node restarts while a candidate's vote request is on its way to it, say so. Otherwise return ""."""
+    asking = {(it.name, it.current_term) for it in after.nodes.values() if it.role is CANDIDATE}
     for it in messages_on_their_way(after):
         will_arrive = it.fate == "deliver" and not after.is_cut(str(it.node), it.to)
-        has_restarted = runs(after, it.to) and not runs(before, it.to)
-        if isinstance(it.message, RequestVote) and will_arrive and has_restarted:
+        has_restarted = runs(after, it.to) and it.to in before.nodes and before.nodes[it.to].status is CRASHED
+        if (
+            isinstance(it.message, RequestVote)
+            and will_arrive
+            and has_restarted
+            and (it.node, it.message.term) in asking
+        ):
             return tr("That is just in time: {sender}'s vote request is still on its way.", sender=it.node)
     return ""
 
