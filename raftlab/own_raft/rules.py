@@ -178,7 +178,8 @@ RULES: Final = {
         tr(
             "Check the size of the majority: it is more than half of all nodes, such as 2 of 3 nodes. "
             "When a follower confirms a request, set its `matchIndex` to `prevLogIndex + len(entries)`. Take both "
-            "values from that request. Ignore answers from older terms, and reset `matchIndex` after each election."
+            "values from that request. Ignore answers from older terms, and reset `matchIndex` after each election. "
+            "Also check that a follower replaces a conflicting entry before it confirms a request."
         ),
     ),
     "State Machine Safety": RuleTexts(
@@ -189,7 +190,8 @@ RULES: Final = {
         tr(
             "Each AppendEntries, even a heartbeat, brings the leader's commit index. Before the follower uses it, the "
             "follower must check that its entry at `prevLogIndex` has the term `prevLogTerm`. The new commit index "
-            "must not be higher than the request's `prevLogIndex + len(entries)`."
+            "must not be higher than the request's `prevLogIndex + len(entries)`. "
+            "Also check that a follower replaces a conflicting entry before it confirms a request."
         ),
     ),
     "Commit Within Log": RuleTexts(

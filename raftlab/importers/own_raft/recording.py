@@ -52,7 +52,9 @@ class Recording(Struct):
         asks_from_line = {(it.term, it.node): it.line for it in can_ask}
         has_true_order = len(self.files) == 1 and Assumption.EVERY_CHANGE in self.assumptions
         for state in self.states:
-            if state.keeps_vote and not state.restarted:
+            # If lines are missing, the node can have started an election and lost it.
+            can_be_new = state.vote == state.node and Assumption.EVERY_CHANGE not in self.assumptions
+            if state.keeps_vote and not state.restarted and not can_be_new:
                 line = asks_from_line.get((state.term, str(state.vote)))
                 if line is None or (has_true_order and line > state.line):
                     yield state

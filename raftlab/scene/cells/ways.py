@@ -132,7 +132,11 @@ def paint_links(painting: Painting) -> None:
     picture, canvas, (first, last) = painting.picture, painting.canvas, painting.places.message_columns
     ends = {row.name: (last if row.role == "follower" else first, painting.y[row.name]) for row in picture.rows}
     in_front = next((it.name for it in picture.rows if it.role != "follower"), "")
-    broken = (*picture.broken, *((in_front, it.name) for it in picture.rows if picture.is_cut(it) and not it.lost_way))
+    # A one-way cut normally has a short sign beside its follower. But the lines of other links would cover this sign.
+    cut = [it for it in picture.rows if picture.is_cut(it) and (picture.broken or not it.lost_way)]
+    broken = (*picture.broken, *((in_front, it.name) for it in cut))
+    one_way = [(in_front, it.name) if it.lost_way == "in" else (it.name, in_front) for it in cut if it.lost_way]
+    one_way += picture.one_way
     # The longest link goes outside, so that it crosses no other link.
     links = sorted(picture.working or broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
     lines, signs = dict[Point, int](), dict[Point, str]()
@@ -153,7 +157,7 @@ def paint_links(painting: Painting) -> None:
                 signs[turn, y] = _CORNERS[(DOWN if y == top else UP) | (RIGHT if x == last else LEFT)]
         else:
             signs[turn, (top + bottom) // 2] = "×"
-            for target in (b for a, b in picture.one_way if {a, b} == {one, other}):
+            for target in (b for a, b in one_way if {a, b} == {one, other}):
                 signs[ends[target]] = ">" if ends[target][0] == last else "<"
     ink = painting.palette.muted if picture.working else painting.palette.bad
     for (x, y), sides in lines.items():

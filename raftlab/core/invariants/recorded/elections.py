@@ -163,7 +163,8 @@ class Elections:
             found.assumptions.discard(Assumption.MAJORITIES)
         elif leader.stays_leader and term > old.term and not leader.restarted:
             text = stored("{node} moves to term {term}, but doesn't step down.", node=node, term=term)
-            found.add("Step Down", text, _leads(old), _leads_too(leader), needs=needs)
+            still = stored("{node} is in term {term} now, but still acts as the leader.", node=node, term=term)
+            found.add("Step Down", text, _leads(old), Proof(leader, "role", still), needs=needs)
         elif not found.has("Election Quorum", needs):  # The search for old votes can be long, so do it only once.
             text = stored(
                 "{node} leads term {term}, but has only {votes} of {size} votes.",
