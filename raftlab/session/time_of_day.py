@@ -59,8 +59,8 @@ def asked_range(timeline: Timeline, first: str | None, last: str | None) -> rang
     asked = range(max(0, start), min(stop, len(timeline)))
     if not asked:
         is_swapped = 0 < stop < start < len(timeline)
-        advice = tr("`--from` must come before `--to`") if is_swapped else known_events(timeline)
-        raise RaftlabError(sentences(tr("there is no event in this range."), advice))
+        advice = tr("`--from` must come before `--to`.") if is_swapped else ""
+        raise RaftlabError(sentences(tr("there is no event in this range."), advice, known_events(timeline)))
     return asked
 
 

@@ -384,7 +384,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         ),
         (
             "joint-crash",
-            "n1 sends `x=2`, but only n3 and n2 can answer.",
+            "n1 sends `x=2`, but only n2 and n3 can answer.",
             "1 of 3 new voters is not a majority, so n1 can't commit it.",
         ),
         (

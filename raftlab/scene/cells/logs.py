@@ -72,7 +72,7 @@ def _hidden_end(painting: Painting, row: Row, y: int) -> None:
     """Say where a log ends, if that is before the first column. Add the last term if it fits: it decides votes."""
     places, last = painting.places, row.log[-1]
     end, term = tr("log ends at {index}", index=last.index), f"({tr('term {term}', term=last.term)})"
-    for lines in ([f"{end} {term}"], [end, term] if places.high else [f"… {last.index} {term}"], [end], ["…"]):
+    for lines in ([f"{end} {term}"], [end, term] if places.high else [f"{end} (t{last.term})"], [end], ["…"]):
         if places.log_x + max(map(cells, lines)) <= places.width:
             for down, line in enumerate(lines):
                 painting.canvas.text(places.log_x, y + down, line, painting.palette.muted)
@@ -152,7 +152,8 @@ def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> No
     words = str(end)
     if end.is_entry and end.term is not UNKNOWN:
         words = tr("last entry {last}", last=end)
-        words = words if cells(words) <= room else tr("last {last}", last=end)
+        if painting.picture.only_ends or cells(words) > room:
+            words = tr("last {last}", last=end)
     lines = [words] if end.is_entry else wrap(words, max(2, room))
     if len(lines) <= (2 if painting.places.high else 1):  # Half of a label would only confuse the reader.
         for down, line in enumerate(lines):
