@@ -65,6 +65,8 @@ class Process:
 
 def last_lines(output: Path, count: int = 12) -> str:
     """Return the end of what a command has printed."""
+    if not output.is_file():  # The command can delete this file.
+        return ""
     with output.open("rb") as file:
         file.seek(max(0, output.stat().st_size - 4000))
         return "\n".join(file.read().decode(errors="replace").expandtabs(4).rstrip().splitlines()[-count:])

@@ -57,3 +57,7 @@ def test_a_pipe_in_the_folder_of_a_class_is_skipped(tmp_path: Path) -> None:
     (tmp_path / "anna.jsonl").write_text('{"t": 0, "node": 0, "term": 1, "role": "follower"}\n')
 
     assert list(check_class([str(tmp_path)], 1)) == ["anna.jsonl"]
+
+
+def test_a_deleted_output_has_no_last_lines(tmp_path: Path) -> None:
+    assert processes.last_lines(tmp_path / "deleted") == ""
