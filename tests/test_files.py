@@ -263,3 +263,8 @@ def test_only_an_abandoned_temporary_folder_is_deleted(tmp_path: Path, monkeypat
 
 def test_a_long_log_with_normal_compression_is_no_bomb() -> None:
     check_unpacked(200_000_000, 20_000_000, "n1.log.gz", lines=2_000_000)
+
+
+def test_no_file_has_a_zero_byte_in_its_name() -> None:
+    with pytest.raises(FileNotFoundError):
+        read_text_file("a\0.yaml", ScenarioError)

@@ -76,6 +76,8 @@ def read_text_file(path: Path | str, error: type[Located]) -> str:
         OSError: The file can't be read.
         error: The file is a pipe or a device, is too large, or is not UTF-8.
     """
+    if "\0" in str(path):  # `open` would raise a ValueError.
+        raise OSError(errno.ENOENT, os.strerror(errno.ENOENT), str(path))
     check_readable(path, error)
     with Path(path).open("rb") as file:
         data = file.read(MOST_TEXT_BYTES + 1)
