@@ -28,9 +28,11 @@ def _repeats_too_much(root: yaml.Node) -> bool:
     waiting, repeated = [root], 0
     while waiting and repeated <= _MOST_REPEATED:
         node = waiting.pop()
-        if not isinstance(node, yaml.ScalarNode):
-            repeated += len(node.value) if node in seen else 0
-            seen.add(node)
+        is_text = isinstance(node, yaml.ScalarNode)
+        if node in seen:
+            repeated += len(node.value) // (10 if is_text else 1)  # 10 characters count as one value.
+        seen.add(node)
+        if not is_text:
             waiting += chain.from_iterable(node.value) if isinstance(node, yaml.MappingNode) else node.value
     return repeated > _MOST_REPEATED
 
@@ -186,8 +188,11 @@ class Reader:
         if not self.is_mapping:
             self.pairs()  # This records the mistake.
             self.stop_if_wrong()
-        words = [(key.value, value) for key, value in self._node.value if isinstance(key, yaml.ScalarNode)]
-        return [(name, Reader(self._document, value, name)) for name, value in words]
+        return [
+            (key.value, Reader(self._document, value, key.value, Reader(self._document, key, key.value)))
+            for key, value in self._node.value
+            if isinstance(key, yaml.ScalarNode)
+        ]
 
     def fields(self, required: Collection[str], optional: Collection[str] = ()) -> dict[str, Reader]:
         """Return a Reader for each key of this mapping. Record a mistake for each unknown or missing key."""

@@ -94,6 +94,9 @@ def _check_lines(config: ConfigFile) -> Iterator[Finding]:
         elif last[line.flag] != line.number:
             text = tr("Line {last} sets `{name}` again. Remove one of the two lines.")
             yield Finding("warning", *place, text.format(last=last[line.flag], name=line.name))
+        elif line.has_open_quote:
+            text = tr("This line has no closing quote. Write the whole value and both quotes in one line.")
+            yield Finding("error" if _advice_for_value(line, config.is_yaml) else "warning", *place, text)
         elif advice := _advice_for_value(line, config.is_yaml):
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
         elif " #" in line.value and not config.is_yaml:
@@ -165,14 +168,14 @@ def _ports(config: ConfigFile) -> Iterator[_Found]:
         listens = [it for it in config.addresses(flag) if it.scheme.startswith("http")]
         if any(float(it.port) > 65535 for it in listens):
             yield "error", flag, tr("A port can be at most 65535.")
-        if any(one.covers(other) for one, other in permutations(listens, 2)):
+        if any(one.blocks(other) for one, other in permutations(listens, 2)):
             yield "error", flag, tr("With <{flag}>, etcd opens the same port twice. Remove one address.", flag=flag)
     # Clients can use `http` and `https` on one port. But they can't share a port with nodes in this way.
     clients, peers = (
         [it._replace(scheme=it.scheme.replace("https", "http")) for it in config.addresses(flag)]
         for flag, _, _ in _SIDES
     )
-    if any(one.covers(other) or other.covers(one) for one in clients for other in peers):
+    if any(one.blocks(other) or other.blocks(one) for one in clients for other in peers):
         text = tr(
             "etcd can't use the same port for clients and for other nodes. Use 2379 for clients and 2380 for nodes."
         )

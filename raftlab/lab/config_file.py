@@ -43,6 +43,10 @@ class Address(NamedTuple):
         """Return whether the host is a wildcard such as 0.0.0.0, which means all addresses of a computer."""
         return self.host in ("0.0.0.0", "[::]")
 
+    def blocks(self, other: Address) -> bool:
+        """Return whether a node that listens here can't also listen at `other`. Port 0 means any free port."""
+        return self.covers(other) and not (self.port == "0" and self.scheme.startswith("http"))
+
     def covers(self, other: Address) -> bool:
         """Return whether a node that listens at this address also gets connections to `other`."""
         hosts = {it.host.replace("localhost", "127.0.0.1") for it in (self, other)}
@@ -59,6 +63,7 @@ class Line(Struct, frozen=True):
     is_comment: bool = False
     yaml_type: str = ""
     written: str = ""  # A YAML file can write the `value` 100 as "1e2".
+    has_open_quote: bool = False
 
 
 class ConfigFile(Struct, frozen=True):
@@ -88,7 +93,7 @@ class ConfigFile(Struct, frozen=True):
 
     def addresses(self, flag: str) -> set[Address]:
         """Return the URLs in a setting's value."""
-        return {Address(*parts) for parts in re.findall(URL, self.value(flag))}
+        return {Address(scheme.lower(), *rest) for scheme, *rest in re.findall(URL, self.value(flag))}
 
     def nodes(self) -> dict[str, set[Address]]:
         """Return the addresses of each node in `initial-cluster`, by name. With discovery, the result is empty."""
@@ -98,8 +103,8 @@ class ConfigFile(Struct, frozen=True):
         if name != "default" and listed == settings()["initial-cluster"].default:
             return {name: self.addresses("initial-advertise-peer-urls")}  # By default, a cluster has one node.
         nodes: dict[str, set[Address]] = {}
-        for node, *parts in re.findall(f"(?:^|,)([^=,]*)={URL}", listed):
-            nodes.setdefault(node, set()).add(Address(*parts))
+        for node, scheme, *rest in re.findall(f"(?:^|,)([^=,]*)={URL}", listed):
+            nodes.setdefault(node, set()).add(Address(scheme.lower(), *rest))
         return nodes
 
     def listed(self) -> set[Address]:
@@ -166,7 +171,9 @@ def _variable_lines(text: str) -> Iterator[Line]:
         name, equals, value = (it.strip() for it in line.lstrip("#; ").removeprefix("export ").partition("="))
         if not name or name.startswith("[") or (is_comment and not (equals and name.startswith("ETC"))):
             continue
-        yield Line(number, name, re.sub(r"""^(["'])(.*)\1$""", r"\2", value), flags.get(name, ""), is_comment)
+        has_open_quote = value.startswith(("'", '"')) and value[0] not in value[1:]
+        value = re.sub(r"""^(["'])(.*)\1$""", r"\2", value)
+        yield Line(number, name, value, flags.get(name, ""), is_comment, has_open_quote=has_open_quote)
 
 
 def _is_too_deep(text: str) -> bool:
@@ -197,6 +204,7 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
         raise Located(
             tr("this YAML file has more than 400 levels. Check that it is a configuration of etcd"), file=file
         )
+    text = re.sub(r"\n---(\s+#.*)*+\s*\Z", "\n", text)  # etcd ignores an empty second document.
     pairs = Document(text, file, Located).reader().all_pairs()
     last = dict(pairs)
     for key, outer in pairs:
@@ -207,4 +215,5 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
             written = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()
             is_known = flag in settings() and not _TLS.fullmatch(key)  # etcd reads TLS settings only in a group.
             value, yaml_type = _as_in_go(written, reader.yaml_type) if reader.is_plain else (written, reader.yaml_type)
-            yield Line(reader.line, name, value, flag if is_known else "", yaml_type=yaml_type, written=written)
+            number = (reader.key or reader).line  # The value of an alias is in the line of its anchor.
+            yield Line(number, name, value, flag if is_known else "", yaml_type=yaml_type, written=written)

@@ -13,8 +13,8 @@ from msgspec import Struct, convert
 from raftlab.language import tr, tr_as
 
 TRUE: Final = ("1", "t", "T", "true", "True", "TRUE")
-URL: Final = r"\s*(https?|unixs?)://(\[[^\]\s,]+\]|[^\s:/,]*):([0-9]+)\s*"
-_NUMBER: Final = r"([1-9](_?[0-9]){0,18}|0[0-7]{0,20}|0x[0-9a-fA-F]{1,16})"
+URL: Final = r"\s*((?ai:https?|unixs?))://(\[[^\]\s,]+\]|[^\s:/,]*):([0-9]+)\s*"
+_NUMBER: Final = r"([1-9](_?[0-9]){0,18}|0[0-7]{0,20}|0[oO][0-7]{1,20}|0[xX][0-9a-fA-F]{1,16})"
 _TIME: Final = r"(([0-9]*\.)?[0-9]+(ns|us|µs|ms|s|m|h))+"
 _KINDS: Final = {
     "unchecked": (r"(?s).*", tr("Write any value.")),
@@ -25,10 +25,10 @@ _KINDS: Final = {
     "count": (_NUMBER, tr("Write a whole number (0 or more), without a unit.")),
     "number": (f"[-+]?{_NUMBER}", tr("Write a whole number without a unit.")),
     "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", tr("Write `true` or `false`.")),
-    "time": (f"0|-?{_TIME}", tr("Write a time with a unit, such as `5s`.")),
+    "time": (f"[-+]?(0|{_TIME})", tr("Write a time with a unit, such as `5s`.")),
     "urls": (f"{URL}(,{URL})*", tr("Write each address as `http://HOST:PORT` or `https://HOST:PORT`.")),
     "nodes": (
-        f"([^=,]*={URL}(,|$))+",
+        f",*([^=,]*={URL}(,+|$))+",
         tr("Write each node with its name and address, such as `n1=http://10.0.0.1:2380`."),
     ),
 }

@@ -70,7 +70,7 @@ class KeptLogs:
         weakref.finalize(self, self._cleanup.close)
 
     def catch_up(self, present: Iterable[Path]) -> None:
-        """Copy the new lines, and the new log files in `present`. Raise TraceError if there is no room for them."""
+        """Copy the new lines, and the new log files in `present`. Raise TraceError if the copying fails."""
         try:
             with self._lock:
                 while self._waiting:
@@ -78,6 +78,8 @@ class KeptLogs:
                     del self._waiting[0]
                 self._catch_up(list(present))
         except OSError as error:
+            if not all(os.path.exists(it) for it in (self._folder, *self.copies().values()) if it):
+                raise TraceError(tr("a temporary copy of a log file was deleted. Start raftlab again")) from None
             words = tr(
                 "raftlab can't copy the log files to {folder}: {reason}. Free some space there, or set TMPDIR to "
                 "another folder",

@@ -58,6 +58,12 @@ ONE_FILE = [
     (f"LISTEN_CLIENT_URLS={CLIENT},https://127.0.24.1:2379 AUTO_TLS=true", "", ""),
     ("LISTEN_PEER_URLS=https://127.0.24.1:2380 PEER_CERT_FILE=a", "error", "ETCD_PEER_KEY_FILE"),
     (f"LISTEN_CLIENT_URLS={CLIENT},http://127.0.24.1:65535 ELECTION_TIMEOUT=50000", "", ""),
+    (f"INITIAL_CLUSTER=,n1={A.upper()},, LISTEN_CLIENT_URLS={CLIENT.upper()}", "", ""),
+    ("GRPC_KEEPALIVE_TIMEOUT=+5s HEARTBEAT_INTERVAL=0o144", "", ""),
+    ("LISTEN_PEER_URLS=http://127.0.24.1:0 LISTEN_CLIENT_URLS=http://127.0.24.1:0", "warning", "Compare"),
+    ('NAME="a', "warning", "closing quote"),
+    ('ELECTION_TIMEOUT="x', "error", "closing quote"),
+    ('NAME="\'a"', "", ""),
     ("QUOTA_BACKEND_BYTES=-1", "warning", "8 GiB"),
     (f"NAME=<name>-<abc> INITIAL_CLUSTER=n1={A}", "error", "called `<name>-<abc>`"),
 ]
@@ -128,6 +134,9 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b'{"name":"a","election-timeout":300}', 1, "300 ms"),
         (b'{\n\t"election-timeout": 300\n}', 1, "300 ms"),
         (b'{"level":"info","name":"a"}\n' * 2, 2, "no etcd settings"),
+        (b"---\nname: a\n---\n# end\n", 0, "no mistake"),
+        (b"base: &d\n  name: a\n<<: *d\ndebug: true", 1, "f:3: warning: `<<`"),
+        pytest.param(b"name: &a " + b"x" * 4000 + b"\ncors: [" + b"*a," * 300 + b"]", 2, "fewer aliases", id="aliases"),
         (b"name: [", 2, "YAML"),
     ],
 )

@@ -130,3 +130,15 @@ def test_a_full_disk_leaves_no_half_line_in_the_copy(tmp_path: Path) -> None:
         kept.catch_up([log])
 
         assert kept.copies()[log].read_text() == log.read_text()
+
+
+def test_a_deleted_copy_is_not_called_a_full_disk(tmp_path: Path) -> None:
+    log = tmp_path / "n1.log"
+    write(log, "one")
+    with closing(KeptLogs([log], "etcd")) as kept:
+        kept.catch_up([log])
+        kept.copies()[log].unlink()
+        write(log, "one two")
+
+        with pytest.raises(TraceError, match="Start raftlab again"):
+            kept.catch_up([log])
