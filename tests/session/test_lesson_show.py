@@ -796,3 +796,14 @@ def test_a_partition_counts_the_voters_from_before_a_change_at_the_same_time() -
     show.watch()
 
     assert "n1 is alone on its side" in show.players[0].show.beats[0].reason
+
+
+def test_after_a_verdict_the_progress_bar_promises_no_more_pictures() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("quorum-math"), Progress(), "stop-it"))
+    for command in (Partition((("n1", "n2", "n3"), ("n4", "n5"))), Crash("n2"), Propose("x=2")):
+        show.do(command)
+        show.finish()
+
+    scene = show.players[0].scene()
+    assert show.play.passed
+    assert len(scene.terms) == scene.beat + 1

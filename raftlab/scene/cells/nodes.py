@@ -52,7 +52,7 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
         _ring(painting, row, x, y, palette)
     elif painting.picture.is_cut(row) and not painting.picture.working:
         canvas.text(x - 6, y, _CUT_LINKS[row.lost_way], palette.bad)
-    if row.is_passed_candidate and not in_front:
+    if row.is_passed_candidate and not (in_front or row.is_learner):  # A learner already has a frame.
         _low_ring(painting, row, x, y, palette)
     if row.status == "crashed" and not row.never_ran:
         # The cross must not touch the term: "×2" would look like a product.

@@ -384,6 +384,7 @@ class LessonShow:
         for player in self.players:
             player.show.show_all_nodes(player.beat)
             player.finish()  # The line above can make the beat longer.
+            player.show.terms = player.show.terms[: player.beat + 1]  # The progress bar must end here, too.
         if self._playlist.is_ahead:
             still = self._still(self.play.session.lanes[self.front])
             if last_committed(still) > last_committed(self.players[self.front]):
