@@ -153,14 +153,14 @@ def command(
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
         if form != "json":
-            _print(students or by_test(runs), pages, can_wait=stop_code != TERMINATED)
+            _print(students or by_test(runs), pages, stop_code)
         raise
     unexplained = {page: _wrong_answers(page) for page in pages}
     if form == "json":
         found = [it.as_json() for it in (sorted(runs, key=Run.rank) if test_command else runs)]
         print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in unexplained.items()])
     else:
-        _print(students or by_test(runs), pages, can_wait=stop_code != TERMINATED)
+        _print(students or by_test(runs), pages, stop_code)
     if stop_code:
         sys.exit(stop_code)
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
@@ -217,7 +217,7 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
             raise click.UsageError(tr("--gradescope and --html name the same file. Use two different files"))
 
 
-def _print(groups: dict[str, list[Run]], pages: list[str], *, can_wait: bool) -> None:
+def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int) -> None:
     """Print one line for each test or student. Then explain the run that is most useful for debugging.
 
     If that run breaks a rule, first explain one test that fails without a broken rule.
@@ -241,7 +241,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str], *, can_wait: bool) ->
         print_limits(answers)
     for page in pages:
         print_history(page, shown.answer.files if shown.answer else ())
-    if shown.answer and can_wait:
+    if shown.answer and stop_code != TERMINATED:
         offer_debugger(shown.answer)
 
 

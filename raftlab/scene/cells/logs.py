@@ -136,14 +136,9 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
         is_below_log = is_below and left >= places.log_x  # Below a node, the word would seem to be about this node.
         if is_below_log and painting.picture.check is None and canvas.is_free(left, y, x - left):
             canvas.text(left, y, word, palette.bad)
-        text = f"t{cell.term}" if painting.shows_only_terms else cell.text  # not translated
+        text = f"t{cell.term}" if painting.shows_only_terms else f" {cell.text}"  # not translated
         canvas.text(x, y, "×", palette.bad, style=BOLD)
-        canvas.text(
-            x + 1,
-            y,
-            cut(text if painting.shows_only_terms else " " + text, places.entry_width - 2),
-            palette.lines[hue(cell.term)],
-        )
+        canvas.text(x + 1, y, cut(text, places.entry_width - 2), palette.lines[hue(cell.term)])
 
 
 def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> None:

@@ -146,11 +146,11 @@ def _usual_entry_width(picture: Picture, for_entries: int, *, is_narrow: bool) -
 
 def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int, int]:
     """Use the first plan that fits. Return the columns that it takes from the bar, and the width of an entry."""
+    if picture.has_rows_only and (missing := len(picture.columns) * usual_width - for_entries) <= BAR:
+        return missing, usual_width
     texts = (len(str(it.term)) + cells(it.command or it.text) for row in picture.rows for it in row.log)
     tight_width = 2 + max(4, 1 + picture.longest, *texts)  # This is just enough for the term and the whole text.
     plans = [(max(1, len(picture.columns)), tight_width)]  # The best plan shows all entries.
-    if picture.has_rows_only and (missing := len(picture.columns) * usual_width - for_entries) <= BAR:
-        return missing, usual_width
     if picture.longest >= usual_width:
         plans.append((2, picture.longest + 1))  # The next plan shows two whole commands.
     least_bar = max(LEAST_BAR, 5 * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))

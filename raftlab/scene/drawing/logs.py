@@ -83,10 +83,8 @@ def draw_group(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Write the node's group behind the logs. Without room there, use the left of the followers if it is free."""
     if group := layout.groups.get(row.name):
         lines = [group] if width_of(group, 30) <= 152 else two_lines(group)
-        x, top = (
-            layout.places.log_x + max(3, layout.places.columns) * layout.places.column + 4,
-            y + 28 - 17 * len(lines),
-        )
+        x = layout.places.log_x + max(3, layout.places.columns) * layout.places.column + 4
+        top = y + 28 - 17 * len(lines)
         return [
             Text(f"{row.name} group {place}", 1, x, top + 34 * place, line, 30, layout.theme.muted)
             for place, line in enumerate(lines)

@@ -53,9 +53,8 @@ class Diagnosing:
             screen.call_after_refresh(screen.set_timer, _DELAY_S, later)
 
     def _diagnose(self, opened: Opened, *, opens_tab: bool) -> None:
-        from raftlab.session.debug.diagnosed_run import (
-            DiagnosedRun,  # A large trace shows its first events before this.
-        )
+        # A large trace shows its first events before this import.
+        from raftlab.session.debug.diagnosed_run import DiagnosedRun
 
         screen = self.screen
         self.run = run = DiagnosedRun.of(opened, self._title)

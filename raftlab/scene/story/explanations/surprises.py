@@ -111,12 +111,8 @@ def _request_after_restart(before: Cluster, after: Cluster) -> str:
     for it in messages_on_their_way(after):
         will_arrive = it.fate == "deliver" and not after.is_cut(str(it.node), it.to)
         has_restarted = runs(after, it.to) and it.to in before.nodes and before.nodes[it.to].status is CRASHED
-        if (
-            isinstance(it.message, RequestVote)
-            and will_arrive
-            and has_restarted
-            and (it.node, it.message.term) in asking
-        ):
+        is_open_request = isinstance(it.message, RequestVote) and (it.node, it.message.term) in asking
+        if is_open_request and will_arrive and has_restarted:
             return tr("That is just in time: {sender}'s vote request is still on its way.", sender=it.node)
     return ""
 
