@@ -83,7 +83,9 @@ def read_lecture(text: str, file: str) -> Lecture:
     fields = document.reader().fields(("title", "scenes"), ("about",))
     parts = tuple(_part(item) for item in fields["scenes"].items()) if "scenes" in fields else ()
     if "scenes" in fields and all(it.only for it in parts):
-        fields["scenes"].wrong(tr("a lecture needs at least one scene that has no key `only`. Add such a scene"))
+        fields["scenes"].wrong(
+            tr("a lecture needs at least one scene that all its versions show. Add a scene without the key `only`")
+        )
     title = fields["title"].text() if "title" in fields else ""
     about = fields["about"].text() if "about" in fields else ""
     document.finish()

@@ -48,7 +48,10 @@ class KnownNode:
             self.emit(e.NodeObserved, unknown=tuple(lost))
 
     def hear_term(self, term: int, *, just_now: bool = False) -> None:
-        """Record the node's term. Its vote and its leader become unknown, unless a known term rises `just_now`."""
+        """Record the node's term. In a new term, its vote and its leader become unknown.
+
+        There is one exception: `just_now` is true, and we know that the node had a lower term.
+        """
         if term is UNKNOWN or term == self["term"]:
             return
         if self["term"] is UNKNOWN or term < self["term"]:

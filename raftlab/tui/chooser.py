@@ -124,7 +124,7 @@ class Chooser(Modal[str]):
 
     def _key_words(self) -> str:
         if not self._typed:
-            return tr("type to search · ↑ ↓ enter, or a digit · esc: close")
+            return tr("type to search · digit or enter: choose · esc: close")
         count, total = len(self._options), len(self._all)
         found = tr("{typed!r} matches {count} of {total}", typed=self._typed, count=count, total=total)
         return join([found, tr("backspace: delete a letter · esc: delete all")])

@@ -61,7 +61,7 @@ class LearnScreen(Acting):
         self.text, self.pictures = LessonText(self), LessonPictures(self)
         self._notice = ""  # The learner has already seen this notice about saving.
         self._last_change = last_change(play.lesson)  # If the lesson's files change, the screen loads them again.
-        self._is_held = False  # A dialog has paused the animation, and not the learner.
+        self._is_held = False  # If true, the animation goes on when the dialog closes.
         self._number: int | None = None
         with suppress(LessonError):  # A lesson also works if the list of lessons is broken.
             self._number = lesson_number(play.lesson.name)

@@ -256,7 +256,7 @@ def _whole_commit_draft(commit: Commit) -> Draft:
 
 def _majority(commit: Commit) -> str:
     if commit.config.outgoing:
-        return tr("Now each list of voters has its majority.")
+        return tr("A majority of each list has confirmed it.")
     if commit.config.learners:
         return tr("{needed_share} voters are a majority.", needed_share=need_words(commit.config))
     return tr("{needed_share} nodes are a majority.", needed_share=need_words(commit.config))
