@@ -74,7 +74,7 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
     if finding.kind in ("updated-address", "unused-address", "other-address"):
         changes = [it for it in changes if it.node in ("", *finding.nodes)]
     if finding.kind == "killed":  # A flag can explain a sudden end only if it can fill the memory.
-        changes = [it for it in changes if not it.is_new_flag or it.flag in _CLEANUP_FLAGS or it.raises_a_limit]
+        changes = [it for it in changes if not it.is_new_flag or it.flag in _CLEANUP_FLAGS or it.can_raise_a_limit]
     if finding.kind == "killed" and finding.can_be_earlier:
         # After the node's last line, a membership change can be the repair. But a step looks like a cause.
         alive = known.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)

@@ -79,7 +79,7 @@ class Change(NamedTuple):
         return self.kind == "new-flag"
 
     @property
-    def raises_a_limit(self) -> bool:
+    def can_raise_a_limit(self) -> bool:
         """Return whether a size limit, such as the quota, can be higher than before. "" and "0" mean the default."""
         old, new = (float(it) if it.isdecimal() else 0 for it in (self.old, self.new))
         return self.flag.endswith("-bytes") and not 0 < new < old

@@ -122,7 +122,8 @@ def _finish(run: Run, result: str) -> Run:
         run.read(str(recording))
     if not run.went_wrong:
         for ending in _ENDINGS:
-            Path(run.stem + ending).unlink(missing_ok=True)
+            if (path := Path(run.stem + ending)).is_file():  # A test can make a folder with this name.
+                path.unlink()
     return run
 
 

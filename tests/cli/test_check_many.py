@@ -416,3 +416,11 @@ def test_after_kill_9_the_next_check_says_where_the_runs_are(tmp_path) -> None:
 
     (kept,) = tmp_path.glob("*/0.jsonl")
     assert str(kept.parent) in raftlab("check -o out -- true").stderr
+
+
+def test_a_folder_in_the_place_of_a_recording_does_not_end_the_other_runs(tmp_path: Path) -> None:
+    from raftlab.own_raft.runs import Run, _finish
+
+    (tmp_path / "1.jsonl").mkdir()
+
+    assert _finish(Run("a", stem=str(tmp_path / "1")), "passed").answer is None

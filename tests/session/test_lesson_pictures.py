@@ -1355,3 +1355,12 @@ def test_the_working_links_of_one_node_do_not_look_connected_to_each_other() -> 
     lines = CellDrawing(78, 13, DARK).draw(at("partial-partitions", 6).players[0].scene()).lines()
 
     assert any("╰─╰─╰─╰─" in it for it in lines)
+
+
+def test_the_end_of_a_log_has_no_term_before_the_lesson_about_terms() -> None:
+    show = at("quorum-math", 3)
+
+    text = "".join(CellDrawing(80, 13, DARK).draw(show.players[0].scene()).lines())
+
+    assert "log ends at 1" in text
+    assert "(t" not in text

@@ -34,7 +34,7 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
         check = sentences(tr("Check which of these values is right."), change)
     else:
         check = tr("Ask your team whether this change at {time} was a mistake: “{change}”", time=time, change=change)
-    has_less_space = finding.kind == "no-space" and first.flag == "quota-backend-bytes" and not first.raises_a_limit
+    has_less_space = finding.kind == "no-space" and first.flag == "quota-backend-bytes" and not first.can_raise_a_limit
     stops = (first.node,) if has_less_space or _TLS_FLAG.search(first.flag) else ()
     text = sentences(check, _how_to_undo(first.node, [first] if has_less_space else changes) if stops else "")
     if has_less_space and known.has_alarm():  # The next steps delete history, and nobody can undo that.
@@ -89,7 +89,7 @@ def _has_just_started(history: ClusterHistory, start: Sign, at_us: int) -> bool:
 
 
 def _how_to_undo(node: str, changes: list[Change]) -> str:
-    """Return the advice to undo all new TLS flags of a node. A certificate works only with its own key."""
+    """Return the advice to undo a node's change. Name all new TLS flags, because a certificate needs its own key."""
     flags = sorted(it.flag for it in changes if it.is_new_flag and it.node == node)
     names = [f"`--{it}`" for it in flags if _TLS_FLAG.search(it)]
     if len(names) < 2:

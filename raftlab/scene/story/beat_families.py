@@ -98,7 +98,7 @@ class Commit(EntryBeat, kw_only=True):
     resume_position: int | None = None  # If the entry had to wait, the animation begins at this position.
     commits_older: bool = False  # The commit includes entries of older terms.
     has_shown_confirmations: bool = False  # An earlier beat has shown how the entry reached a majority.
-    has_own_result: bool = False  # The entry is a transaction or ends a lease, so it gets its own beat.
+    has_own_result: bool = False  # If true, the commit gets its own beat, even after similar commits.
     count: int = 1  # "entry.more" stands for this many commits. `what` names the first, and `index` the last.
 
     @property

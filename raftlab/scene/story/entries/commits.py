@@ -91,6 +91,7 @@ class NewCommits:
             "entry.commit", *walk.now, node=leader.name, action_start=stored_at, index=entry.index,
             what=entry_name(entry), config=config, voters=self._counted_copies(leader, entry, config),
         )  # fmt: skip
+        # A lesson tells only a part of a run, and each result matters there. A whole run can have too many.
         commit.has_own_result = walk.start > 0 and entry.text.startswith(("if ", "lease revoke"))  # not translated
         blocked = walk.noted("entry.wait", WaitingEntries)
         if stored_at < walk.start or any((it.index, it.node) == (entry.index, leader.name) for it in blocked):
