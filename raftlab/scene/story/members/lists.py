@@ -201,7 +201,7 @@ def _what_changes(leader: str, old: Sequence[str], new: Sequence[str]) -> str:
         return tr("{node} removes itself from its list of voters.", node=leader)
     if leader in removed:
         others = list_or_count([name for name in removed if name != leader])
-        return tr("{node} removes {nodes} as well as itself from the voters.", node=leader, nodes=others)
+        return tr("{node} removes {nodes} as well as itself.", node=leader, nodes=others)
     if removed:
         return tr("{node} removes {nodes} from its list of voters.", node=leader, nodes=list_or_count(removed))
     return ""
