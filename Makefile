@@ -5,6 +5,8 @@
 VENV := .venv
 BIN := $(VENV)/bin
 PYTHON ?=
+# The system's Python comes first, because it is an optimized build. pyenv's default build is much slower.
+SYSTEM_PYTHON = $(shell /usr/bin/python3 -c 'import ensurepip' 2>/dev/null && echo /usr/bin/python3)
 INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 
 # The tests start Python many times. Without bytecode files, each start compiles raftlab again.
@@ -85,7 +87,7 @@ $(VENV)/.installed-dev: pyproject.toml | $(BIN)/python
 # A shim of a version manager may be on PATH and still not run, so each candidate is asked rather than looked up.
 # Debian's python3 may come without ensurepip: then virtualenv is tried, and else the person is told what to install.
 $(BIN)/python:
-	@for python in $(or $(PYTHON),python3.14 python3.13 python3.12 python3.11 python3 python); do \
+	@for python in $(or $(PYTHON),$(SYSTEM_PYTHON) python3.14 python3.13 python3.12 python3.11 python3 python); do \
 	  "$$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || continue; \
 	  echo "making $(VENV) with $$("$$python" --version)"; \
 	  "$$python" -m venv $(VENV) >/dev/null 2>&1 && "$(BIN)/python" -m pip --version >/dev/null 2>&1 && exit 0; \
