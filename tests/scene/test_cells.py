@@ -288,7 +288,7 @@ STILL = """
 
                 majority       ▁▐▄█▄▌▁             node  entry 1   2      3
   ▄▄▄▄▄▄▄▄ ┌──────┐ ┃ ┌──────┐ ▎      ▎     ▄▄▄▄          term 1 term 2
-     n1    │      │ ┃ │      │ ▎n1  2 ▎ · ·  n2 · · · ·     x=1  ┆ x=2┆
+    ✓n1    │      │ ┃ │      │ ▎n1  2 ▎ · ·  n2 · · · ·     x=1  ┆ x=2┆
   ▄▄▄▄▄▄▄▄ └──────┘ ┃ └──────┘ ▎      ▎     ▄▄▄▄          ▄▄▄▄▄▄ └╌╌╌╌┘
   1 of 3 has it                ▔▔▔▔▔▔▔        │    ▄▄▄▄▄▄ term 1 term 2
                                               ╰───  n2 2    x=1  ┆ x=2┆
@@ -520,3 +520,9 @@ def test_a_long_reason_stays_out_of_a_low_picture() -> None:
     lines = CellDrawing(80, 13, DARK).draw(scene).lines()
 
     assert [it.strip() for it in lines[:3]] == ["n1 leads.  It has won.", end, ""]
+
+
+def test_the_progress_bar_says_what_it_counts() -> None:
+    story = show("split-vote")
+
+    assert f"picture 2 of {len(story.beats)}" in CellDrawing(95, 36, DARK).draw(story.scene(1, 0)).lines()[-1]

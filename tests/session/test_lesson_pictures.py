@@ -1360,7 +1360,13 @@ def test_the_working_links_of_one_node_do_not_look_connected_to_each_other() -> 
 def test_the_end_of_a_log_has_no_term_before_the_lesson_about_terms() -> None:
     show = at("quorum-math", 3)
 
-    text = "".join(CellDrawing(80, 13, DARK).draw(show.players[0].scene()).lines())
+    text = "".join(CellDrawing(72, 13, DARK).draw(show.players[0].scene()).lines())
 
     assert "log ends at 1" in text
     assert "(t" not in text
+
+
+def test_a_small_terminal_shows_all_entries_of_lesson_2_and_names_their_numbers() -> None:
+    lines = CellDrawing(80, 13, DARK).draw(at("quorum-math", 3).players[0].scene()).lines()
+
+    assert ["entry", "1", "2", "3", "4"] in [it.split()[-5:] for it in lines]

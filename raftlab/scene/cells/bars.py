@@ -83,7 +83,8 @@ def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
             canvas.frame(x, y, width, palette.bad, high=places.high)
             canvas.text(x + (width - len(name)) // 2, y, name, palette.bad, style=BOLD)
         elif name and not bar.blocked:
-            ballot(canvas, x, y, width, name, term, palette, high=places.high)
+            ticked = f"✓{name}" if len(name) < width else name  # Without the tick, the block looks like a node.
+            ballot(canvas, x, y, width, ticked, term, palette, high=places.high)
         else:
             ink = palette.lines[term] if slot < len(bar.counted) + bar.coming else palette.slot
             canvas.frame(x, y, width, ink, high=places.high, dashed=bool(name))

@@ -24,8 +24,8 @@ A wide character, such as a Chinese one, takes two cells. The second cell has th
 
 CROWN: Final = "▐▄█▄▌"
 ASCII: Final = str.maketrans(
-    "┃│┆┊║─━╌┈┄·╮╯╰╭┌┐└┘├┤┬┴┼×█→←↑↓–…▼▸●○✎⚑▐▌▄▎▁▔",
-    "||:::-=-..." + "+" * 13 + "x#><^v-~v>*o#@" + " " * 6,
+    "┃│┆┊║─━╌┈┄·╮╯╰╭┌┐└┘├┤┬┴┼×█→←↑↓–…▼▸●○✎⚑✓▐▌▄▎▁▔",
+    "||:::-=-..." + "+" * 13 + "x#><^v-~v>*o#@+" + " " * 6,
 )  # fmt: skip
 
 

@@ -29,6 +29,8 @@ _WIDEST_MARK: Final = 3
 """A wider mark would look like an entry, and would draw the eye away from the cluster."""
 _CLOCK: Final = 28
 """The progress bar leaves this many columns for the time."""
+_LABEL: Final = 16
+"""The progress bar leaves this many columns for "picture 2 of 5"."""
 _GAP: Final = 3
 """This many columns separate the end of a sentence from a reason in the same line."""
 
@@ -120,7 +122,8 @@ class CellDrawing:
         """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
         palette, y = self.palette, self.height - 1
         clock = tr("{seconds:.3f} s since the start", seconds=scene.at_us / 1e6) if scene.shows_time else ""
-        room = self.width - 2 * MARGIN - _CLOCK
+        label = tr("picture {number} of {count}", number=scene.beat + 1, count=len(scene.terms))
+        room = self.width - 2 * MARGIN - _CLOCK - _LABEL
         width = max(1, min(_WIDEST_MARK, room // max(1, len(scene.terms)) - 1))
         for place, term in enumerate(scene.terms):
             letter, ink = "─", palette.faint
@@ -129,6 +132,8 @@ class CellDrawing:
             elif place < scene.beat:
                 letter, ink = "━", palette.dim(_PAST).lines[hue(term)]
             canvas.text(MARGIN + place * (width + 1), y, letter * width, ink)
+        if (end := len(scene.terms) * (width + 1)) <= room:
+            canvas.text(MARGIN + end + 1, y, label, palette.muted)
         canvas.text(self.width - MARGIN - cells(clock), y, clock, palette.muted)
 
 

@@ -26,7 +26,6 @@ def paint_columns(painting: Painting) -> None:
         return
     top, bottom = places.ys[0] - 1 - places.edge, places.ys[-1] + places.edge
     width = places.entry_width - 1
-    painting.canvas.text(places.follower_x, top, tr("node"), palette.muted)  # A node looks much like an entry.
     for place, index in enumerate(painting.columns):
         x, lit = places.log_x + place * places.entry_width, index in (picture.lit, *picture.also_lit)
         if lit:
@@ -37,6 +36,9 @@ def paint_columns(painting: Painting) -> None:
         title = title if place == 0 and cells(title) <= room else str(index)
         title_x = x - 1 if index == 1 and cells(title) > width else x
         painting.canvas.text(title_x, top, title.center(width).rstrip(), ink, style=BOLD if lit else 0)
+        if place == 0:  # A node looks much like an entry. But in "node 1 2 3", the numbers would seem to be nodes.
+            heading = tr("entry") if title == str(index) else tr("node")
+            painting.canvas.text(places.follower_x, top, heading, palette.muted)
         if place == 0 and index > 1:
             painting.canvas.text(x - 1, top, "…", palette.muted)
 

@@ -153,7 +153,8 @@ def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int,
     plans = [(max(1, len(picture.columns)), tight_width)]  # The best plan shows all entries.
     if picture.longest >= usual_width:
         plans.append((2, picture.longest + 1))  # The next plan shows two whole commands.
-    least_bar = max(LEAST_BAR, 5 * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))
+    slot_width = 5 if picture.names_terms else 4  # The first lessons hide terms. There, a whole log matters more.
+    least_bar = max(LEAST_BAR, slot_width * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))
     for count, width in plans:
         from_bar = max(0, count * width - for_entries)
         if from_bar <= max(0, BAR - least_bar):

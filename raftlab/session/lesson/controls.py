@@ -157,7 +157,7 @@ class LessonControls:
         step = self.play.step
         needs_entry = any(isinstance(it, Give) and isinstance(it.command, Propose) for it in step.solution)
         if needs_entry and "propose" in step.tested_by and self.play.session.state().leader() is not None:
-            return tr('Are your changes complete? Then test the cluster with "Write a value" (`p`).')
+            return tr('When you are ready, test the cluster with "Write a value" (`p`).')
         return tr("It is your turn. The simulation waits until you act or press `space`.")
 
     def reply(self) -> Reply | None:
