@@ -1,4 +1,4 @@
-"""`python -m tests.instructions [FOLDER...]` counts the processor's instructions for one simulated event.
+"""`python -m tests.instructions [FOLDER...]` counts the processor's instructions for one simulated or imported event.
 
 Unlike a time, this count doesn't depend on how busy the machine is. To compare versions of raftlab, name a folder with
 each version. You need valgrind.
@@ -10,11 +10,17 @@ import os
 import re
 import subprocess
 import sys
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from raftlab.cli.bench.importing import _write_etcd_log
 
 _PROGRAM = """
+from pathlib import Path
 from raftlab.core.invariants import Checker
 from raftlab.core.model import Workload
 from raftlab.core.scenario import Scenario
+from raftlab.importers import read
 from raftlab.sim import Simulation
 from raftlab.sim.chaos import campaign
 
@@ -42,9 +48,18 @@ def count(folder: str, runs: str) -> tuple[int, int]:
     return int(re.findall(r"I\s+refs:\s+([\d,]+)", done.stderr)[0].replace(",", "")), int(done.stdout)
 
 
+def runs_in(scratch: Path) -> dict[str, tuple[str, str]]:
+    """Return a short run and a long run for each measurement. Their difference leaves out the start of Python."""
+    logs = {lines: scratch / f"n{lines}.log" for lines in (2_000, 42_000)}
+    for lines, path in logs.items():
+        _write_etcd_log(path, lines)
+    short, long = (f"len(read([Path({str(it)!r})]).events)" for it in logs.values())
+    return {name: ("0", runs) for name, runs in _RUNS.items()} | {"a log file of etcd": (short, long)}
+
+
 if __name__ == "__main__":
-    for folder in sys.argv[1:] or ["."]:
-        start, _ = count(folder, "0")
-        for name, runs in _RUNS.items():
-            instructions, events = count(folder, runs)
-            print(f"{folder}: {name}: {(instructions - start) // events:,} instructions for each of {events:,} events")
+    with TemporaryDirectory() as scratch:
+        for name, (short, long) in runs_in(Path(scratch)).items():
+            for folder in sys.argv[1:] or ["."]:
+                instructions, events = map(int.__sub__, count(folder, long), count(folder, short))
+                print(f"{folder}: {name}: {instructions // events:,} instructions for each of {events:,} events")

@@ -299,7 +299,7 @@ STILL = """
 
 
 
-  ━━━ ███ ───                                          1.000 s since the start
+  ━━━ ███ ───  picture 2 of 3                          1.000 s since the start
 """
 
 
