@@ -140,7 +140,11 @@ def _former_voter(timeline: Timeline, beat: StepDown) -> str:
 
 
 def delay_losses(timeline: Timeline, beats: list[Beat]) -> None:
-    """Let each lost election wait for its requests to crashed nodes. Otherwise a restart could undo the loss."""
+    """Move each beat of a lost election to the time when the candidate's requests have reached the crashed nodes.
+
+    The teacher can restart a node at this beat. If a request were still on its way, this node could vote, and the
+    candidate could win after we have said that it lost. A beat never moves past the next beat.
+    """
     for beat, following in pairwise(beats):
         if not beat.is_about("elect.lost"):
             continue
