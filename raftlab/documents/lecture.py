@@ -32,6 +32,7 @@ _OPTIONAL: Final = (
     "scenario", "trace", "minutes", "rule", "notes", "long_notes", "only", "live", "without", "beats_without", "hide",
     "commit_news", "cuts", "before_buyer", "explains_old_entries", "rule_beat",
 )  # fmt: skip
+_CAN_HIDE: Final = ("crowns", "terms", "members")
 
 
 class LecturePart(Struct, frozen=True):
@@ -65,6 +66,7 @@ class LecturePart(Struct, frozen=True):
     cuts: tuple[tuple[str, range], ...] = ()
     before_buyer: str = ""
     explains_old_entries: bool = False
+    line: int = 1  # The part begins at this line of the file.
 
 
 class Lecture(Struct, frozen=True):
@@ -112,10 +114,11 @@ def _part(item: Reader) -> LecturePart:
         beats_without=read_story(fields["beats_without"], is_lecture=True) if "beats_without" in fields else (),
         rule_beat=read_line(fields["rule_beat"], is_lecture=True) if "rule_beat" in fields else StoryLine(),
         minutes=minutes,
+        line=item.line,
         without=fields["without"].choice(VARIANT_IDS) if "without" in fields else "",
         only=fields["only"].choice(("long", "extra")) if "only" in fields else "",
         is_live="live" in fields and fields["live"].boolean(),
-        hide=fields["hide"].texts() if "hide" in fields else (),
+        hide=tuple(it.choice(_CAN_HIDE) for it in fields["hide"].items()) if "hide" in fields else (),
         commit_news="commit_news" in fields and fields["commit_news"].boolean(),
         explains_old_entries="explains_old_entries" in fields and fields["explains_old_entries"].boolean(),
         cuts=tuple(map(_cut, fields["cuts"].items())) if "cuts" in fields else (),
@@ -126,4 +129,5 @@ def _cut(item: Reader) -> tuple[str, range]:
     """Read one item of `cuts`. Return the node above the partition's line, and the beats (from 0) with this line."""
     fields = item.fields(("below", "from", "to"))
     item.stop_if_wrong()
-    return fields["below"].text(), range(fields["from"].integer(1) - 1, fields["to"].integer(1))
+    first = fields["from"].integer(1)
+    return fields["below"].text(), range(first - 1, fields["to"].integer(first))

@@ -16,6 +16,7 @@ from raftlab.language import sentences, tr
 from raftlab.scene.details.commits import with_commit_news
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite, tell
+from raftlab.scene.story.lines import check_nodes
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, open_traces, scenario_names
 from raftlab.session.part import Part
@@ -171,10 +172,12 @@ def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:
         plans = [it for it in lecture.parts if not it.only]
     else:
         plans = [replace(it, notes=f"{it.long_notes.strip()}\n{it.notes}".lstrip()) for it in lecture.parts]
-    return [replace(_lecture_part(it, path.parent), lecture=(lecture.title, lecture.about)) for it in plans]
+    return [replace(_lecture_part(it, path), lecture=(lecture.title, lecture.about)) for it in plans]
 
 
-def _lecture_part(plan: LecturePart, folder: Path) -> Part:
+def _lecture_part(plan: LecturePart, path: Path) -> Part:
+    folder = path.parent
+
     def scenario() -> Scenario:
         own = folder / "scenarios" / f"{plan.scenario}.yaml"
         return replace(open_scenario(str(own) if own.exists() else plan.scenario), title=plan.title)
@@ -184,6 +187,7 @@ def _lecture_part(plan: LecturePart, folder: Path) -> Part:
             lane = Lane(open_traces(_files(folder, plan.trace)).timeline, title=plan.title)
         else:
             lane = recorded(scenario())
+        check_nodes([name for name, _ in plan.cuts], lane.timeline)
         lines = (*plan.beats, replace(plan.rule_beat, say=plan.rule)) if plan.rule else plan.beats
         show = Show(recite(lane.timeline, lines), is_lecture=True, hidden=plan.hide, cuts=plan.cuts)
         if plan.commit_news:
@@ -192,14 +196,21 @@ def _lecture_part(plan: LecturePart, folder: Path) -> Part:
             show.show_all_nodes(len(show.beats) - 1)
         return Player(lane, show, is_live=plan.is_live)
 
+    def with_place_in_errors(open_player: Callable[[], Player]) -> Player:
+        try:
+            return open_player()
+        except RaftlabError as error:
+            text = tr('in the scene "{title}": {quotation}', title=plan.title, quotation=str(error))
+            raise ScenarioError(text, file=path.name, line=plan.line) from error
+
     without = _without(scenario, plan.title, plan.without, plan.beats_without, is_lecture=True)
     return Part(
         plan.scenario or plan.trace,
         plan.title,
-        begin,
+        partial(with_place_in_errors, begin),
         plan.rule,
         plan.notes,
-        without,
+        without and replace(without, open=partial(with_place_in_errors, without.open)),
         is_live=plan.is_live,
         minutes=plan.minutes,
         is_extra=plan.only == "extra",

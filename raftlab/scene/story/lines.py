@@ -57,19 +57,28 @@ def follow(automatic: Sequence[Beat], lines: Sequence[StoryLine], timeline: Time
     """Return one beat for each of the author's lines, except for lines with `skip`.
 
     Raises:
-        ScenarioError: A line names a beat or a message that doesn't exist, or its `check` is false.
+        ScenarioError: A line names a beat, a message or a node that doesn't exist, or its `check` is false.
     """
     beats: list[Beat] = []
     for line in (it for it in lines if not it.skip):
         beat = _with_words(_beat_for(line, beats[-1] if beats else None, automatic, timeline), line)
         beat.wording.is_written = True
         beat.look.marked, beat.look.has_timers = _marks(line.mark, timeline), line.timers
+        check_nodes([name for _, nodes in line.frames for name in nodes], timeline)
         beat.look.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
         if line.check and not Query(line.check).holds(timeline.state(timeline.step_end(beat.position))):
             text = tr("the check `{check}` isn't true at {time}. Correct this check, or the time of its beat")
             raise ScenarioError(text.format(check=line.check, time=_seconds(timeline, beat.position)))
         beats.append(beat)
     return beats
+
+
+def check_nodes(names: Sequence[str], timeline: Timeline) -> None:
+    """Raise a ScenarioError if an author names a node that the run doesn't have."""
+    for name in names:
+        if name not in (nodes := timeline.state(len(timeline) - 1).nodes):
+            text = tr("there is no node {name!r}. The nodes are {nodes}", name=name, nodes=", ".join(nodes))
+            raise ScenarioError(text)
 
 
 def _beat_for(line: StoryLine, previous: Beat | None, automatic: Sequence[Beat], timeline: Timeline) -> Beat:
