@@ -45,7 +45,7 @@ class LectureActs:
     - `finished`, if the rule must see the details that `beat_acts` adds after `detailed`, or must also hold for a real
       cluster. Example: a slow message stays on its way. Here, a picture no longer has its position in the trace.
 
-    With `shows_groups`, the nodes of a membership change get the labels "old voter" and "new voter".
+    With `shows_groups`, the nodes of a membership change get labels such as "in the old list".
     """
 
     def __init__(self, story: Story, *, shows_groups: bool) -> None:

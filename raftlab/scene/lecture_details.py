@@ -132,13 +132,13 @@ def entries_on_their_way(picture: Picture, cluster: Cluster) -> list[Flight]:
 
 
 def voter_groups(timeline: Timeline) -> dict[str, str]:
-    """Return a label for each voter of the run's first membership change, such as "old voter"."""
+    """Return a label for each voter of the run's first membership change, such as "in the old list"."""
     for position in timeline.postings("CommandGiven"):
         event = timeline.event(position)
         if isinstance(event, CommandGiven) and isinstance(event.command, ChangeMembers):
             old, new = voters_of(configuration(timeline.state(position))), event.command.voters
-            labels = dict.fromkeys(old, tr("old voter")) | dict.fromkeys(new, tr("new voter"))
-            return labels | {name: tr("old and new voter") for name in old if name in new}
+            labels = dict.fromkeys(old, tr("in the old list")) | dict.fromkeys(new, tr("in the new list"))
+            return labels | {name: tr("in both lists") for name in old if name in new}
     return {}
 
 

@@ -109,7 +109,7 @@ def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_
 
 
 @pytest.mark.parametrize(
-    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 5), (6, ["Bob", "Bob", "Bob", "Eva", "Eva"])]
+    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 5), (6, ["Bob", "Bob", "Bob", "Eva", "Eva", "Bob"])]
 )
 def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
     clients = [scene(number).act(step).end.client for step in range(len(scene(number).beats))]
@@ -131,9 +131,10 @@ def test_the_shortest_timers_belong_to_the_next_candidates() -> None:
 
 def test_bob_stays_in_the_picture_until_his_leader_has_stepped_down() -> None:
     show = scene(6)
-    assert [step for step in range(len(show.beats)) if nodes_with("Bob", show, step)] == list(
-        range(1, steps(show, "down.term")[0] + 1)
-    )
+    assert [step for step in range(len(show.beats)) if nodes_with("Bob", show, step)] == [
+        *range(1, steps(show, "down.term")[0] + 1),
+        *steps(show, "read.answer"),
+    ]
 
 
 def test_both_owners_stand_beside_their_nodes_with_their_tickets() -> None:
@@ -205,7 +206,7 @@ def overlap(one: Box | Text, other: Box | Text) -> bool:
 
 @pytest.mark.parametrize(
     ("number", "step", "one", "other"),
-    [(11, 8, "lit", "cut words"), (12, 4, "lit", "cut words"), (11, 9, "n1 mark", "n1 entry 1")],
+    [(11, 8, "lit", "cut words"), (12, 5, "lit", "cut words"), (11, 9, "n1 mark", "n1 entry 1")],
 )
 def test_neighbouring_shapes_do_not_overlap(number: int, step: int, one: str, other: str) -> None:
     shapes = [it for it in Drawing(DARK).painting(scene(number).act(step).end).shapes() if isinstance(it, Box | Text)]
@@ -274,7 +275,7 @@ def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:
     assert [(it.source, it.target) for it in connected.flights] == [("n1", "n3")]
 
 
-@pytest.mark.parametrize("step", [0, 1, 4])
+@pytest.mark.parametrize("step", [0, 1, 5])
 def test_both_bars_of_a_leader_stay_on_its_side_of_the_partition(step: int) -> None:
     shapes = Drawing(DARK).painting(scene(12).act(step).end).shapes()
     cut = next(it.y for it in shapes if isinstance(it, Text) and it.key == "cut words")
@@ -335,7 +336,7 @@ def test_the_label_of_a_real_log_never_disappears() -> None:
 
 
 def test_the_entry_with_both_lists_has_large_letters() -> None:
-    shapes = Drawing(DARK).painting(scene(12).act(9).end).shapes()
+    shapes = Drawing(DARK).painting(scene(12).act(11).end).shapes()
 
     assert min(it.size for it in shapes if isinstance(it, Text) and it.key.startswith("n1 entry 3 2 text")) >= 32
 
@@ -401,7 +402,8 @@ def test_the_live_scene_shows_a_sale_after_the_recovery() -> None:
 
 @pytest.mark.parametrize("number", [11, 12])
 def test_a_voters_label_never_vanishes(number: int) -> None:
-    groups = {"n1": "old voter", "n2": "old voter", "n3": "old and new voter", "n4": "new voter", "n5": "new voter"}
+    old, new = "in the old list", "in the new list"
+    groups = {"n1": old, "n2": old, "n3": "in both lists", "n4": new, "n5": new}
     for act in map(scene(number).act, range(len(scene(number).beats))):
         for picture in (act.start, act.end):
             shapes = Drawing(DARK).painting(picture).shapes()
@@ -492,7 +494,7 @@ def test_a_reader_takes_the_place_of_no_buyer() -> None:
     assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
 
 
-@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 3), (12, 11)])
+@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 3), (12, 13)])
 def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> None:
     assert "n4 and n5" in scene(number).beats[step - 1].reason
     assert not {"n4", "n5"} & {row.name for row in scene(number).act(step - 1).end.rows if row.is_dim}

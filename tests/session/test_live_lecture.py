@@ -738,7 +738,7 @@ def test_the_highlight_of_a_chosen_node_does_not_touch_the_options() -> None:
 
 
 def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_list() -> None:
-    it = at_step(parts()["12-members-both"], 11)
+    it = at_step(parts()["12-members-both"], 13)
     press(it, "1", "c")
     show = it.player.show
 
@@ -749,6 +749,17 @@ def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_l
         "A leader that sees a higher term must step down. n2 is a voter in its own list, but not in n3's list.",
     ]
     assert "n3 adds an empty entry" in show.beats[5].reason
+
+
+def test_two_candidates_with_two_lists_get_one_bar_each() -> None:
+    it = at_first("members-both", "conf.yes")
+    press(it, "3", "c")
+    show = it.player.show
+
+    shapes = Drawing(DARK).painting(show.act([beat.kind for beat in show.beats].index("elect.split")).end).shapes()
+
+    labels = [shape.text for shape in shapes if shape.key.startswith("bar") and shape.key.endswith("label")]
+    assert labels == ["0 of 3 old voters", "0 of 3 old voters"]
 
 
 def test_a_split_vote_names_the_nodes_that_refuse_because_of_their_logs() -> None:

@@ -82,11 +82,11 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
 def draw_group(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Write the node's group behind the logs. Without room there, use the left of the followers if it is free."""
     if group := layout.groups.get(row.name):
-        lines = [group] if width_of(group, 30) <= 152 else two_lines(group)
-        x = layout.places.log_x + max(3, layout.places.columns) * layout.places.column + 4
-        top = y + 28 - 17 * len(lines)
+        lines = [group] if width_of(group, 36) <= 152 else two_lines(group)
+        x = layout.places.log_x + max(3, layout.places.columns) * layout.places.column + 10
+        top = y + 32 - 20 * len(lines)
         return [
-            Text(f"{row.name} group {place}", 1, x, top + 34 * place, line, 30, layout.theme.muted)
+            Text(f"{row.name} group {place}", 1, x, top + 40 * place, line, 36, layout.theme.ink)
             for place, line in enumerate(lines)
         ]
     spans = (sorted((layout.y[it.candidate], layout.y[it.voter])) for it in layout.picture.arrows())
