@@ -95,6 +95,10 @@ class Following:
         self._kept.suspect_others(copies)
         return found
 
+    def may_lack_lines(self) -> bool:
+        """Return whether a log rotation can have hidden lines from raftlab."""
+        return self._kept.may_lack_lines()
+
     def close(self) -> None:
         """Delete the copies of the log files now. Without this call, Python deletes them at its normal exit."""
         self._kept.close()

@@ -4,7 +4,7 @@ After a rotation, the lines of the new log file go to the end of the same copy. 
 Rotation can give a file any name. So raftlab compares each file that has no copy with the existing copies.
 If a copy already has the file's first lines, raftlab inserts only the remaining lines after them.
 This could be better, because a WAL and a compressed file have no copy. Also, a rotation can rename a file before
-raftlab has read from it. Then raftlab doesn't know where the file's lines belong.
+raftlab has read from it. Then raftlab doesn't know where the file's lines belong, and `may_lack_lines` says so.
 """
 
 from __future__ import annotations
@@ -61,6 +61,8 @@ class KeptLogs:
         self._rotated: dict[Path, Path] = {}
         self._left_out: set[Path] = set()
         self._ends: dict[bytes, Path] = {}  # This maps the last known line of each rotated file to its copy.
+        self._found_ends: set[bytes] = set()  # raftlab knows what follows these lines in their rotated files.
+        self._has_skipped_lines = False
         self._seen_states: dict[Path, tuple[int, int, int]] = {}  # `_file_state` of each file outside `_growing`
         self._suspects: set[Path] = set()  # These new files in `_growing` can have caused an error.
         self._folder: Path | None = None
@@ -73,10 +75,11 @@ class KeptLogs:
         """Copy the new lines, and the new log files in `present`. Raise TraceError if the copying fails."""
         try:
             with self._lock:
+                is_start = bool(self._waiting)
                 while self._waiting:
                     self._begin(self._waiting[0])
                     del self._waiting[0]
-                self._catch_up(list(present))
+                self._catch_up(set(present), is_start)
         except OSError as error:
             if not all(os.path.exists(it) for it in (self._folder, *self.copies().values()) if it):
                 raise TraceError(tr("a temporary copy of a log file was deleted. Start raftlab again")) from None
@@ -94,6 +97,11 @@ class KeptLogs:
             growing = {log: copy.path for log, copy in self._growing.items()}
             return {**dict.fromkeys(self._left_out), **self._rotated, **growing}
 
+    def may_lack_lines(self) -> bool:
+        """Return whether raftlab hasn't found a rotated file, or doesn't know where the lines of one belong."""
+        with self._lock:
+            return self._has_skipped_lines or not self._found_ends.issuperset(self._ends)
+
     def suspect_others(self, good: Iterable[Path]) -> None:
         """Mark the files that are not in `good`. If the user deletes a marked file, raftlab stops using its copy."""
         with self._lock:
@@ -109,6 +117,7 @@ class KeptLogs:
             with suppress(FileNotFoundError, NotADirectoryError):  # A file in an archive needs no copy.
                 self._rotated[log] = Path(shutil.copy2(log, self._free_path()))
                 self._mark_end(self._rotated[log])
+                self._found_ends.update(self._ends)
         else:
             self._keep(log)
 
@@ -122,11 +131,11 @@ class KeptLogs:
         self._folder = self._folder or self._cleanup.enter_context(temporary_folder("follow"))
         return self._folder / str(next(self._numbers))
 
-    def _catch_up(self, present: list[Path]) -> None:
-        for path in self._suspects.difference(present):
+    def _catch_up(self, present: set[Path], is_start: bool) -> None:
+        for path in self._suspects - present:
             self._growing.pop(path, None)
-        unnamed = set(self._rotated_since_start()).difference(present)  # These files can only continue a copy.
-        others = {path: _file_state(path) for path in (*present, *unnamed) if path not in self._growing}
+        files = present.union(self._rotated_since_start())
+        others = {path: _file_state(path) for path in files if path not in self._growing}
         # A node can add lines to a moved file. Read it before the copies grow, or its last lines would seem new.
         changed = {
             path: self._log_lines(path) for path, state in others.items() if state != self._seen_states.get(path)
@@ -137,16 +146,24 @@ class KeptLogs:
             copy.open_new_file(self._growing.values())
         self._left_out &= others.keys() - changed.keys()
         for path, lines in sorted(changed.items()):
-            is_known = bool(lines) and self._merge_if_known(lines)
-            if not lines or path in self._rotated or path in unnamed:
+            if not lines:
                 continue
-            if is_known:
-                self._left_out.add(path)
-            else:
-                self._keep(path)
-                if path in self._growing:
-                    self._growing[path].read()
+            is_known = self._merge_if_known(lines)
+            if path in present and path not in self._rotated:
+                self._add_file(path, is_known)
+            elif not (is_known or is_start or lines[-1] in self._found_ends):
+                self._has_skipped_lines = True  # The debugger doesn't read this file, and no copy has its lines.
+            self._found_ends.update(self._ends.keys() & lines, lines[-1:])
         self._seen_states = others
+
+    def _add_file(self, path: Path, is_known: bool) -> None:
+        """Give a new file its own copy. But leave the file out if the other copies have all its lines."""
+        if is_known:
+            self._left_out.add(path)
+            return
+        self._keep(path)
+        if path in self._growing:
+            self._growing[path].read()
 
     def _rotated_since_start(self) -> Iterator[Path]:
         """Yield the files such as n1.log.1 that can have new lines of the first log files."""

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 LOOK_EVERY_S: Final = 1.0
 _FOLLOWING: Final = tr_as("files", "following")
 _READING: Final = tr("following (reading new lines)")
+_GAP: Final = tr("log rotation: lines can be missing")
 
 
 class Follow:
@@ -32,6 +33,7 @@ class Follow:
         self._looking = False
         self._is_slow = False  # The current reading has taken longer than `LOOK_EVERY_S`.
         self._problem = ""
+        self.warning = ""
         self._waiting: Opened | None = None
         self._was_active = False
         self._words_shown = self.words
@@ -39,7 +41,7 @@ class Follow:
     @property
     def words(self) -> str:
         """A text for the title line."""
-        return self._problem or (_READING if self._is_slow else _FOLLOWING)
+        return self._problem or self.warning or (_READING if self._is_slow else _FOLLOWING)
 
     def look(self) -> None:
         """Begin to check whether the files have new events, unless the last check is still running."""
@@ -69,6 +71,7 @@ class Follow:
             text = tr("no longer following: {error}") if is_trace else tr("following (problem: {error})")
             self._problem = text.format(error=error)
             return None
+        self.warning = _GAP if self._following.may_lack_lines() else ""
         if found is not None:
             self._problem = ""
         return found

@@ -142,3 +142,28 @@ def test_a_deleted_copy_is_not_called_a_full_disk(tmp_path: Path) -> None:
 
         with pytest.raises(TraceError, match="Start raftlab again"):
             kept.catch_up([log])
+
+
+@pytest.mark.parametrize("is_old_file_named", [False, True])
+@pytest.mark.parametrize(
+    ("rotated", "has_gap"),
+    [
+        pytest.param({"n1.log.1": "one"}, False, id="no late line"),
+        pytest.param({"n1.log.1": "one late", "n1.log.2": "old"}, False, id="late line"),
+        pytest.param({"n1.log.1": "unseen", "n1.log.2": "one"}, True, id="two rotations"),
+        pytest.param({"elsewhere": "one late"}, True, id="unknown name"),
+    ],
+)
+def test_a_rotation_that_can_hide_lines_is_reported(rotated, has_gap, is_old_file_named, tmp_path: Path) -> None:
+    log, old = tmp_path / "n1.log", tmp_path / "n1.log.1"
+    write(log, "one")
+    write(old, "old")
+    named = [log, old] if is_old_file_named else [log]
+    with closing(KeptLogs(named, "etcd")) as kept:
+        kept.catch_up(named)
+
+        for name, words in {"n1.log": "new", **rotated}.items():
+            write(tmp_path / name, words)
+            kept.catch_up(named)
+
+        assert kept.may_lack_lines() == has_gap

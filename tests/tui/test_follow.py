@@ -282,3 +282,16 @@ async def test_the_title_says_that_following_has_stopped_after_a_failure_in_load
         await pilot.pause()
 
         assert "no longer following" in words_on(app)
+
+
+async def test_the_title_warns_if_a_rotation_can_hide_lines(tmp_path: Path) -> None:
+    paths, rest = halves(tmp_path)
+    names = [str(path) for path in paths]
+    opened = open_traces(names)
+    screen = debug_screen(opened, names, Following(names, None, opened))
+    async with showing(lambda: screen, (80, 24)) as (app, pilot):
+        paths[0].write_bytes(rest[0])
+        screen._follow._take(screen._follow._read())
+        await pilot.pause()
+
+        assert "lines can be missing" in words_on(app)

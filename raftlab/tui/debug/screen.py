@@ -243,9 +243,8 @@ class DebugScreen(Screen[None]):
         self.query_one(SceneView).show(self._scene(view))
         self.query_one(TimeScale).show(view)
         self.tabs.show(view)
-        show_title(
-            self.query_one(TitleLine), self._title, view, self.opened, self._follow.words if self._follow else ""
-        )
+        title = "" if self._follow and self._follow.warning else self._title  # A long title would hide the warning.
+        show_title(self.query_one(TitleLine), title, view, self.opened, self._follow.words if self._follow else "")
         self.show_status()
         self.playing.follow()
 
