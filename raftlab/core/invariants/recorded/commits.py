@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
 _MOST_FOLLOWERS: Final = 4
 """A proof shows the logs of at most this many nodes that lack an entry."""
+_MOST_COMPARED: Final = 1000
+"""One comparison of two logs looks at this many entries at most, so that long logs stay fast."""
 
 
 class _FirstCommit(Struct, gc=False):
@@ -139,15 +141,19 @@ class Commits:
 
     def _check_same_entries(self, state: State, index: int) -> None:
         """Check that a node commits the same entries up to `index` as the nodes that committed them first."""
-        # Compare only the last entry. If both logs have this entry, Log Matching checks the earlier entries.
+        if self._found.has("State Machine Safety", (Assumption.ENTRIES,)):
+            return  # The search for the first difference can be long, so do it only once.
         first_new = state.previous.commit + 1
-        if index < first_new or not self._differs(state, index):
-            return
-        # The search for the first difference can be long, so do it only once.
-        if not self._found.has("State Machine Safety", (Assumption.ENTRIES,)):
+        if index := next((it for it in self._to_compare(first_new, index) if self._differs(state, it)), 0):
             while index > first_new and self._differs(state, index - 1):
                 index -= 1
             self._report_different_commits(state, state.log_at_commit().between(index, index)[0])
+
+    def _to_compare(self, first: int, last: int) -> range:
+        """Return the indexes at which to compare two logs. Until Log Matching breaks, the last index is enough."""
+        indexes = range(first, last + 1)
+        can_differ_earlier = self._found.has("Log Matching", (Assumption.ENTRIES,))
+        return indexes[-_MOST_COMPARED:] if can_differ_earlier else indexes[-1:]
 
     def _report_different_commits(self, state: State, entry: Entry) -> None:
         """Report a second committed entry at one index. Also show the node's leader, if it has the first entry."""
@@ -189,13 +195,14 @@ class Commits:
         self._found.add("Snapshot Term", text, *proofs, index=index)
 
     def check_new_leader(self, leader: State) -> None:
-        """Check that a new leader has the highest entry that was first committed in a lower term."""
+        """Check that a new leader has the entries that were first committed in a lower term."""
         committer = next((it for it in reversed(self._rises) if it.term < leader.term), None)
         if committer is None:
             return
         log = committer.log_at_commit()
-        entry = log.entry(committer.commit)
-        if entry is None or entry.index <= leader.log.snapshot_index or not leader.lacks(entry):
+        entries = map(log.entry, self._to_compare(leader.log.snapshot_index + 1, committer.commit))
+        entry = next((it for it in entries if it and leader.lacks(it)), None)
+        if entry is None:
             return
         while (earlier := log.entry(entry.index - 1)) and leader.lacks(earlier):
             entry = earlier  # The user looks for the first difference.
