@@ -44,7 +44,7 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
 
 
 def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
-    """Return a hint if the last leader commits or keeps storing entries, and a node in its term gets none of them."""
+    """Return a hint if the last leader stores entries, and a node in its term gets none of them."""
     commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
     terms = {it.node: it.term for it in events if type(it) is e.TermAdvanced}
     ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term}
@@ -52,7 +52,11 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
     log = logs[str(win.node)]
     has_committed = log.term_at(commit) == win.term
     has_three_entries = log.term_at(max(0, log.last_index - 2)) == win.term  # Fewer entries can still be on their way.
-    if not behind or not (has_committed or has_three_entries):
+    if not (has_committed or has_three_entries):
+        # Keep only the nodes that must refuse the leader's first entry, because they lack the entry before it.
+        before = next((it.index - 1 for it in log if it.term == win.term), 0)
+        behind = [it for it in behind if before and logs[it].term_at(before) != log.term_at(before)]
+    if not behind:
         return ""
     return tr(
         "{leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"

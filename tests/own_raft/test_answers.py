@@ -146,6 +146,10 @@ def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, 
         ('"log": []', '"log": [[1, 0, "None"]]', ":1: entry 1 has term 0"),
         ("}\n", "}", ":1: this line is not one JSON object"),
         ('"', "", "this file is not a recording"),
+        ('"x"', r'"\ud83d"', ":7: this line has only half"),
+        ('"x"', r'"\udc00 and more"', ":7: this line has only half"),
+        pytest.param('"x"', "[" * 50_000 + "]" * 50_000, ":7: this line has too many levels", id="deep"),
+        ('"commit": 0', f'"commit": {2**64 - 1}', ":1: `commit` has a number that is too large"),
     ],
 )
 def test_a_wrong_line_gets_advice(path, old, new, message):
@@ -697,3 +701,22 @@ def test_an_unsafe_commit_of_an_old_entry_is_shown_before_a_safe_one(path, tmp_p
 
     assert "commits entry 2, but" in said(path, f"{safe}; {unsafe}; c commit=2")
     assert "commits entry 2, but" in run("check", tmp_path / "short.jsonl", path).stdout
+
+
+def test_a_follower_that_must_refuse_the_only_new_entry_gets_the_hint(path):
+    assert "`nextIndex`" in said(path, f"{SECOND}; b log=12")
+    assert "`nextIndex`" not in said(path, f"{SECOND}; c log=1; b log=12")
+
+
+@pytest.mark.parametrize(
+    ("end", "rule"),
+    [
+        ("a commit=3", "State Machine Safety"),
+        ("a term=3 role=candidate vote=a; c term=3 vote=a; a role=leader", "Leader Completeness"),
+    ],
+)
+def test_equal_last_entries_do_not_hide_a_second_broken_rule(path, end, rule):
+    wrong = "a log=11; b log=122; c log=122; b commit=3; a term=2 role=follower vote=none; a log=112"
+    path.write_text(recording(f"{SECOND}; {wrong}; {end}"))
+
+    assert [it.invariant for it in check(path).broken] == ["Log Matching", rule]

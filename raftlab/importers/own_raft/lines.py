@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
@@ -110,9 +111,19 @@ def _looks_recorded(text: bytes) -> bool:
     return fields >= 2 or text.startswith((b'{"t"', b'{"node"'))
 
 
+def _has_lone_surrogate(text: bytes) -> bool:
+    try:
+        json.dumps(json.loads(as_text(text)), ensure_ascii=False).encode()
+    except (ValueError, RecursionError) as error:
+        return isinstance(error, UnicodeEncodeError)
+    return False
+
+
 def _mistake(error: Exception, text: bytes) -> str:
     if len(text) >= LINE_BYTES:
         return tr("this line is longer than 1 MB. Record only the beginning of each command")
+    if isinstance(error, RecursionError):
+        return tr("this line has too many levels of brackets. Record each command as a short text")
     if missing := re.search(r"missing required field `(\w+)`", str(error)):
         return tr(
             "this line has no field `{missing}`. A complete line looks like this: {example}",
@@ -120,7 +131,14 @@ def _mistake(error: Exception, text: bytes) -> str:
             example=_EXAMPLE,
         )
     if field := re.search(r"`\$\.(\w+)", str(error)):
+        if re.search("`int` <=", str(error)):
+            return tr("`{field}` has a number that is too large. The limit is {most}", field=field[1], most=_HIGHEST)
         return FIELD_HINTS.get(field[1], tr("`{field}` has a wrong value ({error})", field=field[1], error=error))
+    if _has_lone_surrogate(text):
+        return tr(
+            "this line has only half of a character (a lone surrogate). Record only whole characters, and write binary "
+            "data as hex digits"
+        )
     return tr(
         "this line is not one JSON object. Write each line with one function call, so that lines of two nodes can't mix"
     )
