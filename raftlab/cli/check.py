@@ -24,7 +24,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import RaftlabError, TraceError
-from raftlab.files import check_readable, refuse_input
+from raftlab.files import check_readable, problem_text, refuse_input
 from raftlab.importers.own_raft import porcupine
 from raftlab.importers.source import Source
 from raftlab.jobs import cores
@@ -129,12 +129,12 @@ def command(
         raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))
     if files and (times or names or output):
         raise click.UsageError(tr("-n, --test and --output need a test command. For a recording, leave them out"))
-    _refuse_traces(files)
     _check_report_names(gradescope, html, files)
-    pages = [it for it in files if _is_porcupine_page(it)]  # These pages have client histories.
-    files = tuple(it for it in files if it not in pages)
     students, stop_code = None, 0
     try:
+        _refuse_traces(files)
+        pages = [it for it in files if _is_porcupine_page(it)]  # These pages have client histories.
+        files = tuple(it for it in files if it not in pages)
         if test_command:
             runs, stop_code = run_command(test_command, names, times or 1, jobs, timeout, output, bool(gradescope))
         elif any(map(os.path.isdir, files)):
@@ -142,9 +142,10 @@ def command(
             runs = [it for each in students.values() for it in each]
         else:
             runs = [Run(", ".join(it.files), it) for it in check_all(files)]
-    except RaftlabError as error:
+    except Exception as error:  # Without a results file, Gradescope can't tell the student what went wrong.
         if gradescope:
-            write_gradescope(gradescope, [], strict, str(error))
+            reason = problem_text(error) if isinstance(error, OSError) else str(error) or repr(error)
+            write_gradescope(gradescope, [], strict, reason)
         raise
     try:
         if gradescope and not stop_code:

@@ -39,6 +39,8 @@ _GREY_CROWN: Final = tr("A grey crown with a dotted ring marks an old leader. An
 
 def _test_words(runs: list[Run]) -> str:
     """Return the result of a test's runs, such as "passed". Return "" for recordings without a test result."""
+    if any(it.is_placeholder for it in runs):
+        return tr("results are missing")
     failed, skipped, total = sum(it.failed for it in runs), sum(it.result == "skipped" for it in runs), len(runs)
     if failed and total > 1:
         return tr("failed in {failed} of {total} runs", failed=failed, total=total)
@@ -53,6 +55,7 @@ def _test_words(runs: list[Run]) -> str:
 
 def _broken_rules(runs: list[Run]) -> list[str]:
     """Return a text for each rule that breaks first in some run. Different first rules can mean different bugs."""
+    runs = [it for it in runs if not it.is_placeholder]
     counts = Counter(it.invariant for run in runs if run.answer for it in run.answer.broken)
     text = tr("{rule} broken in {count} of {total} runs") if len(runs) > 1 else tr("{rule} broken")
     rules = sorted({it.first.invariant for it in runs if it.first})
@@ -62,7 +65,7 @@ def _broken_rules(runs: list[Run]) -> list[str]:
 def _rule_words(runs: list[Run]) -> str:
     if rules := _broken_rules(runs):
         return tr_as("list", ", ").join(rules)
-    if any(it.error for it in runs):
+    if any(it.error and not it.is_placeholder for it in runs):
         return tr("can't read the recording")
     if any(it.restarts_empty for it in runs):
         return tr("several clusters, or all nodes lost their state")
@@ -139,6 +142,9 @@ def _earns_point(run: Run, strict: bool) -> bool:
 
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:
     """Write Gradescope's results: one point for each test. `error` says why no test could run."""
+    if unknown := [it.error for it in runs if it.is_placeholder]:
+        # Without the results, the recording of a failed test would earn a point.
+        runs, error = [it for it in runs if it.result], "\n".join(unknown)
     tests: list[dict[str, Any]] = []
     for name, each in by_test(runs).items():
         score, status = (1, "passed") if all(_earns_point(it, strict) for it in each) else (0, "failed")

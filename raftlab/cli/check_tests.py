@@ -18,7 +18,7 @@ from raftlab.files import locked
 from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft.results import write_results
-from raftlab.own_raft.runs import OUTPUT, Run, keep, run_tests
+from raftlab.own_raft.runs import OUTPUT, RUNNING, Run, keep, run_tests
 from raftlab.own_raft.suites import find_tests, why_not_together
 from raftlab.signals import without_signals
 
@@ -131,7 +131,7 @@ def _reserved(folder: Path, scratch: str) -> Iterator[None]:
     The marker names the folder `scratch`, because the runs stay there after `kill -9`.
     """
     folder.mkdir(parents=True, exist_ok=True)
-    mark = folder / "raftlab-is-running"
+    mark = folder / RUNNING
     with locked(folder):
         if mark.is_file() and os.path.isdir(other := os.fsdecode(mark.read_bytes())):
             text = tr(

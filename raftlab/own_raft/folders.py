@@ -11,11 +11,12 @@ from typing import Final, TypeVar
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 from raftlab.own_raft.answer import is_one_cluster
-from raftlab.own_raft.results import RESULTS, with_results
-from raftlab.own_raft.runs import Run
+from raftlab.own_raft.results import with_results
+from raftlab.own_raft.runs import RESULTS, RUNNING, Run
 from raftlab.signals import end_with_parent
 
 _ENDINGS: Final = (".jsonl", ".jsonl.gz", ".jsonl.zst", ".ndjson")
+_OWN_FILES: Final = (RESULTS, RUNNING)
 A = TypeVar("A")
 B = TypeVar("B")
 
@@ -39,11 +40,11 @@ def _start_worker() -> None:
 def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
     """Return the runs of each student. Each path is one student's work. A single folder can also be a whole class."""
     places = {it: Path(it) for it in paths}
-    if len(paths) == 1 and not Path(paths[0], RESULTS).exists():
+    if len(paths) == 1 and not any(Path(paths[0], it).exists() for it in _OWN_FILES):
         inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))
         places = {it.name: it for it in inside if it.is_dir() or it.is_file()}  # A pipe would block.
     files = {name: _recordings(place) for name, place in places.items()}
-    if not any(files.values()) and not any(any(it.rglob(RESULTS)) for it in places.values()):
+    if not any(files.values()) and not any(any(it.rglob(name)) for it in places.values() for name in _OWN_FILES):
         raise RaftlabError(tr("{path} has no recordings. Choose a folder that contains .jsonl files", path=paths[0]))
     runs = {it.test: it for it in on_all_cores(_read, [it for each in files.values() for it in each], jobs)}
     if not any(map(Path.is_dir, places.values())) and (cluster := _one_cluster(paths[0], list(runs.values()))):

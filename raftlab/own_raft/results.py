@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import os
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
@@ -10,10 +12,9 @@ import msgspec
 from msgspec.structs import replace
 
 from raftlab.files import JSON_ERRORS, read_saved_file, whole_file
-from raftlab.language import tr
-from raftlab.own_raft.runs import RECORDING, Run
+from raftlab.language import sentences, tr
+from raftlab.own_raft.runs import RECORDING, RESULTS, RUNNING, Run
 
-RESULTS: Final = "raftlab-results.json"
 _UNREADABLE: Final = tr("raftlab can't read {path}. Run the tests again.")
 
 
@@ -46,4 +47,14 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
             elif run.stem and not run.failed:  # raftlab kept this run only because of its recording.
                 run.error = _UNREADABLE.format(path=names[0])
         runs += listed
-    return [*runs, *others.values()]
+    unfinished = (Run(str(it), error=_unfinished(it)) for it in sorted(place.rglob(RUNNING)))
+    return [*runs, *others.values(), *unfinished]
+
+
+def _unfinished(mark: Path) -> str:
+    """Return advice for a folder that still has the marker of a running check. The marker names a temporary folder."""
+    advice = tr("If that command was killed, run the tests again.")
+    with suppress(OSError):
+        if os.path.isdir(scratch := os.fsdecode(read_saved_file(mark))):
+            advice = tr("If that command was killed, look for its runs in {scratch}", scratch=scratch)
+    return sentences(tr("Another `raftlab check` has not finished writing to {folder}.", folder=mark.parent), advice)

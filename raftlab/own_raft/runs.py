@@ -20,6 +20,7 @@ from raftlab.own_raft.suites import Tests, was_skipped
 from raftlab.signals import without_signals
 
 RECORDING, OUTPUT, PORCUPINE = ".jsonl", ".txt", ".porcupine.html"
+RESULTS, RUNNING = "raftlab-results.json", "raftlab-is-running"
 _ENDINGS: Final = (RECORDING, OUTPUT, PORCUPINE)
 
 
@@ -37,6 +38,11 @@ class Run(Struct):
     def first(self) -> Finding | None:
         """Return the first broken rule, or None."""
         return self.answer.first if self.answer else None
+
+    @property
+    def is_placeholder(self) -> bool:
+        """Return whether this is no real run. Then `error` says why the results of a folder are unknown."""
+        return bool(self.error) and Path(self.test).name in (RESULTS, RUNNING)
 
     @property
     def failed(self) -> bool:

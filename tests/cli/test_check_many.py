@@ -424,3 +424,38 @@ def test_a_folder_in_the_place_of_a_recording_does_not_end_the_other_runs(tmp_pa
     (tmp_path / "1.jsonl").mkdir()
 
     assert _finish(Run("a", stem=str(tmp_path / "1")), "passed").answer is None
+
+
+def test_a_damaged_results_file_is_no_run_and_gives_no_point() -> None:
+    record("ada/a.jsonl", "S1", "S2")
+    record("ada/b.jsonl", "S1")
+    Path("ada/raftlab-results.json").write_text("damaged")
+
+    ran = raftlab("check ada -j 1 --gradescope r")
+
+    points = json.loads(Path("r").read_text())
+    assert "broken in 1 of 2 runs" in ran.stdout
+    assert (points["tests"], "Run the tests again" in points["output"]) == ([], True)
+
+
+@pytest.mark.parametrize("folder", ["class", "class/ada"])
+@pytest.mark.parametrize(("scratch", "words"), [("scratch", "its runs in scratch"), ("gone", "run the tests again")])
+def test_the_folder_of_a_killed_check_points_to_its_runs(folder: str, scratch: str, words: str) -> None:
+    record("scratch/0.jsonl")
+    Path("class/ada").mkdir(parents=True)
+    Path("class/ada/raftlab-is-running").write_text(scratch)
+
+    ran = raftlab(f"check {folder}")
+
+    assert (ran.exit_code, words in ran.stderr) == (2, True)
+
+
+@pytest.mark.parametrize("words", ["missing.jsonl", "-o a.jsonl -- true", "a.jsonl"])
+def test_gradescope_gets_results_after_any_error(words: str, monkeypatch) -> None:
+    record("a.jsonl")
+    monkeypatch.setattr("raftlab.cli.check.check_all", lambda _: 1 / 0)
+
+    ran = CliRunner().invoke(main, f"check --gradescope r {words}")
+
+    assert ran.exit_code
+    assert json.loads(Path("r").read_text())["output"]
