@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from difflib import get_close_matches
-from itertools import chain
+from itertools import accumulate, chain
 from typing import NamedTuple
 
 import yaml
@@ -20,6 +20,16 @@ from raftlab.language import tr
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _BOOLEANS = {"true": True, "false": False}
 _MOST_REPEATED = 100_000
+_MOST_LEVELS = 400
+
+
+def _is_too_deep(text: str) -> bool:
+    """Return whether the values have too many levels. The YAML library crashes when it builds very deep values."""
+    if sum(map(text.count, "[{-:?")) <= _MOST_LEVELS:
+        return False  # Each level needs one of these characters. Counting them is much faster than parsing.
+    events = yaml.parse(text, _LOADER)
+    steps = (isinstance(it, yaml.CollectionStartEvent) - isinstance(it, yaml.CollectionEndEvent) for it in events)
+    return any(depth > _MOST_LEVELS for depth in accumulate(steps))
 
 
 def _repeats_too_much(root: yaml.Node) -> bool:
@@ -59,6 +69,9 @@ class Document:
         self.problems: list[Problem] = []
         self._error = error
         try:
+            if _is_too_deep(text):
+                words = tr("this YAML file has more than {most} levels. Use fewer levels", most=_MOST_LEVELS)
+                raise error(words, file=file, line=1, column=1)
             root: yaml.Node | None = yaml.compose(text, Loader=_LOADER)
         except yaml.MarkedYAMLError as problem:
             mark = problem.problem_mark or problem.context_mark

@@ -107,6 +107,8 @@ def _check_lines(config: ConfigFile) -> Iterator[Finding]:
 def _advice_for_value(line: Line, is_yaml: bool) -> str:
     """Return advice if etcd can't read the value in this line. Otherwise, return ""."""
     setting = settings()[line.flag]
+    if line.yaml_type != "str" and (advice := setting.advice_for_number(line.value)):
+        return advice
     yaml_type, advice = _YAML_TYPES.get(setting.kind, _YAML_TEXT)
     if setting.kind != "unchecked" and line.yaml_type not in ("", "null", yaml_type):
         return advice

@@ -5,16 +5,14 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from difflib import get_close_matches
-from itertools import accumulate
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-import yaml
 from msgspec import Struct
 
 from raftlab.core.errors import Located
 from raftlab.documents import Document
-from raftlab.lab.etcd_settings import TRUE, URL, settings
+from raftlab.lab.etcd_settings import TRUE, URL, settings, whole_number
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
@@ -84,8 +82,8 @@ class ConfigFile(Struct, frozen=True):
         return line.value if line else settings()[flag].default
 
     def number(self, flag: str) -> int:
-        """Return a setting's value as a number. The value must be valid. As in Go, a leading 0 means base 8."""
-        return int(re.sub(r"\b0(?=\d)", "0o", self.value(flag)), 0)
+        """Return a setting's value as a number. The value must be valid."""
+        return whole_number(self.value(flag))
 
     def is_on(self, flag: str) -> bool:
         """Return whether a setting is true."""
@@ -176,21 +174,12 @@ def _variable_lines(text: str) -> Iterator[Line]:
         yield Line(number, name, value, flags.get(name, ""), is_comment, has_open_quote=has_open_quote)
 
 
-def _is_too_deep(text: str) -> bool:
-    """Return whether the values have more than 400 levels. The YAML library crashes when it builds very deep values."""
-    with suppress(yaml.YAMLError):  # `Document` reports this mistake.
-        events = yaml.parse(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-        steps = (isinstance(it, yaml.CollectionStartEvent) - isinstance(it, yaml.CollectionEndEvent) for it in events)
-        return any(depth > 400 for depth in accumulate(steps))
-    return False
-
-
 def _as_in_go(text: str, yaml_type: str) -> tuple[str, str]:
     """Return the value and the type that etcd reads from a text without quotes. `yaml_type` is its type in Python."""
     if re.fullmatch(r"[-+]?[.0-9][-+.\w]{0,99}", text, re.ASCII):
         digits = text.replace("_", "")
         with suppress(ValueError):
-            return str(int(digits, 8 if re.match(r"[-+]?0[0-9]", digits) else 0)), "int"
+            return str(whole_number(digits)), "int"
         with suppress(ValueError, OverflowError):
             number = float(digits)
             return (str(int(number)), "int") if number == int(number) and abs(number) < 2**64 else (text, "float")
@@ -200,10 +189,6 @@ def _as_in_go(text: str, yaml_type: str) -> tuple[str, str]:
 
 
 def _yaml_lines(text: str, file: str) -> Iterator[Line]:
-    if _is_too_deep(text):
-        raise Located(
-            tr("this YAML file has more than 400 levels. Check that it is a configuration of etcd"), file=file
-        )
     text = re.sub(r"\n---(\s+#.*)*+\s*\Z", "\n", text)  # etcd ignores an empty second document.
     pairs = Document(text, file, Located).reader().all_pairs()
     last = dict(pairs)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from functools import cache
 from importlib.resources import files
 from typing import Final
@@ -14,7 +15,8 @@ from raftlab.language import tr, tr_as
 
 TRUE: Final = ("1", "t", "T", "true", "True", "TRUE")
 URL: Final = r"\s*((?ai:https?|unixs?))://(\[[^\]\s,]+\]|[^\s:/,]*):([0-9]+)\s*"
-_NUMBER: Final = r"([1-9](_?[0-9]){0,18}|0[0-7]{0,20}|0[oO][0-7]{1,20}|0[xX][0-9a-fA-F]{1,16})"
+_NUMBER: Final = r"([1-9](_?[0-9])*|0(_?[0-7])*|0[oO](_?[0-7])+|0[bB](_?[01])+|0[xX](_?[0-9a-fA-F])+)"
+_LIMITS: Final = {"count": (0, 2**64 - 1), "number": (-(2**63), 2**63 - 1)}
 _TIME: Final = r"(([0-9]*\.)?[0-9]+(ns|us|µs|ms|s|m|h))+"
 _KINDS: Final = {
     "unchecked": (r"(?s).*", tr("Write any value.")),
@@ -47,11 +49,29 @@ class Setting(Struct, frozen=True, forbid_unknown_fields=True):
         """Return whether etcd can read this value."""
         return value in self.choices if self.choices else bool(re.fullmatch(_KINDS[self.kind][0], value))
 
+    def advice_for_number(self, value: str) -> str:
+        """Return advice if this setting needs a number, and `value` is too large or has a wrong leading 0."""
+        if self.kind not in _LIMITS:
+            return ""
+        if re.fullmatch("[-+]?0[0-7_]*[89][0-9_]*", value):
+            return tr("Remove the zeros at the start. They make etcd read the number in base 8.")
+        least, most = _LIMITS[self.kind]
+        for read in (whole_number, float):
+            with suppress(ValueError):
+                text = tr("Write a whole number from {least} to {most}.", least=least, most=most)
+                return "" if least <= read(value) <= most else text
+        return ""
+
     @property
     def advice(self) -> str:
         """Return a sentence that tells the user which values are valid."""
         choices = tr_as("list", " or ").join(f"`{it}`" for it in self.choices)
         return tr("Write {choices}.", choices=choices) if choices else _KINDS[self.kind][1]
+
+
+def whole_number(text: str) -> int:
+    """Read a number, or raise ValueError. As in Go, a leading 0 means base 8."""
+    return int(text, 8 if re.match("[-+]?0[0-9_]", text) else 0)
 
 
 @cache

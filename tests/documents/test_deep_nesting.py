@@ -12,5 +12,5 @@ from raftlab.documents import read_scenario
 def test_deeply_nested_yaml_is_refused_on_the_site_too(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("raftlab.documents.yaml_reader._LOADER", yaml.SafeLoader)  # The site has only this loader.
 
-    with pytest.raises(ScenarioError, match="isn't valid YAML"):
+    with pytest.raises(ScenarioError, match="400 levels"):
         read_scenario("- " * 2000, "deep", "deep.yaml")

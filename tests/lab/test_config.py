@@ -28,6 +28,10 @@ ONE_FILE = [
     ("ELECTION_TIMEOUT=50001", "error", "at most"),
     ("ELECTION_TIMEOUT=1s", "error", "without a unit"),
     ("HEARTBEAT_INTERVAL=0", "error", "more than 0"),
+    ("HEARTBEAT_INTERVAL=089", "error", "Remove the zeros"),
+    (f"SNAPSHOT_COUNT={2**64 - 1} HEARTBEAT_INTERVAL=0b11 ELECTION_TIMEOUT=0_77", "", ""),
+    (f"SNAPSHOT_COUNT={2**64}", "error", f"from 0 to {2**64 - 1}"),
+    (f"QUOTA_BACKEND_BYTES={2**63}", "error", f"to {2**63 - 1}"),
     ("HEARTBEAT_INTERVL=1", "warning", "mean `ETCD_HEARTBEAT_INTERVAL`"),
     ("DEBUG=yes", "error", "`true` or `false`"),
     ("ADVERTISE_CLIENT_URLS=", "error", "must also set"),
@@ -137,6 +141,7 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b"---\nname: a\n---\n# end\n", 0, "no mistake"),
         (b"base: &d\n  name: a\n<<: *d\ndebug: true", 1, "f:3: warning: `<<`"),
         pytest.param(b"name: &a " + b"x" * 4000 + b"\ncors: [" + b"*a," * 300 + b"]", 2, "fewer aliases", id="aliases"),
+        (b"snapshot-count: 1e30", 1, "from 0 to"),
         (b"name: [", 2, "YAML"),
     ],
 )
