@@ -17,7 +17,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.language import shown, tr, tr_count
 from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
 from raftlab.own_raft.proof_lines import ProofLine
-from raftlab.own_raft.results import RESULTS
+from raftlab.own_raft.runs import RESULTS
 from raftlab.scene.scene import Scene
 from raftlab.session import open_traces
 from raftlab.session.clock import short_time
