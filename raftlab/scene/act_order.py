@@ -17,7 +17,7 @@ from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, landed, with_old_logs
 from raftlab.scene.acts.messages import ROUND_TRIP_MS
 from raftlab.scene.kinds import KINDS
-from raftlab.scene.picture import ASK
+from raftlab.scene.picture import ASK, PRE_ASK
 from raftlab.scene.reach import messages_on_their_way, runs
 from raftlab.scene.story.beat_families import Commit, WaitingEntries
 from raftlab.view.quorum import configuration
@@ -189,7 +189,9 @@ def _without_crashed_ends(act: Act) -> Act:
     for flight in answered:
         start = landed(start, flight)
     still_down = down & {row.name for row in act.end.rows if row.status == "crashed"}
-    flights = (it for it in act.flights if it not in answered and (it.text == ASK or it.target not in still_down))
+    flights = (
+        it for it in act.flights if it not in answered and (it.text in (ASK, PRE_ASK) or it.target not in still_down)
+    )
     return Act(start, act.end, tuple(flights))
 
 
@@ -211,7 +213,9 @@ def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
         return act
     bars = (replace(it, asked=tuple(to for to in it.asked if (it.node, to) not in slow)) for it in act.end.bars)
     flights = (
-        replace(it, is_late=True, stays=True, is_slow=True) if it.text == ASK and (it.source, it.target) in slow else it
+        replace(it, is_late=True, stays=True, is_slow=True)
+        if it.text in (ASK, PRE_ASK) and (it.source, it.target) in slow
+        else it
         for it in act.flights
     )
     return Act(act.start, replace(act.end, bars=tuple(bars)), tuple(flights))

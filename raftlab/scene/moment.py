@@ -18,7 +18,7 @@ from raftlab.core.model import CANDIDATE, CRASHED, PRE_CANDIDATE, REMOVED, UP, o
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.evidence import evidence, first_proven, given_votes
-from raftlab.scene.picture import ASK, NO, UNTOLD, Bar, Picture, Row
+from raftlab.scene.picture import ASK, NO, PRE_ASK, UNTOLD, Bar, Picture, Row
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
 from raftlab.scene.row_order import side_by_side
 from raftlab.scene.scene import Flying, Scene
@@ -316,7 +316,7 @@ def _short_look(message: m.Message, node: str) -> tuple[str, str]:
     For example, a heartbeat and a snapshot get only a dot.
     """
     if isinstance(message, m.RequestVote | m.PreVote):
-        return "ask", ASK
+        return "ask", PRE_ASK if isinstance(message, m.PreVote) else ASK
     if isinstance(message, m.RequestVoteReply | m.PreVoteReply):
         return ("vote", node) if message.granted else ("no", NO)
     if isinstance(message, m.AppendEntries) and message.entries:

@@ -31,6 +31,8 @@ ASK: Final = tr_as("flight", "vote?")
 YES: Final = tr_as("flight", "yes")
 NO: Final = tr_as("flight", "no")
 """These texts label a vote request and its two possible answers."""
+PRE_ASK: Final = tr_as("flight", "pre-vote?")
+"""This text takes the place of `ASK` in a PreVote round."""
 HAS_VOTED: Final = tr_as("flight", "no: already voted")
 NEWER_LOG: Final = tr_as("flight", "no: my log is newer")
 """If there is room, these texts take the place of `NO`."""
@@ -246,6 +248,12 @@ class Arrow(Struct, frozen=True):
     voter: str
     text: str
     term: int
+    is_pre_vote: bool = False
+
+    @property
+    def label(self) -> str:
+        """Return the words beside the arrow."""
+        return PRE_ASK if self.is_pre_vote and self.text == ASK else self.text
 
 
 class Client(Struct, frozen=True):
@@ -374,8 +382,9 @@ class Picture(Struct, frozen=True):
         side = self.sides()
         followers = {row.name for row in self.rows if row.role == "follower"}
         down = {row.name for row in self.rows if row.status == "crashed"}
+        pre_candidates = {row.name for row in self.rows if row.is_pre_candidate}
         found = {
-            (bar.node, name): Arrow(bar.node, name, text, bar.term)
+            (bar.node, name): Arrow(bar.node, name, text, bar.term, bar.node in pre_candidates)
             for bar in self.bars
             if bar.has_votes and bar.node not in followers
             for text, names in ((ASK, bar.asked), (NO, self.refused), (YES, bar.counted))

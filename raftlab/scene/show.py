@@ -269,7 +269,7 @@ class Show:
         """Return the sentence and the reason. They never name a result that the picture doesn't show yet."""
         beat, movement = self.beats[number], self.movement(number)
         is_new_bar_coming = self.stepping_ms(number) and at_ms < _NEW_BAR_MS and self.shown_before(number).bars
-        if beat.is_about("elect.win") and is_new_bar_coming:
+        if beat.is_about("elect.win") and is_new_bar_coming and not beat.wording.lead_in:
             # After a key press, the previous caption would seem to be about this beat.
             return "" if by_key else self.beats[number - 1].caption, ""
         # A commit's caption appears while its entry fills.

@@ -1370,3 +1370,37 @@ def test_a_small_terminal_shows_all_entries_of_lesson_2_and_names_their_numbers(
     lines = CellDrawing(80, 13, DARK).draw(at("quorum-math", 3).players[0].scene()).lines()
 
     assert ["entry", "1", "2", "3", "4"] in [it.split()[-5:] for it in lines]
+
+
+def small_picture(scene: Scene) -> str:
+    return "\n".join(CellDrawing(80, 11, DARK).draw(scene).lines()[2:])
+
+
+def test_a_caption_names_the_new_leader_only_when_it_has_its_crown() -> None:
+    (lesson := at("tuning", 7)).solve()
+    show = lesson.players[0].show
+    win = [it.kind for it in show.beats].index("elect.win")
+    scenes = [show.scene(win, at_ms) for at_ms in range(0, show.duration_ms(win), 100)]
+
+    assert {it.nearer.rows[1].role for it in scenes if "becomes the leader" in it.sentence} == {"leader"}
+
+
+@pytest.mark.parametrize("step", [2, 3, 4])
+def test_an_election_does_not_hide_a_broken_link(step: int) -> None:
+    (lesson := at("partial-partitions", step)).solve()
+    show = lesson.players[0].show
+
+    for beat in range(len(show.beats)):
+        assert re.search("×|╌[╮╯]|━ ━", small_picture(show.scene(beat, show.result_ms(beat))))
+
+
+def test_a_pre_vote_does_not_look_like_a_vote() -> None:
+    (lesson := at("partial-partitions", 4)).solve()
+    act = lesson.players[0].show.act(1)
+
+    assert [it.text for it in act.flights] == [it.label for it in act.end.arrows()] == ["pre-vote?"]
+
+
+@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 6, "244 ms left")])
+def test_a_small_terminal_keeps_the_label_of_a_leader(name: str, step: int, label: str) -> None:
+    assert label in small_picture(at(name, step).players[0].scene())

@@ -469,7 +469,8 @@ def test_a_cluster_that_commits_after_the_crash_and_the_cut_gets_a_reason() -> N
     show.do(Crash("n5"))
     show.finish()
     show.do(Partition((("n1",), ("n2", "n3", "n4", "n5"))))
-    assert told(show)[-2:] == ["n2 starts a new election, and asks for votes.", "n2 becomes the leader."]
+    assert told(show)[-2:] == ["n2 starts a new election, and asks for votes.", "n2 counts its votes."]
+    assert show.players[show.front].scene().sentence == "n2 becomes the leader."
     show.do(Propose("x=2"))
 
     assert told(show)[-1] == "n2 commits `x=2`."
@@ -631,7 +632,8 @@ def test_a_cut_that_leaves_three_of_four_nodes_together_plays_their_election_to_
     show = course_step("odd-node-sizing", "one-cut")
     show.do(Partition((("n1",), ("n2", "n3", "n4"))))
 
-    assert told(show)[-1] == "n2 becomes the leader."
+    assert told(show)[-1] == "n2 counts its votes."
+    assert show.players[show.front].scene().sentence == "n2 becomes the leader."
     assert show.play.verdict is not None
     assert show.play.verdict.name == "new-leader"
 

@@ -14,7 +14,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, asking, majority_bars, with_changed_rows, with_old_logs, with_roles
 from raftlab.scene.acts.general import leader_bars
 from raftlab.scene.acts.messages import APART_MS, ROUND_TRIP_MS, SOON_US, answer_flights, is_back, look_of
-from raftlab.scene.picture import ASK, NEWER_LOG, NO, Bar
+from raftlab.scene.picture import ASK, NEWER_LOG, NO, PRE_ASK, Bar
 from raftlab.scene.reach import config_of, confirmed_by, reached, runs
 from raftlab.view.quorum import counted_voters, majority, voters_of
 
@@ -45,7 +45,7 @@ def show_ask_votes(director: Director, beat: Beat) -> Act:
         if runs(cluster, name) and (soon[name].current_term or 0) >= term and soon[name].voted_for != name
     ]
     end = start if is_pre else _in_term(start, heard, term)
-    flights = tuple(Flight("ask", node, name, ASK, term) for name in others)
+    flights = tuple(Flight("ask", node, name, PRE_ASK if is_pre else ASK, term) for name in others)
     return Act(start, _asked(end, flights), flights)
 
 

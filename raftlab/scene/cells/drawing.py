@@ -60,8 +60,10 @@ class CellDrawing:
         is_sliding = part not in (0, 1) and _sliding(before, after)
         if not (scene.flying or is_sliding or scene.question):  # All of these would cover the lines.
             paint_groups(painting)
+            if paint_links(painting):
+                paint_arrows(painting)
+        elif painting.picture.broken and not (is_sliding or scene.question):  # A message covers only a part of a link.
             paint_links(painting)
-            paint_arrows(painting)
         paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_sliding)])
         if scene.question is not None:
             paint_options(painting, scene.question, scene.lit, is_revealed=scene.is_revealed)

@@ -83,7 +83,7 @@ def _hidden_end(painting: Painting, row: Row, y: int) -> None:
 
 
 def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> None:
-    """Write a label after a row's last entry, in up to 3 lines. If it doesn't fit, try below the snapshot."""
+    """Write a label after a row's last entry, in up to 3 lines. If it doesn't fit, look for another place."""
     places, y = painting.places, painting.y[row.name]
     x = places.log_x + row.filled(painting.columns) * places.entry_width
     lines = wrap(label, max(2, places.width - x)) if places.high else []
@@ -92,6 +92,10 @@ def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> No
     is_free_below = all(not 0 < it - y < 5 for it in places.ys)
     if not lines and row.snapshot and is_free_below:
         painting.canvas.text(places.log_x, y + 1 + places.edge, label, palette.ink)
+    elif not lines and row.remark and row.role != "follower" and painting.client is None:
+        left = places.leader_x - 2 - cells(label)
+        if left >= 0 and painting.canvas.is_free(0, y, places.leader_x):
+            painting.canvas.text(left, y, label, palette.ink)
     for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
         painting.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
 

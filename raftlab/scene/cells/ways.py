@@ -122,13 +122,16 @@ def paint_arrows(painting: Painting) -> None:
         canvas.text(x, y, _CORNERS[sides], inks[x, y])
     for y in {painting.y[it.candidate] for it in arrows if it.text != ASK}:
         canvas.text(first, y, "<", inks[first, y], style=BOLD)
-    for voter, text in {it.voter: it.text for it in arrows}.items():
-        label = f"> {text}" if text == ASK else f" {text}"
+    for voter, arrow in {it.voter: it for it in arrows}.items():
+        label = f"> {arrow.label}" if arrow.text == ASK else f" {arrow.label}"
         canvas.text(last + 1 - cells(label), painting.y[voter], label, palette.ink, style=BOLD)
 
 
-def paint_links(painting: Painting) -> None:
-    """Draw the picture's working links, or its broken links. Each link goes up or down in its own column."""
+def paint_links(painting: Painting) -> bool:
+    """Draw the picture's working links, or its broken links. Return whether they leave room for the arrows.
+
+    Each link goes up or down in its own column.
+    """
     picture, canvas, (first, last) = painting.picture, painting.canvas, painting.places.message_columns
     ends = {row.name: (last if row.role == "follower" else first, painting.y[row.name]) for row in picture.rows}
     in_front = next((it.name for it in picture.rows if it.role != "follower"), "")
@@ -139,7 +142,7 @@ def paint_links(painting: Painting) -> None:
     one_way += picture.one_way
     # The longest link goes outside, so that it crosses no other link.
     links = sorted(picture.working or broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
-    lines, signs = dict[Point, int](), dict[Point, str]()
+    lines, signs, has_room = dict[Point, int](), dict[Point, str](), True
     for place, (one, other) in enumerate(links):
         turn = max(first + 1, last - (2 if picture.working else 6) - 2 * place)
         top, bottom = sorted((ends[one][1], ends[other][1]))
@@ -147,9 +150,10 @@ def paint_links(painting: Painting) -> None:
         if joins_distant_leaders and not (picture.working or picture.one_way):  # A straight line fits between them.
             turn = painting.places.leader_x + painting.places.leader_width // 2
             _add_trail(lines, [(turn, y) for y in range(top + 3, bottom - 2)])
-        elif picture.arrows():
+        elif picture.arrows() and not picture.broken:
             continue  # The arrows need this room.
         else:
+            has_room = False
             _add_trail(lines, _bent(*ends[one], turn, *ends[other]))
             lines |= dict.fromkeys((ends[one], ends[other]), LEFT | RIGHT)
         if picture.working:  # Each link keeps its own corners. Otherwise the links of one node would seem joined.
@@ -163,6 +167,7 @@ def paint_links(painting: Painting) -> None:
     for (x, y), sides in lines.items():
         line = _CORNERS[sides] if picture.working else _CORNERS[sides].translate(_DASHED)
         canvas.text(x, y, signs.get((x, y), line), ink)
+    return has_room
 
 
 def _add_trail(lines: dict[Point, int], points: Sequence[Point]) -> None:

@@ -29,8 +29,10 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     links = [(a, b) for a, b in combinations([row.name for row in picture.rows], 2) if side[a] == side[b]]
     broken = [(a, b) for a, b in links if is_cut(a, b) or is_cut(b, a)]
     working = tuple(it for it in links if it not in broken)
+    if len(broken) > 1:  # The arrows of an election leave room for only one link.
+        picture = replace(picture, bars=tuple(replace(it, has_votes=False, asked=()) for it in picture.bars))
     are_broken_both_ways = broken and all(is_cut(a, b) and is_cut(b, a) for a, b in broken)
-    if are_broken_both_ways and len(working) < comb(len(picture.rows), 2) / 2 and not picture.arrows():
+    if are_broken_both_ways and len(working) < comb(len(picture.rows), 2) / 2:
         return replace(picture, working=working)
     # A single leader or candidate already shows its own broken links.
     in_front = [it for it in picture.rows if it.role != "follower"]
@@ -38,7 +40,7 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     others = tuple(it for it in broken if single is None or single.name not in it)
     # From a middle row, its links go up and down. Several curves across them would look like more of its links.
     has_links_from_middle = single in picture.rows[1:-1] and len(others) < len(broken)
-    if len(others) > 1 and (has_links_from_middle or picture.arrows()):  # An election leaves room for only one link.
+    if len(others) > 1 and has_links_from_middle:
         return picture
     one_way = tuple((a, b) for it in others for a, b in (it, it[::-1]) if not is_cut(b, a))
     return replace(picture, broken=others, one_way=one_way)

@@ -56,7 +56,7 @@ def draw_arrows(layout: Layout) -> list[Shape]:
         left = layout.places.leader_x + layout.half_width(layout.rows[arrow.candidate]) + 20
         right = layout.places.follower_x - layout.half_width(voter) - 20
         colour = theme.muted if arrow.text == NO else term_line(arrow.term, theme)
-        key, width = f"{voter.name} {_TAGS[arrow.text]}", tag_width(arrow.text)  # not translated
+        key, width = f"{voter.name} {_TAGS[arrow.text]}", tag_width(arrow.label)  # not translated
         reason = dict(layout.picture.reasons).get(voter.name, NO)
         wider = max(map(tag_width, two_lines(reason)))
         if arrow.text == NO and reason != NO and layout.row_height >= 100 and right - left - wider >= 54:
@@ -64,7 +64,7 @@ def draw_arrows(layout: Layout) -> list[Shape]:
             right -= wider + 4
         elif arrow.text == NO or right - left - width >= 90:
             height = min(60, layout.cell_height)
-            labels[voter.name] = draw_tag(key, theme, right - width / 2, y, height, arrow.text, colour)
+            labels[voter.name] = draw_tag(key, theme, right - width / 2, y, height, arrow.label, colour)
             right -= width + 4
         if right - left >= 50:
             lines += _arrow(layout, arrow, left, right, colour)

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec import Struct
 
+from raftlab.language import tr
 from raftlab.scene.reach import longer_logs
 
 if TYPE_CHECKING:
@@ -79,6 +80,8 @@ def adapt_beats(play: LessonPlay, show: Show) -> None:
         if beat.kind == "fault" and play.step.tables:
             # The tables would contradict the caption while people read it.
             beat.wording.is_immediate = beat.wording.reason_waits = True
+        if beat.kind == "elect.win":  # The winner gets its crown only at the end of the beat.
+            beat.wording.lead_in = tr("{node} counts its votes.", node=beat.node)
         if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
             beat.reason = ""  # The reason says how to repair the logs, and this can be the task.
     if play.lesson.has_simple_commits:
