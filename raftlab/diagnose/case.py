@@ -93,6 +93,11 @@ class Case:
         return kinds()[self.kind].minor and not self.has("new_leader")
 
     @property
+    def is_small_delay(self) -> bool:
+        """Return whether heartbeats were only a little late, and the leader stayed."""
+        return self.is_minor and self.first.name == "heartbeat-late" and self.slowness.took_us < ELECTION_TIMEOUT
+
+    @property
     def stays_down(self) -> bool:
         """Return whether the trouble ends the node's process, and the node doesn't start again."""
         return self.has("ends") and not self.history.first("started", self.node, self.last.at_us + 1)

@@ -15,11 +15,12 @@ from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.names import Mark
-from raftlab.diagnose.outcome_words import how_all_ended, how_it_ended
+from raftlab.diagnose.outcome import State
+from raftlab.diagnose.outcome_words import how_all_ended, how_it_ended, undone_flags
 from raftlab.diagnose.playbook import Advice, Sentences, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.values import values_of
-from raftlab.diagnose.windows import ELECTION_TIMEOUT, SLACK
+from raftlab.diagnose.windows import SLACK
 from raftlab.language import sentences, tr
 
 MOST_STEPS: Final = 4
@@ -87,7 +88,8 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
         effect = tr("Each of these nodes logs an error, for example at {time}.", time=steps[0].when)
     if all(it.addresses.connects_itself for it in lasts):
         effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
-    effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts), how_all_ended(known, lasts))
+    effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts))
+    effect = sentences(effect, undone_flags(known, lasts), how_all_ended(known, lasts))
     return replace(
         first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
         nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
@@ -99,7 +101,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
 
 def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) -> Finding:
     """Return one finding for trouble that can repeat. The nodes in `together` will share this finding."""
-    ended = [it for it in cases if it.is_back or known.outcomes[it].works_again]
+    ended = [it for it in cases if it.is_back or known.outcomes[it].state in (State.WORKS_AGAIN, State.UNDONE)]
     case = _case_to_show(known, cases, ended)
     kind, values = kinds()[case.kind], values_of(known, case, together)
     steps = _steps(known, case, values)
@@ -110,6 +112,7 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
         _effect(known, case, values),
         _how_often(known, cases, named_times),
         _writes_stop(known, [case]),
+        undone_flags(known, [last]),
         how_it_ended(known, last),
     )
     actions = actions_for(known, case, values)
@@ -120,12 +123,8 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
         tuple(steps), next((it.event for it in steps), case.first.position),
         actions, can_be_earlier=case.general.can_be_earlier or case.kind == "paused-voter",
         named_times=named_times, leaderless_us=leaderless_us, last_when=_last_when(known, case, values, steps),
-        cases_us=tuple((it.start_us, it.end_us) for it in cases), is_small_delay=all(map(_is_small_delay, cases)),
+        cases_us=tuple((it.start_us, it.end_us) for it in cases), is_small_delay=all(it.is_small_delay for it in cases),
     )  # fmt: skip
-
-
-def _is_small_delay(case: Case) -> bool:
-    return case.is_minor and case.first.name == "heartbeat-late" and case.slowness.took_us < ELECTION_TIMEOUT
 
 
 def _case_to_show(known: Evidence, cases: list[Case], ended: list[Case]) -> Case:

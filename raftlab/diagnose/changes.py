@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
@@ -11,7 +11,7 @@ from raftlab.core.etcd_flags import SHARED
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.playbook import Sentences
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import RECENT_CHANGE, SECOND, SLACK, START_TIME
+from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, SAME_TROUBLE, SECOND, SLACK, START_TIME
 from raftlab.language import tr
 
 _SAME_START: Final = SECOND // 10
@@ -162,6 +162,18 @@ def is_correction(history: ClusterHistory, change: Change) -> bool:
 def is_undone(history: ClusterHistory, change: Change) -> bool:
     """Return whether a changed flag has its old value again at the node's last start."""
     return change.is_new_flag and history.settings(change.flag, change.node)[-1].logged.value == change.old
+
+
+def undoing_changes(history: ClusterHistory, nodes: Collection[str], at_us: int) -> tuple[Change, ...]:
+    """Return the later changes that undo each flag that these nodes got just before `at_us`, or else ()."""
+    since_us, end_us = at_us - SAME_TROUBLE, at_us + MOMENT
+    if not any(history.first("setting", it, since_us, end_us) for it in nodes):
+        return ()  # This is only for speed: a big trace has many cases.
+    made = [it for it in _of_settings(history, since_us, end_us) if it.is_new_flag and it.node in nodes]
+    old = {(it.node, it.flag, it.old) for it in made}
+    later = _of_settings(history, end_us, history.end_us) if made else ()
+    found = tuple(it for it in later if it.is_new_flag and (it.node, it.flag, it.new) in old)
+    return found if len(found) == len(old) else ()
 
 
 def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> list[str]:

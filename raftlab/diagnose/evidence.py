@@ -190,7 +190,7 @@ class Evidence:
         if case.kind == "unreachable" and case.node in self.history.gone():
             return True
         continues = case.kind == "paused" or (case.kind == "paused-follower" and case.has("wakes"))
-        return continues or case.is_back or self.outcomes[case].works_again
+        return continues or case.is_back or self.outcomes[case].state in (State.WORKS_AGAIN, State.UNDONE)
 
     def each_case_has_ended(self) -> bool:
         """Return whether the files show the end of each trouble. If a trouble repeats, only its last case counts."""
@@ -198,6 +198,9 @@ class Evidence:
         can_last = any(kinds()[it.kind].until == "unknown" or it.kind in kinds_with("can-return") for it in lasts)
         # A node that returns disturbs the cluster only until the next election.
         rest = (it for it in lasts if not (it.election.was_cut_off and it.has("new_leader")))
+        if any(not it.is_minor and it.first.name != "down" for it in lasts):
+            # No line shows the end of a small delay. But next to a mere restart, it can be the user's real trouble.
+            rest = (it for it in rest if not it.is_small_delay)
         return not can_last and all(map(self.has_ended, rest))
 
     def still_troubled(self, finding: Finding) -> set[str]:

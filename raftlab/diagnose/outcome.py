@@ -10,6 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import Change, undoing_changes
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import System, kinds
@@ -27,6 +28,8 @@ class State(Enum):
 
     WORKS_AGAIN = auto()
     """The nodes of the case work with other nodes again."""
+    UNDONE = auto()
+    """The trouble began after a change of flags. Somebody has undone this change, and the trouble has ended."""
     REMOVED = auto()
     """The node failed or didn't answer, and somebody then removed it."""
     PERHAPS_REPAIRED = auto()
@@ -56,12 +59,14 @@ class CaseOutcome(Struct, frozen=True):
 
 
 def outcome_of(case: Case, system: System) -> CaseOutcome:
-    """Return how a case ended. Look for a repair only if the kind has `until`, and the system has advice for it."""
+    """Return how a case ended. Look for a repair only if the system has advice for it."""
     until = kinds()[case.kind].until if "works-again" in system.advice else ""
     if until == "works-again" and (repair := _repair(case)):
         return repair
     if case.has("other_refusal"):
         return CaseOutcome(State.NOTHING_TO_SAY)
+    if not until and "undone" in system.advice and undoing(case) and (case.is_back or _repair(case)):
+        return CaseOutcome(State.UNDONE)
     starts = []
     if until and not case.is_back:
         starts = _later_starts(case) or _start_before_other_trouble(case)
@@ -75,6 +80,13 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
     if not until or case.has("corrected"):
         return CaseOutcome(State.NOTHING_TO_SAY)
     return CaseOutcome(State.NO_SIGN_OF_AN_END)
+
+
+def undoing(case: Case) -> tuple[Change, ...]:
+    """Return the changes that give the nodes of the case their flags from before the trouble again."""
+    if case.is_minor or case.first.name in ("down", "started", "leads"):
+        return ()  # New flags are normal around a stop or a restore.
+    return undoing_changes(case.history, case.nodes or case.history.files, case.first.at_us)
 
 
 def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:

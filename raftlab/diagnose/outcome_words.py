@@ -7,7 +7,7 @@ from collections.abc import Collection
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
-from raftlab.diagnose.outcome import State, later_start
+from raftlab.diagnose.outcome import State, later_start, undoing
 from raftlab.diagnose.signs import Sign
 from raftlab.language import sentences, tr
 
@@ -38,6 +38,16 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
         return sentences(later, _proven_end(known, cases))
     doubt = "" if known.each_case_has_ended() else tr("raftlab can't tell whether that ended the trouble.")
     return sentences(later, _removal(known, cases[-1], starts[-1]), doubt)
+
+
+def undone_flags(known: Evidence, cases: list[Case]) -> str:
+    """Return a sentence for each start that undoes a change of flags from just before these cases."""
+    starts: dict[tuple[str, str], set[str]] = {}
+    for change in sorted((it for case in cases for it in undoing(case)), key=lambda it: it.sign.at_us):
+        starts.setdefault((known.time(change.sign.at_us), change.node), set()).add(f"`--{change.flag}`")
+    text = tr("At {time}, a start of {node} undoes the <flags:change|changes> of {flags}.")
+    values = ({"time": time, "node": node, "flags": sorted(flags)} for (time, node), flags in starts.items())
+    return sentences(*(fill(text, it) for it in values))
 
 
 def _no_end(known: Evidence, cases: list[Case]) -> str:

@@ -29,6 +29,8 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
     if outcome.works_again:
         rest = (it for at, it in enumerate(advice) if at > last_wipe or it.outlasts_restart)
         advice = (*system.advice["works-again"], *rest)
+    elif outcome.state is State.UNDONE:
+        advice = system.advice["undone"] + advice
     elif outcome.state is State.REMOVED:
         advice = system.advice.get("removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):

@@ -173,6 +173,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If {still_stopped} is still down, start it with its old data."
       purpose: start-if-down
     - &health {text: Check that all nodes are healthy., command: etcdctl endpoint health --cluster}
+  undone:
+    - text: Somebody has already undone the change. Check that all nodes are healthy. Do the next steps only if the trouble goes on or returns.
+      command: etcdctl endpoint health --cluster
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
