@@ -37,8 +37,10 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     has_less_space = finding.kind == "no-space" and first.flag == "quota-backend-bytes" and not first.can_raise_a_limit
     stops = (first.node,) if has_less_space or _TLS_FLAG.search(first.flag) else ()
     text = sentences(check, _how_to_undo(first.node, [first] if has_less_space else changes) if stops else "")
+    command = ""
     if has_less_space and known.has_alarm():  # The next steps delete history, and nobody can undo that.
-        text = sentences(text, tr("Then run `etcdctl alarm disarm`. If writes succeed again, skip the next steps."))
+        text = sentences(text, tr("Then remove the alarm. If writes succeed again, skip the next steps."))
+        command = "etcdctl alarm disarm"  # not translated
     more = (tr("Also ask about this change: {change}", change=fill(it.text, it.values)) for it in rest)
     reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
     if finding.kind == "no-majority" and first.is_membership:  # Without a majority, nobody can undo this change.
@@ -48,7 +50,7 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     else:
         place = finding.first_place_for_a_restart() if stops else 0
     mentions = shown_values(first.text, first.values)
-    return finding.with_action(place, Action(text, reason=reason, stops=stops, mentions=mentions))
+    return finding.with_action(place, Action(text, command, reason, stops=stops, mentions=mentions))
 
 
 def _suspects(history: ClusterHistory, finding: Finding, changes: list[Change], main_us: int) -> list[Change]:

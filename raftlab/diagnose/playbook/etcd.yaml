@@ -434,7 +434,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member remove ID &&
         etcdctl member add NAME --peer-urls=PEER_URL
       risk: "Risk: until this node runs again, another failure can stop the cluster."
-    - text: Start this node with an empty directory and `--initial-cluster-state=existing`. Then run `etcdctl alarm disarm`.
+    - text: Start this node with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
+      command: etcdctl alarm disarm
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   no-space:
