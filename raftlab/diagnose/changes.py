@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from itertools import pairwise
+from math import inf
 from typing import Any, Final, NamedTuple
 
 from raftlab.core.etcd_flags import SHARED
@@ -16,6 +17,7 @@ from raftlab.language import tr
 
 _SAME_START: Final = SECOND // 10
 """etcd logs all settings of one start within this time."""
+_DEFAULT_BYTES: Final = {"quota-backend-bytes": 2 * 2**30, "max-request-bytes": 1.5 * 2**20}
 _TEXTS: Final[dict[str, Sentences]] = {
     "new-version": tr("{node} starts with etcd {new} instead of {old}."),
     "new-flag": (
@@ -81,8 +83,11 @@ class Change(NamedTuple):
     @property
     def can_raise_a_limit(self) -> bool:
         """Return whether a size limit, such as the quota, can be higher than before. "" and "0" mean the default."""
-        old, new = (float(it) if it.isdecimal() else 0 for it in (self.old, self.new))
-        return self.flag.endswith("-bytes") and not 0 < new < old
+        if not (default := _DEFAULT_BYTES.get(self.flag)):
+            return False
+        # A negative quota turns the limit off.
+        old, new = ((float(it or 0) or default) if it.isdecimal() or not it else inf for it in (self.old, self.new))
+        return new > old
 
     @property
     def is_membership(self) -> bool:
