@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import Final
 
 from msgspec.structs import replace
@@ -12,7 +11,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, loss_of_majority
 from raftlab.diagnose.changes import Change, changes_before, is_correction
 from raftlab.diagnose.evidence import Evidence
-from raftlab.diagnose.filling import fill, node_words
+from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action, kinds, kinds_with
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
@@ -24,8 +23,6 @@ _OTHERS_DOWN: Final = (
 )
 _CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
 """A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
-_NAME: Final = re.compile(r"(?a)[\w.+-]*[\w+]")
-"""Matches each word that can be the name of a node, without the full stop after it."""
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 
 
@@ -51,7 +48,7 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
     # If the case has found the wrong address, its own advice says how to undo this change.
     if not known.outcomes[last].works_again and not (last.addresses.new_address or last.has("other_refusal")):
-        finding = with_change_check(known, finding, changes, main_us)
+        finding = with_change_check(known, finding, changes, main_us, last.logged.error)
     # Every node logs a membership change, so the finding can already have this step from another file.
     events = {it.event for it in finding.steps}
     shown_us = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
@@ -98,8 +95,7 @@ def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep
 
 def _is_about_another_node(known: Evidence, change: Change, finding: Finding) -> bool:
     """Return whether the change is about a node with a log file that neither the finding nor its headline names."""
-    named = {*finding.nodes, *_NAME.findall(finding.headline)}
-    named |= {it for it in known.history.files if it.endswith("+") and node_words(it) in finding.headline}
+    named = {*finding.nodes, *finding.in_headline}
     # A node without a log file can be the node with the trouble, under a new ID.
     return bool(finding.nodes) and change.node in {*known.history.files} - named
 
@@ -155,15 +151,15 @@ def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     unnamed = [node for node in others if all(node not in it.mentions for it in main.do_first)]
     if advice := fill(tr("Also repair {nodes}. The advice for this is under “Also found”."), {"nodes": unnamed}):
         main = replace(main, do_first=(*main.do_first, Action(advice)))
-    return replace(main, headline=sentences(main.headline, fill(text, {"nodes": others})))
+    headline = sentences(main.headline, fill(text, {"nodes": others}))
+    return replace(main, headline=headline, in_headline=main.in_headline.union(others))
 
 
 def with_nodes_to_start(known: Evidence, main: Finding) -> Finding:
     """If the first action starts a node that the headline doesn't name, add that this node is down."""
     if not (known.shows_majority() or known.ending.too_many_down):
         return main
-    in_headline = {*_NAME.findall(main.headline)}
-    named = {*main.nodes, *in_headline}
+    named = {*main.nodes, *main.in_headline}
     down = [node for it in main.do_first[:1] for node in it.starts + it.repair_first if node in known.ending.down]
-    values = {"down": sorted({*down} - named), "has_node": bool(in_headline & known.voters)}
+    values = {"down": sorted({*down} - named), "has_node": bool(main.in_headline & known.voters)}
     return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -182,7 +181,7 @@ def _remarks(known: Evidence, findings: Sequence[Finding]) -> str:
 
 def _group_note(group: str, findings: Sequence[Finding]) -> str:
     """Return a sentence that names the Raft group, unless the main finding names this group or is about many groups."""
-    if findings and (findings[0].kind == "many-groups" or group in re.findall(r"(?a)[\w.:-]*\w", findings[0].headline)):
+    if findings and (findings[0].kind == "many-groups" or group in findings[0].in_headline):
         return ""
     return fill(tr('In this answer, "the cluster" means only one Raft group: {group}.'), {"group": group})
 

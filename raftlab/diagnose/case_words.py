@@ -11,7 +11,7 @@ from raftlab.diagnose.advice.choice import actions_for, for_all_nodes
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.evidence import Evidence
-from raftlab.diagnose.filling import fill, shown_keys
+from raftlab.diagnose.filling import fill, shown_keys, shown_values
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.names import Mark
@@ -96,6 +96,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
         steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, last_when=steps[-1].when,
         do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
         cases_us=tuple(pair for it in found for pair in it.cases_us),
+        in_headline=shown_values(kinds()[first.kind].together, values),
     )  # fmt: skip
 
 
@@ -124,6 +125,7 @@ def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) 
         actions, can_be_earlier=case.general.can_be_earlier or case.kind == "paused-voter",
         named_times=named_times, leaderless_us=leaderless_us, last_when=_last_when(known, case, values, steps),
         cases_us=tuple((it.start_us, it.end_us) for it in cases), is_small_delay=all(it.is_small_delay for it in cases),
+        in_headline=shown_values(kind.headline, values),
     )  # fmt: skip
 
 

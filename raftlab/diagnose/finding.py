@@ -39,6 +39,8 @@ class Finding(Struct, frozen=True):
     """The effect names these lengths of time without a leader."""
     last_when: str = ""
     """If the headline is about several nodes, this is when the last one gets the trouble, never before `main`."""
+    in_headline: frozenset[str] = frozenset()
+    """The headline shows these values, such as nodes or a Raft group."""
     named_times: tuple[str, ...] = ()
     """The effect names these times."""
     cases_us: tuple[tuple[int, int], ...] = ()

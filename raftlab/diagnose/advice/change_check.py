@@ -23,8 +23,11 @@ _MOST_SUSPECTS: Final = 3
 """The advice asks about at most this many changes, so that it stays short."""
 
 
-def with_change_check(known: Evidence, finding: Finding, changes: list[Change], main_us: int) -> Finding:
+def with_change_check(known: Evidence, finding: Finding, changes: list[Change], main_us: int, error: str) -> Finding:
     """If one of the changes could be the cause, add the advice to check it. `main_us` is the main step's time."""
+    new_files = (it.new for it in changes if it.is_new_flag and _TLS_FLAG.search(it.flag))
+    if finding.kind == "wrong-flags" and any(f" {it}:" in error for it in new_files):
+        return finding  # The logged error names the new file, so there is nothing to ask.
     suspects = [it for it in _suspects(known.history, finding, changes, main_us) if not is_undone(known.history, it)]
     if not suspects:
         return finding
@@ -61,10 +64,6 @@ def _suspects(history: ClusterHistory, finding: Finding, changes: list[Change], 
     kind = kinds()[finding.kind]
     nodes = finding.nodes or (() if kind.symptom else history.files)
     own = [it for it in changes if it.is_new_flag and it.node in nodes]
-    if finding.kind == "wrong-flags" and any(
-        _TLS_FLAG.search(it.flag) and f" {it.new}:" in finding.headline for it in own
-    ):
-        return []  # The error names the new file, so there is nothing to ask.
     recent = [it for it in own if _has_just_started(history, it.sign, main_us)]
     if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in kinds_with("explained"):
         return recent[:_MOST_SUSPECTS]
