@@ -88,6 +88,10 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
 def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep:
     """Return the step for a change. If the headline doesn't name the changed node, add a sentence of doubt."""
     text = fill(change.text, change.values)
+    urls = known.timeline.header.peer_urls
+    if change.is_membership and change.node not in known.history.files and (url := urls.get(change.node)):
+        values = {"node": change.node, "others": sorted(it for it in known.history.files if urls.get(it) == url)}
+        text = sentences(text, fill(tr("{node} has the same peer URL as {others}."), values))
     if _is_about_another_node(known, change, finding):
         text = sentences(text, tr("raftlab can't tell whether this change matters."))
     return known.step(text, change.sign, change.sign.at_us)
