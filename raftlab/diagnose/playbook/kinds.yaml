@@ -1018,7 +1018,8 @@ killed:
     ignored: "{ignored} still waits for a heartbeat, and ignores {node}'s vote request."
     new_leader: *leads
     election: "{election} hears nothing from a leader, and starts an election."
-    back: &returns ["{?added_again}{node} starts as a new node.", *restarts]
+    # Without an observer, the first step already shows the start.
+    back: [&as-new-node "{?added_again}{node} starts as a new node.", "{?observer}{node} restarts."]
 leaders-killed:  # Other kinds become this kind: see their `merges_into`.
   traits: [spares-the-node, series]
   headline: "At least {count} times in a row, the leader ended suddenly."
@@ -1065,7 +1066,7 @@ stopped:
     handover: "{node} tries to transfer its leadership to {handover.peer}."
     new_leader: *leads
     next_leader: "{next_leader} leads term {next_leader.term}."
-    back: *returns
+    back: [*as-new-node, *restarts]
 rolling-restart:  # Other kinds become this kind: see their `merges_into`.
   traits: [explained, restart, spares-the-node]
   headline:
