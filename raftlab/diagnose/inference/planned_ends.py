@@ -23,6 +23,7 @@ def without_effects_of_removals(signs: list[Sign]) -> list[Sign]:
     for start in starts:  # If a node learns of its removal after a start, this can't explain an end before the start.
         if start.node in gone_us and gone_us[start.node] <= start.at_us < removed_us[start.node]:
             gone_us[start.node] = start.at_us + 1
+    back_us = _returns_us(signs) if removed_us else {}
 
     def is_expected(sign: Sign) -> bool:
         node_is_gone, peer_is_gone = (sign.at_us >= gone_us.get(it, EVER) for it in (sign.node, sign.peer))
@@ -35,9 +36,19 @@ def without_effects_of_removals(signs: list[Sign]) -> list[Sign]:
             return sign.node.startswith(f"{sign.peer}+") and peer_is_gone
         if sign.name in ("connection-broke", "unreachable"):
             return node_is_gone or peer_is_gone
-        return sign.name in ("ended", "fatal", "error") and node_is_gone
+        return sign.name in ("ended", "fatal", "error") and node_is_gone and sign.at_us < back_us.get(sign.node, EVER)
 
     return [it for it in signs if not (removed_us and is_expected(it))]
+
+
+def _returns_us(signs: list[Sign]) -> dict[str, int]:
+    """Return when each removed node has a leader again after a new start, as it can after `--force-new-cluster`."""
+    found = {}
+    for node, removal in {it.node: it for it in signs if it.name in ("removed", "removed-still-running")}.items():
+        later = [it for it in signs if it.node == node and it.position > removal.position]
+        start_us = next((it.at_us for it in later if it.name == "started"), EVER)
+        found[node] = next((it.at_us for it in later if it.name in ("follows", "leads") and it.at_us > start_us), EVER)
+    return found
 
 
 def final_shutdown(signs: list[Sign]) -> Sign | None:
