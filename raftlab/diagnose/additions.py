@@ -123,9 +123,9 @@ def with_lost_majority(known: Evidence, finding: Finding) -> Finding:
     steps.append(known.step(fill(words["lost_majority"], {"node": sign.node}), sign, sign.at_us))
     for down in reversed(known.history.all("down", end_us=sign.at_us)):
         if (back := down.marks.get("back")) and finding.from_us - REPORT_DELAY <= back.at_us <= finding.to_us:
-            steps.append(known.step(fill(words["restarted"], {"restarted": back.node}), back, back.at_us))
+            steps.append(known.step(fill(words["nearby_restart"], {"nearby_restart": back.node}), back, back.at_us))
         elif down.is_signal and down.end_us >= sign.at_us:
-            steps.append(known.step(fill(words["stopped"], {"stopped": down.node}), down, down.at_us))
+            steps.append(known.step(fill(words["voter_signal"], {"voter_signal": down.node}), down, down.at_us))
     steps += (it for it in finding.steps if all(it.event != new.event for new in steps))
     return finding.with_steps(steps[:MOST_STEPS])
 

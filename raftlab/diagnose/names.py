@@ -34,13 +34,14 @@ Mark = Literal[
     "alone", "also_wakes", "before_also_wakes", "earlier", "other_error", "other_refusal",
     "later_restore", "works_again",
     # `conditions` adds the other marks. The steps in kinds.yaml say what each one means.
-    "added", "alive", "as_new", "asked", "asks", "before", "before_wakes", "brief", "broke", "connected", "copy_leads",
-    "corrected", "crash", "crashed", "defaults", "defragmented", "elected", "empty", "ended", "error", "expelled",
-    "failed", "failure", "fatal", "flags", "follows", "handover", "heard", "ignored", "joins", "jwt", "last_node",
-    "last_restored", "last_start", "last_step_down", "lasting", "late", "leader_again", "leads", "listens",
-    "long_timeout", "lookup", "meets", "mismatch", "new", "newer", "next_leader", "old", "old_leader", "old_side",
-    "older", "other", "own", "owner", "owner_panic", "panic", "plain", "promoted", "quiet",
-    "raised", "refusal", "refused", "removed", "restart", "restarted", "restored_too", "rival", "runs", "slow",
-    "snapshot", "starts_alone", "still_slow", "stopped", "timeout", "unblocked", "update", "wakes",
+    "added", "alive", "as_new", "before", "before_wakes", "brief", "broke", "connected", "copy_leads", "corrected",
+    "crash_in_pause", "defaults", "defragmented", "elected", "empty", "error", "expelled", "failed", "fatal",
+    "first_win", "flags", "follows", "handover", "heard", "high_revision", "ignored", "joins", "jwt", "last_node",
+    "last_restored", "last_start", "last_step_down", "lasting", "late", "leader_again", "leader_down", "leads",
+    "listens", "long_timeout", "lookup", "low_revision", "meets", "mismatch", "nearby_restart", "new_id_expected",
+    "next_leader", "old_leader", "old_side", "other", "own", "owner", "owner_panic", "panic", "plain", "promoted",
+    "quiet", "raised", "refusal", "removed", "restored_too", "rival", "runs", "second_win", "shut_out", "slow",
+    "snapshot", "start_in_alarm", "start_with_old_data", "starts_alone", "still_slow", "timeout", "unblocked", "update",
+    "vote_request", "voter_crash", "voter_signal", "wakes",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

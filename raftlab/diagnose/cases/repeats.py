@@ -39,11 +39,11 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             # The old leader still looks for a new one. The failed connection is a better hint than the timeouts.
             follows_soon = 0 <= case.start_us - main.end_us < SAME_TROUBLE
             return follows_soon and case.nodes == [main.first.node] and not main.has("new_leader")
-        case "log-behind", "unreachable" if main.marks.get("failure") in case.signs:
+        case "log-behind", "unreachable" if main.marks.get("failed") in case.signs:
             return not case.has("new_leader")
         case "new-voter-missing", "unreachable" if never_answered(case.history, case.node):
             return case.node in (*main.nodes, *main.membership.new_voter)
-        case "new-voter-missing", "stopped" if main.marks.get("stopped") is case.first:
+        case "new-voter-missing", "stopped" if main.marks.get("voter_signal") is case.first:
             return main.membership.all_signalled and stops_once
     is_included = case.kind == kinds()[main.kind].includes
     if is_included and _leader_misses_only(main, case):

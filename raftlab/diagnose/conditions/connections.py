@@ -151,7 +151,7 @@ def find_single_broken_link(case: Case) -> bool:
     case.end_us = max(case.end_us, case.marks.get("back", other).at_us)
     searches = (history.period("search", it, first.at_us) for it in case.nodes)
     if search := next(filter(None, searches), None):
-        case.marks["asks"], case.election.leaderless_us = search, search.end_us - search.at_us
+        case.marks["vote_request"], case.election.leaderless_us = search, search.end_us - search.at_us
     case.general.observer = _reaches_both(case, first.at_us)
     return bool(case.general.observer) and near[0].node == first.node  # Both ends report it, and the first one counts.
 
@@ -166,7 +166,7 @@ def _reaches_both(case: Case, at_us: int) -> str:
         return leader.node
     # A follower that ignores a vote request hears both the candidate and the leader.
     # If the leader also gets this request, the link still works in one direction.
-    asks = case.marks.get("asks")
+    asks = case.marks.get("vote_request")
     ignored = history.all("refused-lease", ANY_NODE, asks.at_us, at_us + REPORT_DELAY) if asks else []
     hearing = {it.node for it in ignored if it.peer in case.nodes}
     return min(hearing, default="") if hearing.isdisjoint(case.nodes) else ""

@@ -71,7 +71,7 @@ def add_lost_elections(case: Case) -> None:
     leader, new = history.leaders_around(sign)
     search = history.period("search", case.node, sign.at_us, ELECTION_TIME)
     case.marks = {"first": sign}
-    if search and case.mark("asks", search.marks.get("first_try")):
+    if search and case.mark("vote_request", search.marks.get("first_try")):
         case.start_us = search.at_us
         if case.mark("lost_majority", search.marks.get("lost_majority")):
             case.mark("elected", history.last("leads", sign.node, search.at_us - ELECTION_TIME, sign.at_us))
@@ -99,8 +99,8 @@ def add_earlier_trouble(case: Case) -> None:
     """Add that the leader could not reach the node, or that the node restarted or was slow before it asked."""
     history, sign = case.history, case.first
     case.mark("failed", history.first_about("unreachable", case.node, sign.at_us - JUST_BEFORE, sign.at_us, sign.node))
-    if asks := case.marks.get("asks"):
-        case.mark("restarted", history.last("started", case.node, asks.at_us - ELECTION_TIME, asks.at_us))
+    if asks := case.marks.get("vote_request"):
+        case.mark("nearby_restart", history.last("started", case.node, asks.at_us - ELECTION_TIME, asks.at_us))
         # A request that begins later can be slow only because the node has no leader.
         slow = history.all("slow-requests", case.node, asks.at_us - SLACK, sign.at_us)
         case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SLACK)), None))

@@ -59,7 +59,7 @@ def find_second_win_of_a_term(case: Case) -> bool:
         return False
     if not new.term or new.term != old.term or start is not history.last("started", node, end_us=new.at_us):
         return False
-    case.marks |= {"old": old, "new": new}
+    case.marks |= {"first_win": old, "second_win": new}
     case.lost_data.has_data = start.term == new.term
     broke = history.first("connection-broke", node, max(old.at_us, start.at_us - SAME_TROUBLE), start.at_us)
     case.start_us, case.end_us = (broke or start).at_us, new.at_us

@@ -105,10 +105,10 @@ def add_stops_of_old_voters(case: Case) -> None:
     case.membership.all_signalled = all(it and it.is_signal for it in downs)
     case.membership.stopped_first = all(it and it.at_us < case.marks["added"].at_us for it in downs)
     case.membership.only_stopped = all(it and it.is_signal and not it.is_back for it in downs)
-    case.mark("crashed", next((it for it in downs if it and it.is_crash), None))
+    case.mark("voter_crash", next((it for it in downs if it and it.is_crash), None))
     if stop := next((it for it in downs if it and it.is_signal), None):
-        case.mark("stopped", stop)
-        case.mark("restarted", stop.marks.get("back") if stop.end_us <= case.end_us else None)
+        case.mark("voter_signal", stop)
+        case.mark("nearby_restart", stop.marks.get("back") if stop.end_us <= case.end_us else None)
 
 
 def add_voter_that_never_ran(case: Case) -> None:
@@ -128,7 +128,7 @@ def add_voter_that_never_ran(case: Case) -> None:
     # Without the new voter, the other nodes could have replaced this leader.
     if leader and case.membership.silent_old_voters == [leader.node] and is_majority(set(old).difference(silent), old):
         down = history.period("down", leader.node, case.start_us)
-        if down and down.at_us > added.at_us and case.mark("ended", down):
+        if down and down.at_us > added.at_us and case.mark("leader_down", down):
             case.election.reached = len(set(case.voters).difference(silent))
 
 
@@ -149,7 +149,7 @@ def find_start_after_removal(case: Case) -> bool:
     start = case.history.last("started", case.node, case.last.at_us - _REFUSAL_TIME, case.last.at_us)
     if not start:
         return False
-    case.marks |= {"refused": case.last, "start": start}
+    case.marks |= {"shut_out": case.last, "start": start}
     # If somebody has added the node again, it can hear the leader, although its old ID is no longer a member.
     is_out = bool(case.history.first("wrong-id", case.node, start.at_us, case.end_us + SLACK))
     return is_out or not case.history.first("follows", case.node, start.at_us, case.end_us)
@@ -161,7 +161,7 @@ def find_new_id(case: Case) -> bool:
     asked = history.first("wrong-id", case.node, case.start_us - START_TIME, case.end_us + SLACK)
     if not asked or (asked.peer != case.node and asked.peer in history.files):
         return False
-    case.mark("asked", asked)
+    case.mark("new_id_expected", asked)
     case.mark("empty", history.last("wiped", case.node, case.start_us - START_TIME, case.end_us))
     # Look only after the next start, because the old process can still hear the leader for a moment.
     start = history.first("started", case.node, case.end_us)

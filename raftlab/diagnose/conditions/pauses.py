@@ -89,7 +89,7 @@ def find_waiting_vote_requests(case: Case) -> bool:
     if follows.at_us > first.at_us - SLACK:  # The requests have waited until the node started or got a connection.
         return False
     if search := history.period("search", first.peer, case.start_us):
-        case.marks["asks"], case.start_us = search, search.at_us
+        case.marks["vote_request"], case.start_us = search, search.at_us
     return not history.first("election", case.node, follows.at_us, first.at_us - MOMENT)
 
 
@@ -156,8 +156,8 @@ def find_timeouts_at_once(case: Case) -> bool:
 def add_end_of_pause(case: Case) -> None:
     """Extend the case until the node continues or crashes, or to the end of the run. raftlab has caused this pause."""
     end = case.history.end_of_pause(case.first)
-    case.mark("crash" if end and end.name == "ended" else "back", end)
+    case.mark("crash_in_pause" if end and end.name == "ended" else "back", end)
     case.end_us = end.at_us if end else case.history.end_us
     case.mark_new_leader(case.node)
-    if crash := case.marks.get("crash"):  # The pause doesn't explain an election after the crash.
+    if crash := case.marks.get("crash_in_pause"):  # The pause doesn't explain an election after the crash.
         case.marks = {name: it for name, it in case.marks.items() if it.position <= crash.position}

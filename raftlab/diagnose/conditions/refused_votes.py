@@ -60,7 +60,7 @@ def add_result_of_the_election(case: Case) -> None:
     case.election.callers = sorted({it.node for it in failures})
     case.election.all_reached = not failures
     if failures:
-        case.marks["failure"], case.connection.refused = failures[0], "refused" in failures[0].logged.error
+        case.marks["failed"], case.connection.refused = failures[0], "refused" in failures[0].logged.error
 
 
 def add_raised_terms(case: Case) -> None:

@@ -94,7 +94,7 @@ def find_too_few_restored(case: Case) -> bool:
     case.general.other_voters = [name for name in case.voters if name not in case.nodes]
     elections = case.history.all("election", case.nodes[0], case.start_us)
     are_too_few = len(case.nodes) <= len(case.general.other_voters)
-    return are_too_few and len(elections) >= OFTEN and case.mark("asks", elections[-1])
+    return are_too_few and len(elections) >= OFTEN and case.mark("vote_request", elections[-1])
 
 
 def find_different_revisions(case: Case) -> bool:
@@ -102,7 +102,11 @@ def find_different_revisions(case: Case) -> bool:
     history, starts_us = case.history, {it.node: it.at_us for it in case.signs}
     opened = (history.first("database-opened", it, at_us, at_us + _DATABASE_OPENS) for it, at_us in starts_us.items())
     found = {int(it.logged.revision): it for it in opened if it}
-    return len(found) > 1 and case.mark("older", found[min(found)]) and case.mark("newer", found[max(found)])
+    return (
+        len(found) > 1
+        and case.mark("low_revision", found[min(found)])
+        and case.mark("high_revision", found[max(found)])
+    )
 
 
 def find_node_with_old_data(case: Case) -> bool:
@@ -120,5 +124,5 @@ def find_node_with_old_data(case: Case) -> bool:
         # An empty or restored node starts in term 0 or 1.
         starts = history.all("started", old, before.at_us, sign.at_us)
         if old not in case.nodes and starts and all((it.term or 0) > 1 for it in starts):
-            return case.mark("old", starts[-1]) and case.mark("meets", sign)
+            return case.mark("start_with_old_data", starts[-1]) and case.mark("meets", sign)
     return False

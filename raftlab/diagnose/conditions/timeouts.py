@@ -51,7 +51,7 @@ def find_needless_elections(case: Case) -> bool:
     tries = sum(it.tries for it in searches)
     if len(ignored) < OFTEN or tries < OFTEN:
         return False
-    case.marks |= {"asks": searches[0], "ignored": ignored[0]}
+    case.marks |= {"vote_request": searches[0], "ignored": ignored[0]}
     case.election.tries, case.end_us = tries, searches[-1].end_us
     higher = history.about("higher-term", case.node, searches[0].at_us, case.end_us + SLACK)
     have_won = (it for it in higher if history.last("leads", it.node, end_us=it.at_us))
@@ -68,9 +68,9 @@ def find_elections_between_heartbeats(case: Case) -> bool:
     rounds = [(leads, asks) for leads in wins for asks in _early_searches(case, leads)]
     if not rounds:
         return False
-    case.marks["leads"], case.marks["asks"] = rounds[0]
+    case.marks["leads"], case.marks["vote_request"] = rounds[0]
     case.end_us = max(case.end_us, *(asks.end_us for _, asks in rounds))
-    case.mark("timeout", _short_timeout(case, case.marks["asks"]))
+    case.mark("timeout", _short_timeout(case, case.marks["vote_request"]))
     case.timeout.rounds = len(rounds) if len(rounds) > 1 else 0
     case.mark_new_leader(case.node)
     return True

@@ -443,7 +443,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?!back}{?restart}If you have raised the limit on all nodes, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
+    - {text: "{?!back}{?start_in_alarm}If you have raised the limit on all nodes, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
     - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save backup.db}
     - text: "{?!back}Look up the current revision."
       command: etcdctl endpoint status -w json

@@ -65,9 +65,9 @@ old-id:
     - "{?empty}{node} started without data, and used `--initial-cluster-state=new`. With this flag, etcd calculates the ID from the settings. The result was the old ID."
     - "The data directory of {node} still contained the old ID. The cluster refused this ID."
   steps:
-    asked: "{node} refuses a connection from a node that expects the new ID."
+    new_id_expected: "{node} refuses a connection from a node that expects the new ID."
     empty: "{node} starts without data, but with its old ID."
-    refused: "The cluster refuses {node}, and {node} stops itself."
+    shut_out: "The cluster refuses {node}, and {node} stops itself."
     stop: [*begins, "{?stop.seen}{node} stops."]
 wrong-id:
   traits: [mixes-ids, data-can-differ]
@@ -254,7 +254,7 @@ no-space:
     first: ["{first}'s database reaches its limit of {limit}. etcd then turns on an alarm.", "{owner}'s database reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
     back: *disarmed
     removed: *disarmed
-    restart: "{restart} restarts. A restart doesn't remove the alarm, even if the size limit is now higher."
+    start_in_alarm: "{start_in_alarm} restarts. A restart doesn't remove the alarm, even if the size limit is now higher."
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
@@ -501,7 +501,7 @@ removed-still-running:
   headline: "{node} was removed from the cluster, but somebody started it again."
   effect: ["{?works_again}{node} stops itself at {end}.", "{node} stops itself at {end}. With its old data, it can never join the cluster again."]
   steps:
-    refused: "The cluster refuses {node}, and {node} stops itself."
+    shut_out: "The cluster refuses {node}, and {node} stops itself."
     start: "{node} restarts with its old data."
     first: "{node} learns that it was removed."
     stop: *stops
@@ -722,18 +722,18 @@ short-timeout:
   when: [find_needless_elections]
   headline: "{node} started with an election timeout of only {setting}, and asked for votes at least {tries}."
   together: "{nodes} started with an election timeout of only {setting}, and asked for votes again and again."
-  effect: ["At {old_leader.time}, {node}'s higher term made leader {old_leader} step down.", "{node} first asks for votes at {asks.time}."]
+  effect: ["At {old_leader.time}, {node}'s higher term made leader {old_leader} step down.", "{node} first asks for votes at {vote_request.time}."]
   steps:
     first: ["{node} starts with an election timeout of {setting}. Before, the timeout was {old_timeout} ms.", "{node} starts with an election timeout of {setting}."]
     old_leader: "{old_leader} sees {node}'s higher term and steps down."
-    asks: "{node} asks for votes."
+    vote_request: "{node} asks for votes."
     ignored: "{ignored} sees no need for a new leader, so it ignores {node}'s request."
     stop: *stops
 rare-heartbeats:
   when: [find_elections_between_heartbeats]
-  headline: "Leader {node} was set to send a heartbeat only every {setting}, and {asks} started an election."
-  effect: ["Because of the long time between heartbeats, followers asked for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
-  steps: {asks: "{asks} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
+  headline: "Leader {node} was set to send a heartbeat only every {setting}, and {vote_request} started an election."
+  effect: ["Because of the long time between heartbeats, followers asked for votes at least {rounds} times. The first time was at {vote_request.time}.", "This election begins at {vote_request.time}."]
+  steps: {vote_request: "{vote_request} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   traits: [data-can-differ]
   until: unknown
@@ -743,10 +743,10 @@ term-won-twice:
   unless: [node, empty-majority]
   headline: &won-twice "A majority of the nodes repeated the election for an old term. These nodes probably lost their data or were restored."
   together: *won-twice
-  effect: "At {new.time}, {node} follows {new.peer}, the winner of this election. A node that keeps its data never returns to an older term. Perhaps the cluster has lost some of its old keys."
+  effect: "At {second_win.time}, {node} follows {second_win.peer}, the winner of this election. A node that keeps its data never returns to an older term. Perhaps the cluster has lost some of its old keys."
   steps:
-    new: "{new.peer} leads term {new.term}, after a second election for this term."
-    old: "{old.peer} leads term {old.term}."
+    second_win: "{second_win.peer} leads term {second_win.term}, after a second election for this term."
+    first_win: "{first_win.peer} leads term {first_win.term}."
     first: ["{?has_data}{node} restarts with its old data.", "{node} starts without its data."]
     stop: *stops
 wiped:
@@ -761,21 +761,21 @@ different-snapshots:
   sign: started
   about: cluster
   when: [find_restored_nodes, find_different_revisions, no_cluster_id_differs]
-  headline: "{older} and {newer} were restored from different snapshots, so their data differed."
+  headline: "{low_revision} and {high_revision} were restored from different snapshots, so their data differed."
   effect: "Raft doesn't repair this. The nodes can look healthy, although they give different values to clients."
   steps:
-    older: "{older} starts with revision {older.revision}."
-    newer: "{newer} starts with revision {newer.revision}."
+    low_revision: "{low_revision} starts with revision {low_revision.revision}."
+    high_revision: "{high_revision} starts with revision {high_revision.revision}."
 not-restored:
   traits: [data-can-differ]
   until: unknown
   sign: started
   about: cluster
   when: [find_restored_nodes, find_node_with_old_data]
-  headline: "{nodes} started from a restored snapshot, but {old} joined the cluster with its old data."
+  headline: "{nodes} started from a restored snapshot, but {start_with_old_data} joined the cluster with its old data."
   effect: "The cluster ID was still the same, so etcd accepted the node with the old data. Perhaps clients got different values from different nodes."
   steps:
-    old: "{old} restarts with its old data."
+    start_with_old_data: "{start_with_old_data} restarts with its old data."
     first: "{first} starts with the data of the snapshot."
     meets: "{meets} follows {meets.peer}."
 restored-too-few:
@@ -786,7 +786,7 @@ restored-too-few:
   when: [find_restored_nodes, no_leader_follows, find_too_few_restored, no_cluster_id_differs]
   headline: "{nodes} started from a restored snapshot, but could not form a majority without {other_voters}."
   effect: "The first start with restored data is at {time}. The restored cluster has {size} voters."
-  steps: {first: "{first} starts with the data of the snapshot.", asks: "{asks} asks for votes."}
+  steps: {first: "{first} starts with the data of the snapshot.", vote_request: "{vote_request} asks for votes."}
 restored:
   traits: [data-can-differ]
   unless: [different-snapshots, not-restored, restored-too-few]
@@ -914,8 +914,8 @@ pause:
   each: sign
   add: [add_end_of_pause]
   headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
-  effect: ["The pause lasted from {time} to {crash.time}.", "The pause lasted from {time} to {back.time}.", "The pause begins at {time}, and lasts until the trace ends."]
-  steps: {first: "{node} is paused.", back: "{node} continues.", crash: "{node} crashes.", <<: *takeover}
+  effect: ["The pause lasted from {time} to {crash_in_pause.time}.", "The pause lasted from {time} to {back.time}.", "The pause begins at {time}, and lasts until the trace ends."]
+  steps: {first: "{node} is paused.", back: "{node} continues.", crash_in_pause: "{node} crashes.", <<: *takeover}
 paused:
   traits: [pause, reads-old-requests]
   sign: heartbeat-late
@@ -1090,7 +1090,7 @@ broken-link:
   unless: [node]
   headline: "{nodes} could not reach each other."
   effect:
-    - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time. From {asks.time} on, {asks} had no leader for at least {leaderless}."
+    - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time. From {vote_request.time} on, {vote_request} had no leader for at least {leaderless}."
     - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time."
   steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} is connected to {node} again."}
 paused-follower:
@@ -1119,7 +1119,7 @@ paused-voter:
   effect: "{node} continues at {first.time}."
   steps:
     first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. If {node} had only been cut off, it would have asked for votes. So {node} was probably paused."
-    asks: "{asks} finds no majority."
+    vote_request: "{vote_request} finds no majority."
 paused-together:  # Other kinds become this kind: see their `merges_into`.
   traits: [unseen-pause]
   headline: "{nodes} were probably paused at the same time."
@@ -1183,12 +1183,12 @@ returning-node:
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
     first: ["{first} became the leader at {elected.time}. Now it sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
-    asks: ["{?asks.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
+    vote_request: ["{?vote_request.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow_begins: "A request on {node} takes {request}, and ends at {slow.time}. Perhaps {node} can't hear the leader, or is too busy."
     lost_majority: *gives-up
     new_leader: *leads
-    restarted: "{restarted} restarts."
+    nearby_restart: "{nearby_restart} restarts."
     failed: "{failed} can't reach {node}."
 cut:
   about: cluster
@@ -1289,11 +1289,11 @@ new-voter-missing:
   steps:
     added: "{new_voter} becomes a voter. From now on, it counts for the majority, even if it isn't running."
     lost_majority: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
-    stopped: "{stopped} gets a signal and begins to shut down."
-    restarted: "{restarted} restarts."
+    voter_signal: "{voter_signal} gets a signal and begins to shut down."
+    nearby_restart: "{nearby_restart} restarts."
     failed: *connection-fails
     back: *follows
-    crashed: "{?crashed.seen}{crashed.observer} loses contact with {crashed}. Probably {crashed}'s process has ended suddenly."
+    voter_crash: "{?voter_crash.seen}{voter_crash.observer} loses contact with {voter_crash}. Probably {voter_crash}'s process has ended suddenly."
 all-cut-off:
   symptom: true
   sign: search
@@ -1315,11 +1315,11 @@ no-majority:
   headline:
     - "{?lost_majority}Leader {node} lost its majority: {silent} didn't answer."
     - "{?lost_majority}{node} lost its majority and stepped down."
-    - "Somebody added voter {new_voter}, but it didn't answer. Then leader {ended} went down. That left {reached} of {size} voters: too few for a majority."
+    - "Somebody added voter {new_voter}, but it didn't answer. Then leader {leader_down} went down. That left {reached} of {size} voters: too few for a majority."
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: {lost_majority: *gives-up, ended: ["{?ended.is_crash}{?ended.seen}{ended.observer} loses contact with {ended}. Probably {ended}'s process has ended suddenly.", "{ended} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
+  steps: {lost_majority: *gives-up, leader_down: ["{?leader_down.is_crash}{?leader_down.seen}{leader_down.observer} loses contact with {leader_down}. Probably {leader_down}'s process has ended suddenly.", "{leader_down} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   traits: [failed-elections]
   sign: refused-log
@@ -1338,10 +1338,10 @@ log-behind:
   steps:
     first: "{first} refuses to vote for {node}, whose log is behind."
     raised: "{raised} sees {node}'s higher term, and moves to term {term}."
-    failure:
-      - "{?refused}{failure} can't reach {failure.peer}: this address refuses connections. This often means that the process isn't running."
-      - "{failure} can't reach {failure.peer}: `{failure.error}`."
-      - "{failure} can't reach {failure.peer}."
+    failed:
+      - "{?refused}{failed} can't reach {failed.peer}: this address refuses connections. This often means that the process isn't running."
+      - "{failed} can't reach {failed.peer}: `{failed.error}`."
+      - "{failed} can't reach {failed.peer}."
     last: "{last} refuses to vote for {node}, for the same reason."
     new_leader: *leads
 votes-refused:

@@ -246,8 +246,8 @@ class RepairFacts:
 
     @property
     def still_stopped(self) -> str:
-        """The node of the mark "stopped", if it is still down although the trouble is over."""
-        stop, outcome = self._case.marks.get("stopped"), self._known.outcomes[self._case]
+        """The node of the mark "voter_signal", if it is still down although the trouble is over."""
+        stop, outcome = self._case.marks.get("voter_signal"), self._known.outcomes[self._case]
         if not stop or stop.is_back or not outcome.works_again:
             return ""
         return stop.node if stop.node in self._known.ending.down else ""
