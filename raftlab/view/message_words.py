@@ -215,7 +215,7 @@ def _vote_answer(message: m.RequestVoteReply) -> str:
     if message.granted:
         return by_term(message.term, tr("I vote yes in term {term}"), tr("I vote yes"))
     return by_term(
-        message.term, tr("no, I do not vote for you. This answer has term {term}"), tr_as("message", "no vote")
+        message.term, tr("I vote no in term {term}"), tr_as("message", "no vote")
     )
 
 

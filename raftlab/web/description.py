@@ -23,7 +23,7 @@ _STATES: Final = {
     "last-leader": tr("{name} is the last known leader."),
     "old": tr("{name} is an old leader."),
     "learner": tr("{name} is not a voter."),
-    "unlisted": tr("{name} is a voter in its own list, but not in {leader}'s list."),
+    "unlisted": tr("{name} counts itself as a voter, but {leader} doesn't count it."),
     "crashed": tr("{name} is down."),  # Not "crashed": a real node also has this status after a clean stop.
     "paused": tr("{name} is paused."),
     "new": tr("{name} has not started."),

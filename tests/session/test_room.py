@@ -1470,7 +1470,7 @@ def test_a_description_says_whose_list_lacks_a_voter() -> None:
     assert player is not None
     shown = player.show.act(8).end
 
-    assert next(_row_in_words(shown.rows[2], shown)) == "n3 is a voter in its own list, but not in n2's list."
+    assert next(_row_in_words(shown.rows[2], shown)) == "n3 counts itself as a voter, but n2 doesn't count it."
 
 
 @pytest.mark.parametrize(("key", "words"), [("enter", "Answer first"), ("r", "There is no crashed node")])

@@ -160,8 +160,8 @@ def test_a_question_that_the_teacher_has_added_is_not_solved_for_the_learner() -
     ("step", "line"),
     [
         ("vote-code", "Save term and vote. Say yes."),
-        ("vote-code", "Its term > mine? Become a follower. My term = its term. Save my term."),
-        ("store-code", "Its term > mine? My term = its term. My vote = nobody. Save both."),
+        ("vote-code", "Its term > mine? Become a follower. Copy its term. Save my term."),
+        ("store-code", "Its term > mine? Copy its term. Clear my vote. Save both."),
         ("store-code", "Its term < mine? Say no, stop. Otherwise follow it and restart my timer."),
         ("store-code", "Save my log, then say: yes, up to the last entry that the message names."),
     ],

@@ -39,8 +39,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "When a node receives a message with a higher term, it usually adopts this term and becomes a follower. "
-            "For PreVotes, see the rule `grant_pre_vote`. For some vote requests, the rule `keep_to_leader` makes an "
-            "exception.\n"
+            "For PreVotes, see the rule `grant_pre_vote`. With the rule `keep_to_leader`, a node that still hears its "
+            "leader can ignore the term of a vote request.\n"
             "A real etcd also restarts its election timer when it adopts a higher term. The Raft paper doesn't ask for "
             "this."
         ),

@@ -13,7 +13,8 @@ MEMBERS: tuple[Rule, ...] = (
             "A node uses a new configuration as soon as it stores the entry that contains this configuration. If the "
             "node deletes this entry, it goes back to the previous configuration.\n"
             "With `config-on: apply`, as in etcd, the node uses the configuration only after applying the entry. "
-            "This method needs extra rules. For example, etcd saves its commit index on disk."
+            "This method needs extra rules. For example, etcd saves its commit index on disk. "
+            "So a restarted node knows which configuration it has applied."
         ),
         "Election Safety",
         (

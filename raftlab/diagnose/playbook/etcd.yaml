@@ -872,7 +872,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &pre-vote
       text: Turn on PreVote on all nodes.
       command: --pre-vote=true
-      reason: With PreVote, a slow or cut-off node can't disturb a working leader. Add this flag to each node's settings. The flag exists in etcd 3.4 and newer.
+      reason: With PreVote, a slow or cut-off node can't disturb a working leader. Add this flag to each node's settings. Each node then needs a restart. The flag exists in etcd 3.4 and newer.
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.

@@ -77,7 +77,7 @@ wrong-id:
   add: [add_damage_of_the_copy, add_start_of_the_copy, add_running_copy, add_unused_id, add_id_from_a_single_file]
   unless: [swapped, old-id]
   headline:
-    - "{?has_one_file}{first} had the ID {owner}, but another node expected {node} at the same address."
+    - "{?has_one_file}{first} ran with the ID {owner}. But it got messages that were meant for {node}."
     - "{?loaded_id}{?can_be_swapped}{node} started with {owner}'s ID, so it had {owner}'s data or a copy of it."
     - "{?loaded_id}{?owner_worked}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data. Then {owner} crashed."
     - "{?loaded_id}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data."
@@ -1119,7 +1119,7 @@ paused-voter:
   effect: "{node} continues at {first.time}."
   steps:
     first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. If {node} had only been cut off, it would have asked for votes. So {node} was probably paused."
-    vote_request: "{vote_request} finds no majority."
+    vote_request: "{vote_request} asks for votes, but gets too few."
 paused-together:  # Other kinds become this kind: see their `merges_into`.
   traits: [unseen-pause]
   headline: "{nodes} were probably paused at the same time."
@@ -1182,7 +1182,7 @@ returning-node:
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
-    first: ["{first} became the leader at {elected.time}. Now it sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
+    first: ["{first} sees {node}'s higher term ({term}) and steps down. It had led since {elected.time}.", "{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     vote_request: ["{?vote_request.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow_begins: "A request on {node} takes {request}, and ends at {slow.time}. Perhaps {node} can't hear the leader, or is too busy."

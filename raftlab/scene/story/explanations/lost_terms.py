@@ -135,7 +135,7 @@ def _former_voter(timeline: Timeline, beat: StepDown) -> str:
     """If a leader steps down because of a node that is a voter only in its own list, say so. Otherwise return ""."""
     cluster, leader, node = timeline.state(beat.position), beat.node, beat.sender
     if node and node in {*voters_of(config_of(cluster, node))} - {*voters_of(config_of(cluster, leader))}:
-        return tr("{node} is a voter in its own list, but not in {leader}'s list.", node=node, leader=leader)
+        return tr("{node} counts itself as a voter, but {leader} doesn't count it.", node=node, leader=leader)
     return ""
 
 
