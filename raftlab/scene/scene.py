@@ -36,6 +36,7 @@ class Scene(Struct, frozen=True):
         lit: The option of the `question` with this index is highlighted.
         is_revealed: If true, the answer to the `question` is visible.
         earlier_terms: This has the terms of the beats before the teacher's last action.
+        unplayed: A lesson doesn't play the beats with these numbers, so the progress bar has no marks for them.
         arrived: These messages have arrived. Their arrows stay, so a still picture shows them.
         fading: Each pair is a message that has just arrived, and its opacity.
     """
@@ -53,6 +54,7 @@ class Scene(Struct, frozen=True):
     lit: int | None = None
     is_revealed: bool = False
     earlier_terms: tuple[int, ...] = ()
+    unplayed: frozenset[int] = frozenset()
     shows_time: bool = True
     arrived: tuple[Flight, ...] = ()
     fading: tuple[tuple[Flight, float], ...] = ()
@@ -70,5 +72,11 @@ class Scene(Struct, frozen=True):
     @property
     def progress_terms(self) -> tuple[int, ...]:
         """Return the term of each mark in the progress bar. Omit a single mark, which would look like a full bar."""
-        terms = (*self.earlier_terms[-_MOST_EARLIER:], *self.terms)
+        played = (term for beat, term in enumerate(self.terms) if beat not in self.unplayed)
+        terms = (*self.earlier_terms[-_MOST_EARLIER:], *played)
         return terms if len(terms) > 1 else ()
+
+    @property
+    def progress_place(self) -> int:
+        """Return the index of the current beat in `progress_terms`."""
+        return len(self.earlier_terms[-_MOST_EARLIER:]) + len({*range(self.beat)} - self.unplayed)

@@ -63,6 +63,7 @@ class Show:
         self.timeline, self.beats = story.timeline, story.beats
         self.is_lecture, self.hidden = is_lecture, hidden
         self.terms = tuple(map(self._term, self.beats))
+        self.unplayed = frozenset[int]()  # See `Scene.unplayed`.
         self._story = story
         self._acts = BeatActs(story, is_lecture=is_lecture, hidden=hidden, cuts=cuts)
         self._movements: dict[int, Movement] = {}
@@ -255,6 +256,7 @@ class Show:
             change,
             flying=(*(Flying(it, STAYS_AT) for it in stopped), *movement.flying(moved_ms), *self.waiting),
             terms=(1,) * len(self.terms) if self._acts.hides_terms else self.terms,
+            unplayed=self.unplayed - {number},
             beat=number,
             at_us=self.clock_us(number) - self.timeline.time_of(0),
             question=beat.question,

@@ -920,7 +920,7 @@ def test_a_command_for_the_leader_gets_a_reply_if_there_is_no_leader() -> None:
 
 
 def test_an_entry_that_changes_only_the_learners_says_so() -> None:
-    show = at("joint-consensus", 5)
+    show = at("joint-consensus", 6)
     show.solve()
     show.finish()
 
@@ -1227,7 +1227,7 @@ def test_the_table_says_that_a_log_is_empty() -> None:
 
 
 def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> None:
-    show = at("joint-consensus", 10)
+    show = at("joint-consensus", 11)
     show.solve()
     story = show.players[0].show
 
@@ -1235,7 +1235,7 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
 
 
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
-    show = at("joint-consensus", 8)
+    show = at("joint-consensus", 9)
     before = show.players[0].scene().after
     show.solve()
     show.finish()
@@ -1302,7 +1302,7 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
 
 
 def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
-    next(results(show := at("reads", 9)))
+    next(results(show := at("reads", 10)))
 
     assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms"
 
@@ -1401,6 +1401,6 @@ def test_a_pre_vote_does_not_look_like_a_vote() -> None:
     assert [it.text for it in act.flights] == [it.label for it in act.end.arrows()] == ["pre-vote?"]
 
 
-@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 6, "244 ms left")])
+@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 7, "244 ms left")])
 def test_a_small_terminal_keeps_the_label_of_a_leader(name: str, step: int, label: str) -> None:
     assert label in small_picture(at(name, step).players[0].scene())

@@ -808,4 +808,17 @@ def test_after_a_verdict_the_progress_bar_promises_no_more_pictures() -> None:
 
     scene = show.players[0].scene()
     assert show.play.passed
-    assert len(scene.terms) == scene.beat + 1
+    assert scene.progress_terms[scene.progress_place + 1 :] == ()
+
+
+def test_at_the_learners_turn_the_progress_bar_promises_no_more_pictures() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("quorum-math"), Progress(), "stop-it"))
+    show.do(Partition((("n1", "n2", "n3"), ("n4", "n5"))))
+    show.finish()
+    show.do(Crash("n4"))
+    show.finish()
+
+    scene = show.players[0].scene()
+    assert show.learners_turn
+    assert len(scene.terms) > scene.beat + 1
+    assert scene.progress_terms[scene.progress_place + 1 :] == ()

@@ -123,18 +123,19 @@ class CellDrawing:
     def _beats(self, canvas: Canvas, scene: Scene) -> None:
         """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
         palette, y = self.palette, self.height - 1
+        terms, current = scene.progress_terms, scene.progress_place
         clock = tr("{seconds:.3f} s since the start", seconds=scene.at_us / 1e6) if scene.shows_time else ""
-        label = tr("picture {number} of {count}", number=scene.beat + 1, count=len(scene.terms))
+        label = tr("picture {number} of {count}", number=current + 1, count=len(terms))
         room = self.width - 2 * MARGIN - _CLOCK - _LABEL
-        width = max(1, min(_WIDEST_MARK, room // max(1, len(scene.terms)) - 1))
-        for place, term in enumerate(scene.terms):
+        width = max(1, min(_WIDEST_MARK, room // len(terms) - 1))
+        for place, term in enumerate(terms):
             letter, ink = "─", palette.faint
-            if place == scene.beat:
+            if place == current:
                 letter, ink = "█", palette.fills[hue(term)]
-            elif place < scene.beat:
+            elif place < current:
                 letter, ink = "━", palette.dim(_PAST).lines[hue(term)]
             canvas.text(MARGIN + place * (width + 1), y, letter * width, ink)
-        if (end := len(scene.terms) * (width + 1)) <= room:
+        if (end := len(terms) * (width + 1)) <= room:
             canvas.text(MARGIN + end + 1, y, label, palette.muted)
         canvas.text(self.width - MARGIN - cells(clock), y, clock, palette.muted)
 

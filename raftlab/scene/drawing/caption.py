@@ -46,7 +46,7 @@ def draw_caption(scene: Scene, theme: Theme) -> list[Shape]:
 def draw_progress(scene: Scene, theme: Theme) -> list[Shape]:
     """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
     found, count = list[Shape](), len(scene.progress_terms)
-    beat = count - len(scene.terms) + scene.beat  # The marks of the earlier beats come first.
+    beat = scene.progress_place
     for place, term in enumerate(scene.progress_terms):
         width = (TEXT_WIDTH - _CLOCK_ROOM - 8 * (count - 1)) / count
         x = MARGIN + place * (width + 8)

@@ -31,6 +31,7 @@ class Playlist(Struct):
     """
 
     is_ahead: bool = False
+    begun: list[ListedBeat] = []
     now: ListedBeat | None = None
     coming: list[ListedBeat] = []
     held_back: list[ListedBeat] | None = None
@@ -60,6 +61,15 @@ class Playlist(Struct):
                 self.coming.append(ListedBeat(beat.at_us, cluster, place))
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
         self.coming.sort()
+
+    def take_next(self) -> ListedBeat:
+        """Move the next beat from `coming` to `begun`, and return it."""
+        self.begun.append(self.coming.pop(0))
+        return self.begun[-1]
+
+    def unplayed(self, cluster: int, show: Show) -> frozenset[int]:
+        """Return the numbers of a cluster's beats that this playlist doesn't play."""
+        return frozenset(range(len(show.beats))) - {it.beat for it in self.begun + self.coming if it.cluster == cluster}
 
     def end_at(self, at_us: int) -> None:
         """Play all beats up to `at_us`, even those that were held back. Drop the later beats."""

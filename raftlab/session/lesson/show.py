@@ -44,15 +44,15 @@ class LessonShow:
 
     `missed` has an error message for each run that lacks the step's beats.
 
-    `_playlist` has the beats to play. Three methods make a new one:
+    `_playlist` has the beats to play. Four methods make a new one:
 
     - `rest` makes an empty playlist. The picture is still.
     - `_animate` shows the past. The clusters have already run, and the playlist says what happened.
     - `_follow` shows the future of a task. The learner can interrupt it, so it comes from copies of the clusters.
       The real clusters catch up after each beat.
+    - `wait` plays the remaining beats, if the animation `stops_early` so that the learner can act.
 
     After the last beat from `_follow`, the task has a verdict, or it is the `learners_turn`.
-    If the animation `stops_early` for this turn, `wait` plays the remaining beats.
 
     `paused` only stops the clock of the animation, whatever the playlist is.
     """
@@ -339,10 +339,12 @@ class LessonShow:
             self._catch_up()
             if self.play.verdict is not None:  # Show the beats up to the verdict, and drop the later beats.
                 playlist.end_at(self.play.session.now_us)
+        for cluster, it in enumerate(self.players):
+            it.show.unplayed = playlist.unplayed(cluster, it.show)
         if not playlist.coming:
             self._end()
             return
-        playlist.now = playlist.coming.pop(0)
+        playlist.now = playlist.take_next()
         player = self.players[self.front]
         player.go(playlist.now.beat)
         player.begin()
@@ -351,7 +353,7 @@ class LessonShow:
             # An author's beat for a moment belongs to both clusters. Show it in both, so that their clocks agree.
             beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]
             if beat.kind == twin.kind == "own" and beat.sentence == twin.sentence:
-                self.players[other.cluster].go(playlist.coming.pop(0).beat)
+                self.players[other.cluster].go(playlist.take_next().beat)
 
     def _shown_us(self) -> int:
         """Return the time of the last event that the picture shows."""
@@ -384,7 +386,6 @@ class LessonShow:
         for player in self.players:
             player.show.show_all_nodes(player.beat)
             player.finish()  # The line above can make the beat longer.
-            player.show.terms = player.show.terms[: player.beat + 1]  # The progress bar must end here, too.
         if self._playlist.is_ahead:
             still = self._still(self.play.session.lanes[self.front])
             if last_committed(still) > last_committed(self.players[self.front]):
