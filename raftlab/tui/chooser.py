@@ -123,9 +123,11 @@ class Chooser(Modal[str]):
         return [(), *((Piece(row),) for row in rows), *((Piece(row, "muted"),) for row in keys)]
 
     def _key_words(self) -> str:
+        if self._takes_text and not self._typed:
+            return tr("type your own · digit or enter: choose · esc: close")
         if not self._typed:
             return tr("type to search · digit or enter: choose · esc: close")
-        count, total = len(self._options), len(self._all)
+        count, total = sum(it in self._all for it in self._options), len(self._all)
         found = tr("{typed!r} matches {count} of {total}", typed=self._typed, count=count, total=total)
         return join([found, tr("backspace: delete a letter · esc: delete all")])
 

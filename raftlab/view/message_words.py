@@ -214,9 +214,7 @@ def _read_answer(message: m.ReadIndexReply) -> str:
 def _vote_answer(message: m.RequestVoteReply) -> str:
     if message.granted:
         return by_term(message.term, tr("I vote yes in term {term}"), tr("I vote yes"))
-    return by_term(
-        message.term, tr("I vote no in term {term}"), tr_as("message", "no vote")
-    )
+    return by_term(message.term, tr("I vote no in term {term}"), tr_as("message", "no vote"))
 
 
 def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
