@@ -702,7 +702,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
     [
         ("01-why-logs", "**applies** the entry", "## two-people"),
         ("02-quorum-math", "`x=2` sets the value of x to 2", "Both entries are committed"),
-        ("04-elections", "The candidate will get a ring", "## two-candidates"),
+        ("04-elections", "The candidate will get a bright border", "## two-candidates"),
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
@@ -1069,7 +1069,7 @@ def test_joint_consensus_labels_the_voters_of_each_list() -> None:
     assert [labels[it] for it in ("n1", "n3", "n5")] == ["old voter", "old and new", "new voter"]
 
 
-@pytest.mark.parametrize(("step", "label"), [(6, "lease: 244 ms left"), (8, "lease: 36 ms left")])
+@pytest.mark.parametrize(("step", "label"), [(7, "lease: 244 ms left"), (8, "lease: 36 ms left")])
 def test_a_leader_shows_the_rest_of_its_lease(step: int, label: str) -> None:
     assert [it.remark for it in at("reads", step).players[0].scene().after.rows] == [label, "", ""]
 
@@ -1302,7 +1302,7 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
 
 
 def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
-    next(results(show := at("reads", 10)))
+    next(results(show := at("reads", 9)))
 
     assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms"
 
@@ -1404,3 +1404,12 @@ def test_a_pre_vote_does_not_look_like_a_vote() -> None:
 @pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 7, "244 ms left")])
 def test_a_small_terminal_keeps_the_label_of_a_leader(name: str, step: int, label: str) -> None:
     assert label in small_picture(at(name, step).players[0].scene())
+
+
+def test_the_cross_of_a_broken_link_is_not_beside_a_third_node() -> None:
+    (lesson := at("partial-partitions", 3)).solve()
+    lesson.finish()
+
+    lines = CellDrawing(80, 12, DARK).draw(lesson.players[0].scene()).lines()
+
+    assert ["×" in it for it in lines if "n2 4" in it] == [False]

@@ -160,7 +160,9 @@ def paint_links(painting: Painting) -> bool:
             for x, y in (ends[one], ends[other]):
                 signs[turn, y] = _CORNERS[(DOWN if y == top else UP) | (RIGHT if x == last else LEFT)]
         else:
-            signs[turn, (top + bottom) // 2] = "×"
+            middle = (top + bottom) // 2  # Beside a third node, the cross would seem to belong to that node.
+            is_beside_node = middle != top and middle in painting.y.values() and (turn, bottom - 1) in lines
+            signs[turn, bottom - 1 if is_beside_node else middle] = "×"
             for target in (b for a, b in one_way if {a, b} == {one, other}):
                 signs[ends[target]] = ">" if ends[target][0] == last else "<"
     ink = painting.palette.muted if picture.working else painting.palette.bad

@@ -45,6 +45,7 @@ _DETAILS_FOR_TABLES: Final = (
     ("hears", with_broken_links),
     ("sessions", with_request_numbers),
     ("disks", with_unsaved_entries),
+    ("remembers", with_unsaved_entries),
 )
 
 
