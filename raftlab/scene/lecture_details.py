@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec.structs import replace
@@ -14,7 +13,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import messages_on_their_way, reached, runs
-from raftlab.scene.words import is_person
+from raftlab.scene.words import is_person, names_node
 from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
@@ -183,8 +182,8 @@ def _with_room_for_buyer(picture: Picture) -> Picture:
 
 def with_named_nodes(picture: Picture, beat: Beat) -> Picture:
     """Return the picture in which no node that the beat's caption names is pale."""
-    words = re.findall(r"\w+", f"{beat.sentence} {beat.reason}", re.ASCII)
-    return picture.with_each_row(lambda it: replace(it, is_dim=False) if it.name in words else it)
+    caption = f"{beat.sentence} {beat.reason}"
+    return picture.with_each_row(lambda it: replace(it, is_dim=False) if names_node(caption, it.name) else it)
 
 
 def with_answer(picture: Picture, beat: Read) -> Picture:

@@ -22,6 +22,15 @@ def list_or_count(names: Sequence[str], most: int = 3) -> str:
     return listed(names)
 
 
+def names_node(text: str, node: str) -> bool:
+    """Return whether the text has the node's whole name. So "n10" doesn't name n1.
+
+    This could be better, because a name such as "a" is also an English word.
+    """
+    # With `re.ASCII`, a Chinese character can stand directly beside the name.
+    return re.search(rf"(?<![\w-]){re.escape(node)}(?![\w-])", text, re.ASCII) is not None
+
+
 def tight(text: str) -> str:
     """Remove spaces between Chinese characters. They appear when a Chinese value fills a placeholder."""
     return re.sub(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u4e00-\u9fff])", "", text)

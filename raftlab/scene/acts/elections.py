@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -16,6 +15,7 @@ from raftlab.scene.acts.general import leader_bars
 from raftlab.scene.acts.messages import APART_MS, ROUND_TRIP_MS, SOON_US, answer_flights, is_back, look_of
 from raftlab.scene.picture import ASK, NEWER_LOG, NO, PRE_ASK, Bar
 from raftlab.scene.reach import config_of, confirmed_by, reached, runs
+from raftlab.scene.words import names_node
 from raftlab.view.quorum import counted_voters, majority, voters_of
 
 if TYPE_CHECKING:
@@ -111,8 +111,8 @@ def _with_newer_logs(director: Director, win: Beat) -> tuple[str, ...]:
 
 def _named_rivals(cluster: Cluster, beat: Beat) -> list[Node]:
     """Return the other candidates of this term that an author's reason names. People want to compare their votes."""
-    named = re.findall(r"[a-z]+\d+", beat.reason) if beat.wording.is_written else ()
-    others = (it for it in cluster.nodes.values() if it.name != beat.node and it.name in named)
+    reason = beat.reason if beat.wording.is_written else ""
+    others = (it for it in cluster.nodes.values() if it.name != beat.node and names_node(reason, it.name))
     return [it for it in others if it.role is CANDIDATE and it.current_term == beat.term]
 
 
