@@ -115,7 +115,7 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
     if action == "ask_for('set')":
         return set_label(play.step.parameters)
     if action == "do('solve')":
-        return "" if play.tries > 1 and screen.controls.is_open and not screen.show.is_playing else None
+        return "" if screen.controls.offers_solution else None
     if action == "tab":
         return "" if screen.pictures.are_two and screen.text.with_picture and not screen.beside else None
     if action.startswith("choice"):

@@ -102,9 +102,8 @@ async def test_the_error_for_a_timeout_uses_the_words_of_its_field() -> None:
         assert "Write the election timeout like 300ms-600ms" in shown
 
 
-async def test_after_two_wrong_answers_the_last_line_offers_the_solution() -> None:
+async def test_after_a_wrong_answer_the_last_line_offers_the_solution() -> None:
     async with showing(lambda: screen_at("quorum-math", 6), size=SMALL) as (app, pilot):
-        await pilot.press("4", "enter")
         assert "solution" not in words_in(app, "#keys")
 
         await pilot.press("5", "enter")

@@ -109,6 +109,12 @@ class LessonControls:
         return not play.passed or (play.step.is_task and (play.verdict is None or self.has_failed))
 
     @property
+    def offers_solution(self) -> bool:
+        """Return whether the screen offers the solution: after a wrong try, or if no hint is left."""
+        is_stuck = self.play.tries > 0 or not self.play.hints_left
+        return bool(self.play.step.solution) and is_stuck and self.is_open and not self.show.is_playing
+
+    @property
     def is_over(self) -> bool:
         """Return whether the learner has seen the end of the lesson."""
         return self.play.done and self.play.index + 1 == self.play.steps and not self.show.is_playing

@@ -208,13 +208,11 @@ class LessonPage(Page):
                 data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
                 data_leaves_reply=play.passed and controls.reply() is not None,
             )  # fmt: skip
-        is_stuck = play.tries > 0 or not play.hints_left
         is_second_try = play.passed and controls.is_open
-        needs_help = controls.is_open and not is_playing
         others = (
             ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, is_playing),
-            ("h", tr("Hint"), controls.hint, play.hints_left and needs_help),
-            ("s", tr("Solution"), controls.solve, play.step.solution and is_stuck and needs_help),
+            ("h", tr("Hint"), controls.hint, play.hints_left and controls.is_open and not is_playing),
+            ("s", tr("Solution"), controls.solve, controls.offers_solution),
             ("n", tr("next step"), controls.next, is_second_try and not is_playing),
             (
                 "t",
