@@ -84,36 +84,22 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     win = history.last("new-leader")
     voters = set(history.voters(win.node if win else ""))
     nodes = sorted({history.newest_name(it) for it in history.files} - history.gone())
-    stopped = [it for it in nodes if history.final_stop(it)]
-    searches = _failed_searches(history, [it for it in nodes if it not in stopped])
-    checks = (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term)
-    leader = win if win and not any(check(history, win) for check in checks) else None
-
-    # If a process has the ID of another node, the lines of both seem to come from one node.
-    wrong_ids = history.all("wrong-id")
-    writers = {it.node for it in wrong_ids}
-    mixed_up = writers.union(it.peer for it in wrong_ids) if writers.intersection(nodes) else set()
-    if all(comeback(history, it, wrong_ids[-1].at_us) for it in mixed_up):
-        mixed_up = set()  # Each of these nodes has restarted, and now works with its own ID.
-    down, doubtful_leader = stopped, ""
-    shares_lines = bool(mixed_up) and any(it.node == it.logged.owner for it in wrong_ids)
-    if shares_lines:  # The owner's stop can be the copy's stop.
-        down = sorted(set(stopped).difference(mixed_up).union(_stopped_copy(history)))
-    if leader and (leader.node in mixed_up or (shares_lines and len(writers) > 1)):
+    mix_up = _mix_up(history, nodes)
+    down = _down_nodes(history, nodes, mix_up)
+    leader, doubtful_leader = (win if win and _still_leads(history, win) else None), ""
+    if leader and mix_up.hides_majority_of(leader.node):
         doubtful_leader, leader = leader.node, None
 
+    running, unreached = voters.difference(down), unreached_voters(history, voters)
+    searches = _failed_searches(history, nodes)
     # One or two failed elections are normal, unless there is no leader and the candidate can reach too few voters.
-    unreached, running = unreached_voters(history, voters), voters.difference(down)
-    enough_answer = is_majority(running.difference(unreached), voters)
-    enough_follow = is_majority(running.difference(it.node for it in searches), voters)
-    is_hopeless = unreached and not (leader or enough_answer or enough_follow)
+    is_hopeless = not leader and _reach_too_few(searches, voters, running, unreached)
     searching = [it.node for it in searches if is_hopeless or it.tries >= OFTEN]
+    able_to_confirm = voters.difference(down, searching)
 
-    up = voters.difference(down, searching)
     # If the leader has no log file, searching nodes are the only news about it.
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
-    all_lost = history.is_etcd and len(nodes) > 1 and all(_has_lost_its_leader(history, it) for it in nodes)
     restored = {it.node for it in history.all("started") if it.restored}
     return Ending(
         leader="" if is_split else name,
@@ -128,12 +114,58 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         unreached=unreached,
         searching=searching,
         asking=[it.node for it in searches if history.end_us - it.end_us < SLACK],
-        all_lost=nodes if all_lost and not (down or is_split) else [],
-        cannot_commit=bool(voters) and not is_majority(up, voters),
+        all_lost=nodes if not (down or is_split) and _all_have_lost_their_leader(history, nodes) else [],
+        cannot_commit=bool(voters) and not is_majority(able_to_confirm, voters),
         too_many_down=bool(voters) and not is_majority(running, voters),
         all_restored=bool(voters) and voters <= restored,
-        support=support_of(history, leader, voters, up) if leader and not is_split else Support(),
+        support=support_of(history, leader, voters, able_to_confirm) if leader and not is_split else Support(),
     )
+
+
+class _MixUp(Struct, frozen=True):
+    """The nodes whose IDs are mixed up. If a process has another node's ID, both can seem to be one node."""
+
+    nodes: frozenset[str] = frozenset()
+    shares_lines: bool = False  # The lines of such a process appear under the name of the ID's owner.
+    has_several_ids: bool = False  # Several nodes log that they have an unexpected ID, as after a swap of their data.
+
+    def hides_majority_of(self, leader: str) -> bool:
+        """Return whether we can't tell if the leader still has a majority.
+
+        With several wrong IDs, this is so even if the leader's ID is right: we can't count its followers by name.
+        """
+        return leader in self.nodes or (self.shares_lines and self.has_several_ids)
+
+
+def _mix_up(history: ClusterHistory, nodes: list[str]) -> _MixUp:
+    """Return the mix-up of IDs that lasts until the end of the files. Without one, the result has no nodes."""
+    wrong_ids = history.all("wrong-id")
+    writers = frozenset(it.node for it in wrong_ids)
+    mixed_up = writers.union(it.peer for it in wrong_ids)
+    if writers.isdisjoint(nodes) or all(comeback(history, it, wrong_ids[-1].at_us) for it in mixed_up):
+        return _MixUp()
+    shares_lines = any(it.node == it.logged.owner for it in wrong_ids)
+    return _MixUp(mixed_up, shares_lines, has_several_ids=len(writers) > 1)
+
+
+def _down_nodes(history: ClusterHistory, nodes: list[str], mix_up: _MixUp) -> list[str]:
+    """Return the nodes that are down at the end of the files."""
+    down = {it for it in nodes if history.final_stop(it)}
+    if mix_up.shares_lines:  # The owner's stop can be the copy's stop.
+        down = down.difference(mix_up.nodes).union(_stopped_copy(history))
+    return sorted(down)
+
+
+def _reach_too_few(searches: list[Sign], voters: set[str], running: set[str], unreached: list[str]) -> bool:
+    """Return whether the searching nodes reach no majority, and the other running voters are no majority either."""
+    enough_answer = is_majority(running.difference(unreached), voters)
+    enough_follow = is_majority(running.difference(it.node for it in searches), voters)
+    return bool(unreached) and not (enough_answer or enough_follow)
+
+
+def _still_leads(history: ClusterHistory, win: Sign) -> bool:
+    """Return whether no later line shows that the winner of an election has stopped leading."""
+    return not any(check(history, win) for check in (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term))
 
 
 def _has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
@@ -156,6 +188,11 @@ def _has_left_its_term(history: ClusterHistory, leader: Sign) -> bool:
     return leader.term is not None and any(term > leader.term for term in terms)
 
 
+def _all_have_lost_their_leader(history: ClusterHistory, nodes: list[str]) -> bool:
+    """Return whether there are several etcd nodes, and each of them has lost its leader."""
+    return history.is_etcd and len(nodes) > 1 and all(_has_lost_its_leader(history, it) for it in nodes)
+
+
 def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
     """Return whether the node's last news about a leader is that it has lost this leader."""
     news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election"))
@@ -164,8 +201,9 @@ def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
 
 
 def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:
-    """Return the periods at the end of the files in which one of these nodes starts elections, but finds no leader."""
-    searches = (it for node in nodes if (it := history.period("search", node, history.end_us, ELECTION_TIME)))
+    """Return the periods at the end of the files in which a running node starts elections, but finds no leader."""
+    running = (it for it in nodes if not history.final_stop(it))
+    searches = (it for node in running if (it := history.period("search", node, history.end_us, ELECTION_TIME)))
     failed = (it for it in searches if it.tries and not it.is_back)
     return [it for it in failed if not history.first("follows", it.node, it.end_us + 1)]
 
