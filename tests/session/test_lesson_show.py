@@ -360,7 +360,8 @@ def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_ter
     show.do(Crash("n2"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
-    assert old.reason == "A new leader commits older entries only together with a new entry. Lesson 11 shows why."
+    lesson = f"Lesson {lesson_names().index('figure-8') + 1}"
+    assert old.reason == f"A new leader commits older entries only together with a new entry. {lesson} shows why."
     assert "n3 sends `y=3` and `y=4` to n1." in [it.sentence for it in show.players[0].show.beats]
 
 
