@@ -6,6 +6,7 @@ These look at the source, not at behaviour. A rule that stands here is a rule th
 from __future__ import annotations
 
 import ast
+import doctest
 import pkgutil
 import re
 import subprocess
@@ -201,6 +202,13 @@ def test_every_file_and_module_that_a_page_names_exists(page: Path) -> None:
 
     assert [relative(path) for path in [*links, *names, *modules] if not path.exists()] == []
     assert [name for name in dotted if pkgutil.resolve_name(f"raftlab.{name}") is None] == []
+
+
+def test_the_example_in_the_page_about_the_packages_prints_what_the_page_shows() -> None:
+    result = doctest.testfile(str(ROOT / "docs" / "architecture.md"), module_relative=False, encoding="utf-8")
+
+    assert result.attempted
+    assert not result.failed
 
 
 def test_the_page_about_the_packages_has_all_of_them() -> None:

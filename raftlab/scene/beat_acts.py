@@ -1,6 +1,11 @@
 """Make the finished act of each beat of a run.
 
-The package `acts` makes a plain act. Then a lesson or a lecture adds details, and hides what it hasn't explained yet.
+An act goes through four steps. Each step begins with the result of the step before it.
+
+1. `plain_act` gets the act from the package `acts`.
+2. `_detailed_act` adds the details of a lesson or a lecture.
+3. `_continuing_act` keeps the progress that the previous beat has already shown.
+4. `act` makes the last changes. For example, it hides what a lesson hasn't explained yet. Now the act is finished.
 """
 
 from __future__ import annotations
@@ -76,7 +81,7 @@ class BeatActs:
     def act(self, number: int) -> Act:
         """Return the finished act of a beat."""
         if number not in self._acts:
-            act, beat = self._whole_act(number), self._beats[number]
+            act, beat = self._continuing_act(number), self._beats[number]
             if beat.is_about("entry.more") and number and self._beats[number - 1].position == beat.position:
                 act = Act(act.end, act.end)  # The previous beat has already shown this commit.
             if self._lecture:
@@ -96,8 +101,8 @@ class BeatActs:
         """Return the act of a beat without the details of a lesson or a lecture."""
         return act_for(self.director, self._beats[number]) if self._order is None else self._order.stop(number).act
 
-    def _whole_act(self, number: int) -> Act:
-        """Return the act of a beat with its details, before anything is hidden."""
+    def _continuing_act(self, number: int) -> Act:
+        """Return the detailed act, with the progress that the previous beat has already shown."""
         # Two pictures that look the same must be equal, or the animation would wait for a change.
         act = self._detailed_act(number).changed(lambda it: replace(it, position=0))
         if self.director.stage.is_own_raft:  # A bug in a user's Raft can really make a term go down.
@@ -105,7 +110,7 @@ class BeatActs:
         if number and self._start_us(number) - self._beats[number - 1].at_us < SOON_US:
             # The previous beat may have shown a slightly later state. The picture must not jump back in time.
             is_hiding = self._hidden or self.hides_terms  # Then a finished act lacks the real terms and indices.
-            before = self._whole_act(number - 1) if is_hiding else self.act(number - 1)
+            before = self._continuing_act(number - 1) if is_hiding else self.act(number - 1)
             return act.changed(lambda it: _not_before(it, before.end, act.end))
         return act
 

@@ -1,4 +1,14 @@
-"""Define a beat: one important moment of a run, with one caption and one animation."""
+"""Define a beat: one important moment of a run, with one caption and one animation.
+
+The second line of a caption shows `Beat.reason`. `story.captions` fills it with the first of these texts that exists:
+
+1. a reason that the beat already has, such as an author's `why`
+2. `draft.sure_reason`
+3. `draft.reason`, unless it can be false in this run
+
+Other modules can change `Beat.reason` later. For beginners, `audience` prefers `wording.simple_reason`.
+If the reason must wait for the end of the motion, `Show` shows `wording.command_origin` until then.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +45,7 @@ class Draft(Struct, frozen=True):
 
     sentence: str = ""
     reason: str = ""  # This is the usual reason. It can assume that the nodes follow the rules of Raft.
-    sure_reason: str = ""  # This reason comes from the run itself, so it is true even if a rule is off. It comes first.
+    sure_reason: str = ""  # This reason comes from the run itself, so it is true even if a rule is off.
 
 
 LONGEST_SENTENCE: Final = 57
