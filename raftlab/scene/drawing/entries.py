@@ -71,15 +71,15 @@ def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, h
         used = _stripe_height(layout, height) - 4
         y, height = y + used / 2, height - used
     slope = height / 2 - 6
-    strike = [Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)]
-    if cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
-        ends = (x - 2, y + slope + 4, x + width + 2, y - slope - 4)
-        strike = [Path(f"{key} edge", 1, ends, theme.ground, 19), Path(f"{key} strike", 1, ends, theme.bad, 10)]
     shown = replace(cell, text=str(cell.term)) if layout.shows_only_terms else cell
     size = min(_TEXT_SIZE, height * 0.8)
-    hole = min(width - 28, width_of(shown.text, size, mono=True) + 8)  # The line stops at the text.
-    gap = Box(f"{key} gap", 1, x + (width - hole) / 2, y - slope, hole, 2 * slope, 0, fill)
-    return [box, *stripe, *strike, gap, *_cell_text(layout, key, shown, x, y, width, ink, size)]
+    ends = (x - 2, y + slope + 4, x + width + 2, y - slope - 4)
+    strike: list[Shape] = [Path(f"{key} strike", 1, ends, theme.bad, 5)]
+    if cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
+        hole = min(width - 28, width_of(shown.text, size, mono=True) + 8)  # Such a line must stop at the text.
+        gap = Box(f"{key} gap", 1, x + (width - hole) / 2, y - slope, hole, 2 * slope, 0, fill)
+        strike = [Path(f"{key} edge", 1, ends, theme.ground, 19), Path(f"{key} strike", 1, ends, theme.bad, 10), gap]
+    return [box, *stripe, *strike, *_cell_text(layout, key, shown, x, y, width, ink, size)]
 
 
 def _stripe_height(layout: Layout, height: float) -> float:

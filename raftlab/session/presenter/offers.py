@@ -26,8 +26,8 @@ _BUYERS: Final = ("Kim", "Mia", "Max", "Zoe", "Sam", "Amy", "Joe", "Liz", "Ben",
 
 
 def has_dashed_entry(scene: Scene) -> bool:
-    """Return whether the picture has an entry that waits for its commit."""
-    return any(it.state == "waiting" for row in scene.after.rows for it in row.log)
+    """Return whether the picture's leader has an entry that waits for its commit."""
+    return any(it.state == "waiting" for row in scene.after.rows if row.role == "leader" for it in row.log)
 
 
 class Offers:

@@ -104,7 +104,7 @@ def add_split_vote(walk: Walk, group: list[Election]) -> None:
     cause = _newer_logs(refusers, behind) if no else ""
     is_tie = len({weakest(it.config, it.yes) for it in group}) == 1
     if not is_tie:
-        add_loss(walk, max(group, key=lambda it: len(it.yes)), last_answer + 1, cause)
+        add_loss(walk, max(group, key=lambda it: len(it.yes)), last_answer, cause)
         return
     yes, total, title = weakest(first.config, first.yes)
     text = _SPLIT[title].format(yes=yes, total=total, need=majority(total))
