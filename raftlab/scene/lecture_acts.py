@@ -12,16 +12,16 @@ from raftlab.scene.details.checks import with_check, with_coming_check
 from raftlab.scene.details.links import with_late_votes
 from raftlab.scene.lecture_details import (
     next_to_time_out,
+    old_voters,
     racing_followers,
-    voter_groups,
     with_answer,
     with_buyers,
     with_buyers_of,
     with_crash_frame,
-    with_groups,
     with_named_nodes,
     with_terms_and_timers,
     with_timers,
+    with_used_lists,
     without_covered_groups,
 )
 from raftlab.scene.story.beat_families import Read
@@ -45,14 +45,14 @@ class LectureActs:
     - `finished`, if the rule must see the details that `beat_acts` adds after `detailed`, or must also hold for a real
       cluster. Example: a slow message stays on its way. Here, a picture no longer has its position in the trace.
 
-    With `shows_groups`, the nodes of a membership change get labels such as "in the old list".
+    With `shows_groups`, the nodes of a membership change get labels such as "uses old: n1 n2 n3".
     """
 
     def __init__(self, story: Story, *, shows_groups: bool) -> None:
         self._timeline, self._beats, self._authors_reasons = story.timeline, story.beats, authors_reasons(story)
         self.follows_action = story.start > 0  # Only a teacher's action, such as a crash, starts a story later.
         self._sales = sales_in(story.timeline)
-        self._groups = voter_groups(story.timeline) if shows_groups else {}
+        self._old_voters = old_voters(story.timeline) if shows_groups else ()
 
     def detailed(self, act: Act, number: int) -> Act:
         """Return the act of a simulated beat with the details that its states provide."""
@@ -63,6 +63,11 @@ class LectureActs:
         if beat.is_about("fault"):  # A frame must not show a crash before it happens.
             start = replace(start, frames=())
         end = self._fitted_to_beat(self._with_tickets(act.end, self._beats[number + 1 :]), beat)
+        if self._old_voters:
+            # When a leader steps down, the picture keeps its log for a later beat. So the leader keeps its list, too.
+            stored = start if beat.is_about("down.term") else end
+            start = with_used_lists(start, timeline.state(start.position), self._old_voters)
+            end = with_used_lists(end, timeline.state(stored.position), self._old_voters)
         act = with_late_votes(Act(start, end, act.flights), beat, timeline)
         if beat.is_about("message"):
             return with_check(act, beat, timeline)
@@ -81,7 +86,7 @@ class LectureActs:
             act = with_crash_frame(act)
         elif beat.is_about("entry.send"):  # A slow message that vanishes would look like a lost message.
             act = replace(act, flights=tuple(replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights))
-        return without_covered_groups(act) if self._groups else act
+        return without_covered_groups(act) if self._old_voters else act
 
     def _with_tickets(self, picture: Picture, coming: Sequence[Beat]) -> Picture:
         """Return the picture with its tickets and buyers. A buyer waits if one of the `coming` beats has the answer."""
@@ -108,7 +113,6 @@ class LectureActs:
             picture = replace(picture, waiting=())
         if beat.reason in self._authors_reasons:
             picture = with_named_nodes(picture, beat)
-        picture = replace(with_groups(picture, self._groups), groups=tuple(self._groups.items()))
         shown = beat.look.picture_of or beat
         if self._sales and isinstance(shown, Read):
             picture = with_answer(picture, shown)

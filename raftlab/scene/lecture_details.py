@@ -12,12 +12,12 @@ from raftlab.core.messages import AppendEntries
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import Client
-from raftlab.scene.reach import messages_on_their_way, reached, runs
+from raftlab.scene.reach import config_of, messages_on_their_way, reached, runs
 from raftlab.scene.words import is_person, names_node
 from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
+    from collections.abc import Collection, Sequence
 
     from raftlab.core.model import Cluster, Node
     from raftlab.scene.acts.director import Act, Flight
@@ -130,20 +130,31 @@ def entries_on_their_way(picture: Picture, cluster: Cluster) -> list[Flight]:
     return [*found.values()]
 
 
-def voter_groups(timeline: Timeline) -> dict[str, str]:
-    """Return a label for each voter of the run's first membership change, such as "in the old list"."""
+def old_voters(timeline: Timeline) -> Collection[str]:
+    """Return the voters before the run's first membership change. Without such a change, return no voters."""
     for position in timeline.postings("CommandGiven"):
         event = timeline.event(position)
         if isinstance(event, CommandGiven) and isinstance(event.command, ChangeMembers):
-            old, new = voters_of(configuration(timeline.state(position))), event.command.voters
-            labels = dict.fromkeys(old, tr("in the old list")) | dict.fromkeys(new, tr("in the new list"))
-            return labels | {name: tr("in both lists") for name in old if name in new}
-    return {}
+            return voters_of(configuration(timeline.state(position)))
+    return ()
 
 
-def with_groups(picture: Picture, groups: Mapping[str, str]) -> Picture:
-    """Return the picture with the labels from `voter_groups`."""
-    return picture.with_each_row(lambda it: replace(it, group=groups.get(it.name, "")))
+def with_used_lists(picture: Picture, cluster: Cluster, old: Collection[str]) -> Picture:
+    """Label each node with the list of voters that it uses. No node is dashed, because these lists can disagree."""
+
+    def label(name: str) -> str:
+        config = config_of(cluster, name)
+        if config.outgoing:
+            return tr("uses old+new")
+        text = tr("uses old: {voters}") if set(config.voters) == set(old) else tr("uses new: {voters}")
+        return text.format(voters=" ".join(config.voters))
+
+    picture = picture.with_each_row(lambda it: replace(it, group=label(it.name), is_learner=False))
+    return replace(picture, groups=tuple((it.name, it.group) for it in picture.rows))
+
+
+def _without_groups(picture: Picture, names: Collection[str]) -> Picture:
+    return picture.with_each_row(lambda it: replace(it, group="") if it.name in names else it)
 
 
 def without_covered_groups(act: Act) -> Act:
@@ -152,10 +163,9 @@ def without_covered_groups(act: Act) -> Act:
     places = [place for place, row in enumerate(act.start.rows) if row.name in ends]
     if not places:
         return act
-    crossed = act.start.rows[places[0] : places[-1] + 1]
-    groups = {row.name: row.group for row in act.start.rows if row not in crossed}
-    end = with_groups(act.end, groups) if any(it.stays for it in act.flights) else act.end
-    return replace(act, start=with_groups(act.start, groups), end=end)
+    crossed = [row.name for row in act.start.rows[places[0] : places[-1] + 1]]
+    end = _without_groups(act.end, crossed) if any(it.stays for it in act.flights) else act.end
+    return replace(act, start=_without_groups(act.start, crossed), end=end)
 
 
 def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold: Sequence[Sale]) -> Picture:

@@ -11,12 +11,14 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.content import data_path
+from raftlab.core.scenario import StoryLine
 from raftlab.scene.acts.director import Act
 from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.shapes import Box, Shape, Text
 from raftlab.scene.show import Show
+from raftlab.scene.story import recite
 from raftlab.scene.tickets import draw_tickets, ticket_labels
 from raftlab.session.parts import lecture_parts, scenario_part
 from tests.scene.test_drawing import box
@@ -25,6 +27,13 @@ from tests.scene.test_drawing import box
 @cache
 def scene(number: int) -> Show:
     return lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[number - 1].begin().show
+
+
+@cache
+def real_term_8() -> Show:
+    """Return two steps of the election that follows scene 10: two candidates ask, and n2 wins."""
+    lines = (StoryLine(at_us=9_711_000, say="n2 and n3 ask."), StoryLine("elect.win", why="n3 is still a candidate."))
+    return Show(recite(scene(10).timeline, lines), is_lecture=True)
 
 
 def steps(show: Show, kind: str) -> list[int]:
@@ -292,7 +301,7 @@ def test_the_hall_sees_who_elects_n5_and_how_both_entries_of_figure_8_begin() ->
 
 
 def test_the_winner_of_a_real_election_keeps_the_label_of_its_log() -> None:
-    assert all(row.last for row in scene(10).act(steps(scene(10), "elect.win")[-1]).end.rows)
+    assert all(row.last for row in real_term_8().act(1).end.rows)
 
 
 @pytest.mark.parametrize(("number", "nodes"), [(6, ["n1", "n2"]), (8, ["n2", "n3"]), (9, ["n5"])])
@@ -401,14 +410,15 @@ def test_the_live_scene_shows_a_sale_after_the_recovery() -> None:
 
 
 @pytest.mark.parametrize("number", [11, 12])
-def test_a_voters_label_never_vanishes(number: int) -> None:
-    old, new = "in the old list", "in the new list"
-    groups = {"n1": old, "n2": old, "n3": "in both lists", "n4": new, "n5": new}
+def test_each_node_names_the_last_list_in_its_log_and_is_not_dashed(number: int) -> None:
+    labels = {"old+new": "uses old+new", "new": "uses new: n3 n4 n5"}
     for act in map(scene(number).act, range(len(scene(number).beats))):
         for picture in (act.start, act.end):
             shapes = Drawing(DARK).painting(picture).shapes()
             for row in picture.rows:
-                assert " ".join(it.text for it in shapes if it.key.startswith(f"{row.name} group")) == groups[row.name]
+                used = ["uses old: n1 n2 n3", *(labels[it.text] for it in row.log if it.text in labels)][-1]
+                assert " ".join(it.text for it in shapes if it.key.startswith(f"{row.name} group")) == used
+                assert not row.is_learner
 
 
 def drawn(show: Show, step: int) -> dict[str, Shape]:
@@ -569,7 +579,7 @@ def test_a_bar_counts_the_new_voters_when_their_list_is_committed() -> None:
 
 
 def test_the_hall_sees_both_candidates_of_the_real_term_8() -> None:
-    end = scene(10).act(steps(scene(10), "elect.win")[-1] - 1).end
+    end = real_term_8().act(0).end
     assert [(bar.node, bar.term) for bar in end.bars] == [("n2", 8), ("n3", 8)]
 
 
@@ -685,7 +695,7 @@ def test_the_real_database_shows_lines_of_its_log_files() -> None:
 
 
 def test_the_candidate_that_a_caption_names_keeps_its_place_and_its_bar() -> None:
-    end = scene(10).act(step_with("still a candidate", scene(10))).end
+    end = real_term_8().act(1).end
     assert (end.row("n3").role, end.row("n3").is_dim) == ("candidate", False)
     assert [bar.counted for bar in end.bars] == [("n2", "n1"), ("n3",)]
 
@@ -773,7 +783,7 @@ def test_tickets_without_an_answer_show_that_one_seat_is_sold_twice() -> None:
 
 
 def test_two_bars_in_neighbouring_rows_share_one_title() -> None:
-    shapes = frame_at_end(scene(10), step_with("both start an election", scene(10)))
+    shapes = frame_at_end(real_term_8(), 0)
     assert [key for key in shapes if key.endswith(" title")] == ["bar n2 0 title"]
 
 

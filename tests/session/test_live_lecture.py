@@ -742,7 +742,7 @@ def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_l
     press(it, "1", "c")
     show = it.player.show
 
-    assert [show.act(step).end.row("n2").is_learner for step in range(2, 7)] == [False, False, True, True, False]
+    assert not any(show.act(step).end.row("n2").is_learner for step in range(2, 7))
     assert [show.beats[step].reason for step in (2, 4, 7)] == [
         "n2 needs majorities of the old and the new voters. n3, n4 and n5 use another list.",
         "Nobody has won term 3. n3 needs a majority of n3, n4 and n5. n2 uses another list.",
@@ -1454,3 +1454,27 @@ def test_a_candidate_cannot_win_a_term_after_the_students_saw_it_lose() -> None:
 def test_after_an_early_repair_the_captions_explain_the_second_entry_and_the_election() -> None:
     assert after(12, 2, "x >").sentence == '"old+new" is committed. So n3 adds the entry "new".'
     assert after(12, 2, "x > > >").reason.startswith("n1 never got the entry that removes it.")
+
+
+def test_a_dashed_entry_that_the_leader_lacks_gets_no_caption_about_older_entries() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"2c3cn4cnnnnnnn1c5c2r3r4r")
+    it.player.go(99)
+
+    assert scene_of(it).sentence.startswith("n3 leads.")
+    assert "older entries" not in scene_of(it).reason
+
+
+def test_a_lost_election_does_not_show_the_candidate_of_the_next_term() -> None:
+    it = at_first("promise", "client.ask")
+    press(it, *"1c5c")
+    it.player.go([beat.kind for beat in it.player.show.beats].index("elect.lost"))
+
+    assert max(row.term for row in scene_of(it).after.rows) == 2
+
+
+def test_no_box_covers_the_line_through_a_deleted_entry() -> None:
+    frame = LectureDrawing(DARK).frame(at_first("two-leaders", "log.drop").view())
+    keys = [it.key for it in (*frame.still, *frame.moving)]
+
+    assert [above.split()[-1] for below, above in pairwise(keys) if below.endswith("strike")] == ["text", "text"]
