@@ -101,8 +101,8 @@ def run_command(
                             scratch=scratch,
                         )
                     ) from None
-        if folder and not stop_code:
-            write_results(runs, folder)
+        if folder:
+            write_results(runs, folder, was_stopped=bool(stop_code))
     if len(runs) < total and not stop_code:
         text = tr("raftlab stopped after {count} of {total} runs, because no finished run has a readable recording.")
         say(text.format(count=len(runs), total=total), err=True)
@@ -141,9 +141,9 @@ def _reserved(folder: Path, scratch: str) -> Iterator[None]:
             raise RaftlabError(text.format(folder=folder, scratch=other))
         if any(folder.iterdir()):
             raise RaftlabError(tr("{folder} is not empty. Name a new folder with -o", folder=folder))
-        with mark.open("xb") as file:
-            file.write(os.fsencode(scratch))
+        mark.touch(exist_ok=False)
     try:
+        mark.write_bytes(os.fsencode(scratch))
         yield
     finally:
         mark.unlink(missing_ok=True)

@@ -28,6 +28,9 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
     pool = futures.ProcessPoolExecutor(jobs, initializer=_start_worker)
     try:
         return list(pool.map(function, tasks))
+    except futures.BrokenExecutor:
+        text = tr("one of raftlab's processes was killed, perhaps because the memory was full. Try again with `-j 1`")
+        raise RaftlabError(text) from None
     finally:
         pool.shutdown(cancel_futures=True)
 
@@ -49,11 +52,8 @@ def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
     runs = {it.test: it for it in on_all_cores(_read, [it for each in files.values() for it in each], jobs)}
     if not any(map(Path.is_dir, places.values())) and (cluster := _one_cluster(paths[0], list(runs.values()))):
         return {paths[0]: cluster}
-    students = {name: [runs[it] for it in each] for name, each in files.items()}
-    return {
-        name: _one_cluster(name, each) or with_results(places[name], each) or [Run(name)]
-        for name, each in students.items()
-    }
+    students = {name: with_results(places[name], [runs[it] for it in each]) for name, each in files.items()}
+    return {name: _one_cluster(name, each) or each or [Run(name)] for name, each in students.items()}
 
 
 def _recordings(place: Path) -> list[str]:
@@ -68,4 +68,6 @@ def _read(file: str) -> Run:
 
 def _one_cluster(name: str, runs: list[Run]) -> list[Run]:
     """If there is one file for each node, return one run for all files. Otherwise return an empty list."""
+    if any(it.result or it.is_placeholder for it in runs):
+        return []  # These files come from separate runs of tests.
     return [Run(name).read(*(it.test for it in runs))] if is_one_cluster([it.answer for it in runs]) else []

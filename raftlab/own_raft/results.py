@@ -18,11 +18,13 @@ from raftlab.own_raft.runs import RECORDING, RESULTS, RUNNING, Run
 _UNREADABLE: Final = tr("raftlab can't read {path}. Run the tests again.")
 
 
-def write_results(runs: list[Run], folder: Path) -> None:
+def write_results(runs: list[Run], folder: Path, *, was_stopped: bool = False) -> None:
     """Write the list of runs. If a run's recording is kept, leave out its answer, which can be computed again."""
     listed = [
         replace(it, answer=None, stem=Path(it.stem).name) if it.went_wrong else replace(it, stem="") for it in runs
     ]
+    if was_stopped:
+        listed.append(Run(RESULTS, error=tr("This check was stopped early. Run the tests again.")))
     with whole_file(folder / RESULTS) as file:
         file.write(json.dumps(msgspec.to_builtins(listed), ensure_ascii=False).encode(errors="replace"))
 
@@ -33,7 +35,9 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
     for path in sorted(place.rglob(RESULTS)):
         try:
             listed = msgspec.json.decode(read_saved_file(path), type=list[Run])
-            if any(it.result not in ("passed", "failed", "timeout", "skipped") for it in listed):
+            if any(
+                it.result not in ("passed", "failed", "timeout", "skipped") and not it.is_placeholder for it in listed
+            ):
                 raise ValueError
         except (OSError, ValueError, *JSON_ERRORS):
             listed = [Run(str(path), error=_UNREADABLE.format(path=path))]

@@ -12,6 +12,8 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.core.errors import RaftlabError
+from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.suites import find_tests, why_not_together
 from tests.cli.test_adapter import PROGRAMS
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, STORED, UNREST, recording
@@ -459,3 +461,48 @@ def test_gradescope_gets_results_after_any_error(words: str, monkeypatch) -> Non
 
     assert ran.exit_code
     assert json.loads(Path("r").read_text())["output"]
+
+
+def score() -> int:
+    return json.loads(Path("r").read_text())["score"]
+
+
+def test_a_stopped_check_writes_no_grade_but_remembers_its_failed_tests(monkeypatch) -> None:
+    def stop_after_one_run(runs, total):
+        if runs:
+            raise KeyboardInterrupt
+
+    record("good", "S1")
+    monkeypatch.setattr("raftlab.cli.check_tests._progress", stop_after_one_run)
+    raftlab("check -j1 -n2 -o ada --gradescope r -- sh -c", "cp good $RAFTLAB; false")
+    assert not Path("r").exists()
+
+    raftlab("check ada --gradescope r")
+
+    assert (score(), "was stopped" in Path("r").read_text()) == (0, True)
+
+
+def test_the_recordings_of_two_failed_tests_are_not_one_cluster() -> None:
+    for node in "ab":
+        Path(node).write_text(
+            json.dumps(
+                {"node": node, "term": 0, "role": "follower", "vote": None, "commit": 0, "last": 0, "t": START_S}
+            )
+            + "\n"
+        )
+    raftlab("check -j1 -o ada --test a --test b -- sh -c", "cp {} $RAFTLAB; false")
+
+    raftlab("check ada --gradescope r")
+
+    assert score() == 0
+
+
+def test_a_test_earns_no_point_if_its_second_run_fails() -> None:
+    raftlab("check -j1 -n2 --gradescope r -- mkdir once")
+
+    assert score() == 0
+
+
+def test_a_killed_worker_gets_advice() -> None:
+    with pytest.raises(RaftlabError, match="-j 1"):
+        on_all_cores(os._exit, [1, 1], 2)
