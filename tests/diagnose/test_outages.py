@@ -97,7 +97,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("clone-35", "Check that n2 is running"),
         ("forcenew-35", "n1 and n2 stopped"),
         ("forcerest-35", "n2 and n3 stopped: another node told them"),
-        ("../etcd/part_leader3-zap", "higher term (6) and steps down.  (n3.log:183)"),
+        ("../etcd/part_leader3-zap", "higher term (6) and steps down. It had led since"),
         ("latency-35", "2. Measure the network"),
         ("briefleaders-34", "Do this first: Measure the network"),
         ("briefleaders-35", "n3 gets n1's answer at least 1.5 s after the request."),
