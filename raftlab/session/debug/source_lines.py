@@ -8,6 +8,7 @@ from itertools import chain, islice
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
+from raftlab.core.login_tokens import without_tokens
 from raftlab.files import check_readable
 from raftlab.language import tr
 
@@ -92,4 +93,4 @@ def _lines(path: str, size: int, block: int) -> dict[int, bytes]:
     from raftlab.importers.source import Source
 
     first = min(block * _LINES_AT_ONCE, _MOST_LINES)
-    return dict(islice(Source(path).lines(), first, first + _LINES_AT_ONCE))
+    return {number: without_tokens(it) for number, it in islice(Source(path).lines(), first, first + _LINES_AT_ONCE)}

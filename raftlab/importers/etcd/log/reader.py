@@ -8,6 +8,7 @@ from __future__ import annotations
 from time import time_ns
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.login_tokens import without_tokens
 from raftlab.importers.etcd.log import text, zap
 from raftlab.importers.etcd.log.envelopes import (
     DEPTH,
@@ -82,7 +83,7 @@ class _Reader:
             if is_unimportant(line) or can_skip(line):
                 others += 1
                 continue
-            reason = self._take(number, line)
+            reason = self._take(number, without_tokens(line))
             if reason is not None:
                 skipped[reason] = skipped.get(reason, 0) + 1
         skipped[NOT_RAFT] += others
