@@ -51,8 +51,8 @@ def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
     loss = max(losses, key=lambda it: it.to_us - it.from_us, default=None)
     if not loss or findings[0].leaderless_us or known.ending.cannot_commit:
         return ""
-    text = tr("From {time} on, nobody could write for at least {length}, because too few nodes were running.")
-    return fill(text, {"time": known.time(loss.from_us), "length": known.span(loss.to_us - loss.from_us)})
+    text = tr("From {time} until at least {end}, nobody could write, because too few nodes were running.")
+    return fill(text, {"time": known.time(loss.from_us), "end": known.time(loss.to_us)})
 
 
 def _gaps_to_report(history: ClusterHistory, main: Finding, all_periods: list[Period]) -> list[Period]:
@@ -104,7 +104,7 @@ def _for_one_gap(history: ClusterHistory, main: Finding, all_periods: list[Perio
     last_leader = [it for it in all_periods if it.kind == "leads"][-1:]
     is_over = any((it.to_us if gap.is_stall else it.from_us) >= gap.to_us for it in last_leader)
     if gap.to_us >= history.end_us and not is_over:
-        return tr("From {time} on, the files show no leader for about {length}.")
+        return tr("From {time} on, the files show no leader for about {length}, and none after that.")
     if gap.is_stall:
         return tr("Nobody could write for about {length}, from {time} to {end}.")
     if not has_known_start(history, all_periods, gap):

@@ -62,7 +62,9 @@ def _no_leader(known: Evidence) -> str:
     parts = [tr("raftlab can't tell whether the cluster is healthy: the files show no leader at the end.")]
     if error := known.history.last("error"):
         parts.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.placeholders()}))
-    if not known.history.simulated and not known.is_live:
+    if known.timeline.header.source == "etcd-wal":
+        parts.append(tr("WAL files don't store the roles of the nodes. Also give raftlab etcd's text log files."))
+    elif not known.history.simulated and not known.is_live:
         parts.append(tr("Collect the log files of all nodes. The files must begin before the last election."))
     return sentences(*parts)
 

@@ -25,7 +25,7 @@ def test_the_advice_has_the_url_and_explains_it_once() -> None:
     assert text.count("'s client URL") == 1
 
 
-@pytest.mark.parametrize("outage", ["copy-34", "force-34", "emptymajority-35", "corrupt-35"])
+@pytest.mark.parametrize("outage", ["force-34", "emptymajority-35", "corrupt-35"])
 def test_raftlab_chooses_no_node_if_the_nodes_can_have_different_data(outage: str) -> None:
     assert "The log files name" not in as_text(diagnosed(OUTAGES / outage), 500)
 

@@ -94,7 +94,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("clone-35/n3.log.gz", "Don't remove n2"),
         ("cid-35/n1.log.gz", "n1 and n3 had different cluster IDs. raftlab can't tell which"),
         ("jwt-35", "`open no.pub: no such file or directory`"),
-        ("clone-35", "Check that n2 is running"),
+        ("clone-35", "2. If n3 has a copy of n2's data, wait"),
         ("forcenew-35", "n1 and n2 stopped"),
         ("forcerest-35", "n2 and n3 stopped: another node told them"),
         ("../etcd/part_leader3-zap", "higher term (6) and steps down. It had led since"),
@@ -256,7 +256,7 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
 @pytest.mark.parametrize(
     ("name", "words", "cannot_write"),
     [
-        ("switch-35", "The trouble seems to be over. Near the end", False),
+        ("switch-35", "The trouble seems to be over. At the last line", False),
         ("slowfollowers-35", "seems to lead a majority. raftlab can't tell whether writes", False),
         ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
         ("dead-35", "n3 is down. If one more node fails, nobody can write. raftlab can't tell whether writes", False),

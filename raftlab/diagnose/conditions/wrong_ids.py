@@ -70,6 +70,7 @@ def add_damage_of_the_copy(case: Case) -> None:
             case.wrong_id.owner_worked = _worked_before(history, panic)
         leads = history.first("leads", writer, case.first.at_us, case.end_us)
         case.mark("copy_leads", leads if leads and history.id_owner(writer, leads.at_us) == owner else None)
+    if writer != owner:
         case.wrong_id.owner_can_be_down = owner not in history.files or bool(history.final_stop(owner))
     if not case.has("owner_panic"):  # A finding has room for only a few steps.
         case.mark("lost_majority", history.first("lost-majority", ANY_NODE, case.first.at_us, case.end_us))

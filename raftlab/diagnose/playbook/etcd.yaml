@@ -128,6 +128,7 @@ signs:
   request-too-large: ['(?P<error>request is too large|message larger than max)']
   too-many-requests: ['(?P<error>etcdserver: too many requests)']
   revision-back: ['(?P<error>required revision is a future revision)']
+  token-signature: ['failed to parse (a JWT|jwt) token…(?P<error>signature is invalid|crypto/\w+: verification error)']
   access-denied:
     - '\(user: {user}, error: (?P<error>auth: authentication failed[\w ,]*)'
     - '(?P<error>auth: (permission denied|(?P<no_login>user name is empty)|authentication failed|revision in header is old))'
@@ -401,6 +402,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. If in doubt, use the default values. When all nodes are running, restart the changed nodes one by one. Wait until each node is healthy before you restart the next node.
       reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
   rare-heartbeats: *same-timers
+  token-signature:
+    - text: Compare the key files that `--auth-token` names on each node. All nodes need the same keys.
+      reason: One node signs a client's token at the login. A node with a different key refuses this token.
+    - text: If the keys differ, give all nodes the same keys. Restart the changed nodes one by one.
+      stops: [others]
+    - text: If a client still gets errors, let it log in again. Its token can be from an old key.
   access-denied:
     - text: "{?no_login}Give each client a user name and a password. If the cluster must work without them, turn authentication off."
       command: etcdctl --user root auth disable
@@ -789,6 +796,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!wrong_type}Check that the directory and its files belong to the user who runs etcd."
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
+    - text: "{?!wrong_type}If the owner is wrong, correct it with `chown -R`. If etcd runs as the wrong user, correct its service. Then start {together}."
   no-memory:
     - text: "Check {node}'s free memory and its memory limits."
       command: free -m; cat /sys/fs/cgroup/memory.max

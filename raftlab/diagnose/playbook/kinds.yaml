@@ -70,7 +70,7 @@ old-id:
     shut_out: "The cluster refuses {node}, and {node} stops itself."
     stop: [*begins, "{?stop.seen}{node} stops."]
 wrong-id:
-  traits: [mixes-ids, data-can-differ]
+  traits: [mixes-ids]
   until: works-again
   about: peer
   when: [has_another_id]
@@ -826,6 +826,7 @@ all-ended:
   unless: [all-ended, empty-majority]
   headline:
     - "{nodes} ended suddenly while {down_earlier} <down_earlier:was|were> already down. So the whole cluster was down."
+    - "{?both}{nodes} both ended suddenly. raftlab can't tell why."
     - "All {size} nodes ended suddenly. raftlab can't tell why."
   effect:
     - "{?unseen}The nodes ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
@@ -1448,7 +1449,7 @@ never-joined:
 
 # -- load, and effects whose cause is not in the files -----------------------------------------------------------
 overloaded:
-  traits: [needs-only-a-start]
+  traits: [needs-only-a-start, spares-the-node]
   minor: true
   sign: heartbeat-late
   least: 5
@@ -1458,7 +1459,7 @@ overloaded:
   effect: "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
   steps: &late-steps {worst: ["{node} sends a heartbeat with a delay of {took}.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
-  traits: [needs-only-a-start]
+  traits: [needs-only-a-start, spares-the-node]
   minor: true
   when: [find_delay_that_matters]
   unless: [any]
@@ -1469,14 +1470,22 @@ send-buffer-full:
   unless: [any]
   headline: "{node} dropped messages, because it could not send them to {peer} fast enough."
   steps: *line-steps
+token-signature:
+  traits: [refuses-clients, explained]
+  about: cluster
+  least: 3
+  headline: "{others} refused login tokens, probably because the tokens were signed with a different key."
+  effect: "{?!one_moment}The files show such refusals from {time} to {end}."
+  steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another request: `{last.error}`.", *again]}
 access-denied:
+  unless: [token-signature]
   traits: [refuses-clients]
   symptom: true
   about: cluster
   least: 3
   headline: ["{?no_login}etcd refused clients that didn't log in.", "etcd refused clients, because their login failed or they had no permission."]
   effect: "The first failed login is at {time}, for the user `{user}`."
-  steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another request: `{last.error}`.", *again]}
+  steps: *refusals
 request-failed:
   traits: [refuses-clients]
   symptom: true
