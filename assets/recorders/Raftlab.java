@@ -11,7 +11,7 @@
 //     });
 //
 //    If log.get(0) is a placeholder, write s.last = log.size() - 1, and use log.get(i).
-//    If your first real entry has index 0, add 1 to s.commit.
+//    Add 1 to s.commit only if you have no placeholder and count entries from 0.
 //
 // 2. Add these lines, where the node has its lock:
 //

@@ -13,7 +13,7 @@
 //!     }
 //!
 //!    If log[0] is a placeholder, subtract 1 from `last`, and use `self.log[i as usize]`.
-//!    If your first real entry has index 0, add 1 to `commit`.
+//!    Add 1 to `commit` only if you have no placeholder and count entries from 0.
 //!
 //! 2. Add these lines:
 //!

@@ -9,7 +9,8 @@
             log=[(entry.term, entry.command) for entry in self.log],
         )
 
-   If log[0] is a placeholder, write `self.log[1:]`. If your first real entry has index 0, add 1 to `commit`.
+   If log[0] is a placeholder, write `self.log[1:]`.
+   Add 1 to `commit` only if you have no placeholder and count entries from 0.
 
 2. Write `from raftlab_recorder import Record`, and add three lines:
 
