@@ -18,7 +18,7 @@ from raftlab.cli.check_reports import (
     write_pages,
 )
 from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
-from raftlab.cli.check_text import offer_debugger, print_answer, print_limits
+from raftlab.cli.check_text import offer_debugger, print_answer, print_limits, wrapped
 from raftlab.cli.errors import MISTAKE, TERMINATED, with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
@@ -229,7 +229,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int) -> No
         print_groups(groups)
     for runs in groups.values():
         if error := next((it.error for it in runs if it.error), ""):
-            say(error, err=True)
+            say(*wrapped(error), err=True)
     # In a class, the groups are students, not tests. So there this list is empty.
     failed = [it for it in worst if it.failed and not it.first and it.test in groups]
     if shown.first and failed:

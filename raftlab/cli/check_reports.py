@@ -113,7 +113,7 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
         rule = first.rule
         proof = ("  ".join(step_cells(it)) + "\n" + it.text for it in first.steps)
         parts += [
-            ("h1", shown(first.text)),
+            ("strong", shown(first.text)),  # The picture already has this text as its headline.
             ("p", rule_text(first)),
             ("pre", "\n\n".join(proof)),
             ("p", sentences(rule.look_at, rule.advice)),

@@ -52,7 +52,7 @@ def run_command(
     """
     runs: list[Run] = []
     stop_code = 0
-    with ExitStack() as cleanup, ExitStack() as reservation:
+    with _reporting_early_stop(runs), ExitStack() as cleanup, ExitStack() as reservation:
         scratch = mkdtemp(prefix="raftlab-")
         cleanup.callback(shutil.rmtree, scratch, ignore_errors=True)
         if folder:
@@ -103,7 +103,9 @@ def run_command(
                     ) from None
         if folder:
             write_results(runs, folder, was_stopped=bool(stop_code))
-    if len(runs) < total and not stop_code:
+    if stop_code:
+        say(tr("Stopped after {count} of {total} runs.", count=len(runs), total=total), err=True)
+    elif len(runs) < total:
         text = tr("raftlab stopped after {count} of {total} runs, because no finished run has a readable recording.")
         say(text.format(count=len(runs), total=total), err=True)
     order = list(tests)
@@ -122,6 +124,17 @@ def print_failure(run: Run) -> None:
         )
     if run.output:
         say(tr("The last lines of {file}:", file=run.stem + OUTPUT), *(f"  {it}" for it in run.output.splitlines()), "")
+
+
+@contextmanager
+def _reporting_early_stop(runs: list[Run]) -> Iterator[None]:
+    """Print a message if Ctrl+C or SIGTERM ends the block while `runs` is still empty."""
+    try:
+        yield
+    except (KeyboardInterrupt, SystemExit) as stop:
+        if not runs and (isinstance(stop, KeyboardInterrupt) or stop.code == TERMINATED):
+            say(tr("Stopped before the first run ended."), err=True)
+        raise
 
 
 @contextmanager

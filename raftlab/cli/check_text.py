@@ -37,7 +37,11 @@ def print_answer(answer: Answer, with_facts: bool) -> None:
         for row, step in zip(rows, first.steps, strict=True):
             place, *others = map(padded, row, widths)
             start = "  " + styled(place, dim=True) + "".join(map(screen_text, others))
-            say_styled((start if fits else start.rstrip() + "\n    ") + styled(step.text, bold=True))
+            if fits:
+                say_styled(start + styled(step.text, bold=True))
+            else:
+                say_styled(start.rstrip())
+                _paragraph(step.text, indent=4, bold=True)
         say()
         is_low = sys.stdout.isatty() and shutil.get_terminal_size().lines < 32  # The headline must stay on the screen.
         if first.votes and len(answer.nodes) <= 7 and not is_low:
@@ -53,6 +57,8 @@ def print_answer(answer: Answer, with_facts: bool) -> None:
     if first:
         command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
         say_styled(tr("To see it: {command}", command=command))
+        command = shlex.join(["raftlab", "check", *answer.files, "--html", "bug.html"])
+        say(tr("As a web page: {command}", command=command))
 
 
 def print_limits(answers: list[Answer]) -> None:
@@ -109,6 +115,12 @@ def _print_votes(finding: Finding, size: int) -> None:
     say()
 
 
-def _paragraph(text: str, **style: Any) -> None:
-    for line in wrap(text, min(100, max(40, shutil.get_terminal_size().columns - 1))):
-        say_styled(styled(line, **style))
+def wrapped(text: str, indent: int = 0) -> list[str]:
+    """Split a text into lines that fit the terminal after `indent` spaces. Long words, such as paths, stay whole."""
+    width = min(100, max(40, shutil.get_terminal_size().columns - 1))
+    return wrap(text, width - indent, break_long_words=False, break_on_hyphens=False)
+
+
+def _paragraph(text: str, indent: int = 0, **style: Any) -> None:
+    for line in wrapped(text, indent):
+        say_styled(" " * indent + styled(line, **style))

@@ -166,8 +166,9 @@ RULES: Final = {
         tr("If the older entry is not on all nodes, the cluster can still lose it."),
         _LEADER_COMMIT,
         tr(
-            "It is not enough that a majority has stored the entry. The entry at the new commit index must also be "
-            "from the current term."
+            "It is not enough that a majority has stored the entry. A node without this entry can still win an "
+            "election if its last entry has a higher term. That node then replaces the committed entry (Figure 8 in "
+            "the Raft paper). So the entry at the new commit index must also be from the current term."
         ),
     ),
     "Quorum Commit": RuleTexts(
@@ -176,7 +177,7 @@ RULES: Final = {
         _LOSS,
         _LEADER_COMMIT,
         tr(
-            "Check the size of the majority: it is more than half of all nodes, such as 2 of 3 nodes. "
+            "Check the size of the majority: it is more than half of all nodes. "
             "When a follower confirms a request, set its `matchIndex` to `prevLogIndex + len(entries)`. Take both "
             "values from that request. Ignore answers from older terms, and reset `matchIndex` after each election. "
             "Also check that a follower replaces a conflicting entry before it confirms a request."
@@ -242,7 +243,8 @@ RULES: Final = {
         tr("So after a crash, a node can vote twice or lose a committed entry."),
         tr("Look at the code that saves and reads the state."),
         tr(
-            "Save the state after each change of the term, the vote or the log. Start the recorder after the node has "
+            "Save the state after each change of the term, the vote or the log. Check that the saved data includes "
+            "all three values, and that a restarting node reads them back. Start the recorder after the node has "
             "read its saved state."
         ),
     ),

@@ -14,6 +14,8 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.core.errors import RaftlabError
 from raftlab.own_raft.folders import on_all_cores
+
+from raftlab.own_raft.runs import Run
 from raftlab.own_raft.suites import find_tests, why_not_together
 from tests.cli.test_adapter import PROGRAMS
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, STORED, UNREST, recording
@@ -157,7 +159,7 @@ def test_each_student_gets_a_page_even_with_a_damaged_file() -> None:
     pages = {it.stem: it.read_text() for it in Path("pages").iterdir()}
     assert ran.exit_code == 1
     assert "wrote 3 pages into the folder pages" in ran.stderr
-    assert "<h1>S3 votes twice" in pages["ada"]
+    assert "<strong>S3 votes twice" in pages["ada"]
     assert "<b>.jsonl" not in pages["ada"]
     assert "not a recording" in pages["bob"]
     assert "no recording" in pages["eve"]
@@ -506,3 +508,41 @@ def test_a_test_earns_no_point_if_its_second_run_fails() -> None:
 def test_a_killed_worker_gets_advice() -> None:
     with pytest.raises(RaftlabError, match="-j 1"):
         on_all_cores(os._exit, [1, 1], 2)
+
+
+@pytest.mark.parametrize("stop", [KeyboardInterrupt(), SystemExit(143)])
+@pytest.mark.parametrize(
+    ("step", "finished", "words"),
+    [("find_tests", 0, "before the first run"), ("run_tests", 0, "before the first run"), ("run_tests", 1, "1 of 200")],
+)
+def test_a_stopped_check_says_how_far_it_got(stop, step, finished, words, monkeypatch) -> None:
+    def runs(*_):
+        yield from [Run("true", result="passed").read("good.jsonl")] * finished
+        raise stop
+
+    record("good.jsonl", "S1")
+    monkeypatch.setattr(f"raftlab.cli.check_tests.{step}", runs if step == "run_tests" else lambda *_: next(runs()))
+
+    assert words in raftlab("check -n 200 -- true").stderr
+
+
+def test_proofs_and_errors_fit_the_terminal(monkeypatch) -> None:
+    monkeypatch.setenv("COLUMNS", "80")
+    Path("a.jsonl").write_text(recording(f"{STORED}; a log=11; a commit=2"))
+    Path("b.jsonl").write_text(recording("a log=0").splitlines(keepends=True)[-1])
+
+    text = raftlab("check .").output
+
+    assert "placeholder" in text
+    assert max(map(len, text.splitlines())) <= 80
+    assert "--html bug.html" in text
+
+
+def test_a_commit_without_a_majority_shows_the_nodes_with_and_without_the_entry() -> None:
+    Path("a.jsonl").write_text(recording(f"c term=1 vote=a; {STORED}; a commit=1", "abcde"))
+
+    text = raftlab("check a.jsonl").stdout
+
+    assert "only 2 of 5 nodes" in text
+    assert "b stores entry 1" in text
+    assert "last state of c before the commit" in text

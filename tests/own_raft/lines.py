@@ -15,14 +15,14 @@ UNREST = ";".join(
 )
 
 
-def recording(changes):
-    """Return a line for each of the nodes a, b and c, and then one for each change. `log=112` lists terms.
+def recording(changes, names="abc"):
+    """Return a line for each node in `names`, and then one for each change. `log=112` lists terms.
 
     The lines are 10 ms apart, or as many as `ms` says.
     """
-    nodes = {it: {"node": it, "term": 0, "role": "follower", "commit": 0, "log": ""} for it in "abc"}
+    nodes = {it: {"node": it, "term": 0, "role": "follower", "commit": 0, "log": ""} for it in names}
     lines, ms = [], 0
-    for change in f"a; b; c; {changes}".split(";"):
+    for change in (*names, *changes.split(";")):
         name, *fields = change.split()
         state = nodes[name]
         for key, value in (it.split("=") for it in fields):

@@ -433,7 +433,7 @@ async def test_a_recording_explains_its_own_signs_and_each_broken_rule(tmp_path)
         assert "Look at the code that increases" not in str(DETAILS["diagnosis"](app.screen.view))
         await pilot.press(*["ctrl+down"] * 6)
         assert "a stores entry 2 from term 1." in words_in(app, "#detail")
-        assert "00:00:00.030  The log of c is empty.  line 3" in words_in(app, "#detail")
+        assert "00:00:00.030  The log of c is empty." in words_in(app, "#detail")
         await pilot.press("question_mark")
         keys = " ".join(" ".join(it.text for line in app.screen.lines() for it in line).split())
         assert "commit index has reached this entry" in keys

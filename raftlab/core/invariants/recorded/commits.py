@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry
 
 _MOST_FOLLOWERS: Final = 4
-"""A proof shows the logs of at most this many nodes that lack an entry."""
+"""A proof shows the logs of at most this many nodes that lack an entry, and this many followers that have it."""
 _MOST_COMPARED: Final = 1000
 """One comparison of two logs looks at this many entries at most, so that long logs stay fast."""
 
@@ -136,7 +136,9 @@ class Commits:
         stores_and_commits = leader.since(entry) is leader  # Don't quote the same line twice.
         start = _commit_index(leader.previous) if stores_and_commits else stores(leader, entry)
         others = [_lacking(it, entry) for it in found.latest.values() if it.lacks(entry)]
-        proofs = *in_order([start, *others[:_MOST_FOLLOWERS]]), commits(leader, entry)
+        followers = (it for it in found.latest.values() if it.node != leader.node)
+        storing = [stores(it, entry) for it in followers if it.log.entry(entry.index) == entry]
+        proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS]]), commits(leader, entry)
         found.add("Quorum Commit", text, *proofs, needs=(Assumption.EVERY_CHANGE, Assumption.VOTERS), index=entry.index)
 
     def _check_same_entries(self, state: State, index: int) -> None:
@@ -241,13 +243,14 @@ def _lacking(state: State, entry: Entry) -> Proof:
             return Proof(storing, "log", text)
     elif last:
         text = stored(
-            "The log of {node} ends at index {last}, so {node} doesn't have entry {index}.",
+            "The log of {node} ends at index {last}, so {node} doesn't have entry {index}. "
+            "This is the last state of {node} before the commit.",
             node=node,
             last=last,
             index=index,
         )
     else:
-        text = stored("The log of {node} is empty.", node=node)
+        text = stored("The log of {node} is empty. This is the last state of {node} before the commit.", node=node)
     return Proof(state, "last", text)
 
 
