@@ -14,7 +14,6 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.core.errors import RaftlabError
 from raftlab.own_raft.folders import on_all_cores
-
 from raftlab.own_raft.runs import Run
 from raftlab.own_raft.suites import find_tests, why_not_together
 from tests.cli.test_adapter import PROGRAMS
