@@ -61,6 +61,7 @@ class LessonPictures:
         tables, below = screen.query_one("#tables"), len(self.tables().rows)
         tables.display, tables.styles.height = below > 0, below
         shows_both = screen.beside and screen.size.height - below >= 2 * LEAST_PICTURE + _AROUND_TWO_PICTURES
+        screen.show.shows_both = shows_both
         focus = "board" if screen.controls.on_board else f"cluster{screen.play.session.focus}"
         self._front = self._in_front()
         titles = {name: screen.play.words.clusters[it].replace("`", "") for name, it in self._names().items()}

@@ -1413,3 +1413,29 @@ def test_the_cross_of_a_broken_link_is_not_beside_a_third_node() -> None:
     lines = CellDrawing(80, 12, DARK).draw(lesson.players[0].scene()).lines()
 
     assert ["×" in it for it in lines if "n2 4" in it] == [False]
+
+
+def test_a_repeated_request_looks_skipped_after_its_commit() -> None:
+    (lesson := at("exactly-once", 4)).solve()
+    lesson.finish()
+
+    assert [it.text for it in lesson.players[0].scene().after.rows[1].log[1:]] == ["#1 add x 1", "#1 skipped"]
+
+
+def test_with_two_candidates_each_follower_shows_its_vote() -> None:
+    (lesson := at("elections", 2)).solve()
+    show = lesson.players[0].show
+
+    assert re.findall(r"voted for (n\d)", small_picture(show.scene(2, show.result_ms(2)))) == ["n1", "n1", "n5"]
+
+
+def test_a_screen_for_one_picture_shows_each_moment_in_both_clusters() -> None:
+    lesson, fronts = at("odd-node-sizing", 5), set()
+    lesson.shows_both = False
+    lesson.solve()
+
+    while lesson.is_playing:
+        fronts.add((lesson.front, lesson.players[lesson.front].beat))
+        lesson.skip()
+
+    assert fronts == {(0, 0), (1, 0), (0, 1), (1, 1)}

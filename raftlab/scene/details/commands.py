@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.widths import cut
-from raftlab.language import tr
+from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act
 from raftlab.scene.story.explanations.lessons import outcomes_in
 
@@ -26,9 +26,11 @@ def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation in which each entry of a session begins with its request number, such as "#1"."""
     nodes = (node for it in (act.start, act.end) for node in timeline.state(it.position).nodes.values())
     numbers = {(it.index, it.term): f"#{it.sequence} " for node in nodes for it in node.log if it.client}
+    outcomes = outcomes_in(timeline)
 
     def labelled(cell: Cell) -> Cell:
-        text = numbers.get((cell.index, cell.term), "") + cell.command
+        is_skipped = cell.state == "committed" and outcomes.get(cell.index) == "repeated"
+        text = numbers.get((cell.index, cell.term), "") + (tr_as("entry", "skipped") if is_skipped else cell.command)
         return replace(cell, text=cut(text, _LONGEST_LABEL), command=text)
 
     return _with_labels(act, labelled)

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.model import CANDIDATE
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
@@ -81,6 +82,19 @@ def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
         return tr("lease: {time} ms left", time=round(left_us / 1000)) if node is oldest and left_us > 0 else ""
 
     return _with_remarks(act, timeline, remark)
+
+
+def with_given_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """In an author's beat with several candidates, label each follower with its vote."""
+
+    def remark(node: Node, cluster: Cluster) -> str:
+        rivals = [
+            it.name for it in cluster.nodes.values() if it.role is CANDIDATE and it.current_term == node.current_term
+        ]
+        has_chosen = len(rivals) > 1 and node.name not in rivals and node.voted_for in rivals
+        return tr("voted for {node}", node=node.voted_for) if has_chosen else ""
+
+    return _with_remarks(act, timeline, remark) if beat.kind == "own" else act
 
 
 def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -15,6 +15,7 @@ from raftlab.scene.details.commands import with_request_numbers, with_short_comm
 from raftlab.scene.details.commits import with_commit_indices, with_commit_news, with_conflict
 from raftlab.scene.details.links import with_broken_links, with_late_votes
 from raftlab.scene.details.nodes import (
+    with_given_votes,
     with_leases,
     with_removed_nodes,
     with_snapshot_ends,
@@ -58,6 +59,7 @@ def add_details(
     elif lesson.has_simple_commits:  # Such a lesson is for beginners.
         explain_late_votes(show.timeline, show.beats)
         show.add_detail(with_late_votes)
+        show.add_detail(with_given_votes)
         name_old_candidates(show.timeline, show.beats)
     if lesson.shows_commit_news:
         show.add_detail(with_commit_news)

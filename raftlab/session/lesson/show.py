@@ -63,6 +63,7 @@ class LessonShow:
         self.board: BoardShow | None = None
         self.missed: list[str] = []
         self.paused = False
+        self.shows_both = True  # The screen has room for the pictures of two clusters.
         self._playlist = Playlist()
         self._has_explained_ring = False
         self._from: list[int] = []  # The animation of each cluster begins after this position.
@@ -349,7 +350,7 @@ class LessonShow:
         player.go(playlist.now.beat)
         player.begin()
         self._has_explained_ring |= player.show.beats[player.beat].reason == RING
-        if playlist.coming and (other := playlist.coming[0]).cluster != self.front:
+        if self.shows_both and playlist.coming and (other := playlist.coming[0]).cluster != self.front:
             # An author's beat for a moment belongs to both clusters. Show it in both, so that their clocks agree.
             beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]
             if beat.kind == twin.kind == "own" and beat.sentence == twin.sentence:
