@@ -40,7 +40,7 @@ examples:
   Leader Completeness, State Machine Safety: A node has applied an entry that the new leader lacks. This leader commits another command at the same index.
   Leader Completeness, Linearizable Read: The new leader lacks the committed value. So it answers with an older value.
   Leader Completeness, Election Safety: A crash deletes a vote that isn't on disk yet. Then the node votes again in the same term.
-  lead-on-in-higher-term, Leader Completeness: The old leader misses an entry that a new leader commits. Then the old leader takes an even higher term, and keeps its crown.
+  lead-on-in-higher-term, Leader Completeness: The old leader misses an entry that a new leader commits. Later the old leader sees an even higher term, and leads this term without an election.
   change-before-own-commit, Election Safety: Two nodes use different lists of voters. In the same term, each gets a majority of its own list.
   change-before-own-commit, Log Matching: Two nodes with different lists of voters win the same term. Both store an empty entry at the same index, but their earlier entries differ.
   Leader Completeness, Log Matching: A crash deletes a vote. Then a term gets two leaders. A follower stores one leader's entry 1, and then the other leader's entry 2.

@@ -74,8 +74,8 @@ class HomeScreen(Screen[None]):
         shown("d", "debug", tr("debug log files"), tr("step through a trace or log files")),
         hidden("up", "move(-1)", tr("the lesson above")),
         hidden("down", "move(1)", tr("the lesson below")),
-        hidden("pageup", "move(-8)", tr("8 lessons up")),
-        hidden("pagedown", "move(8)", tr("8 lessons down")),
+        hidden("pageup", "move(-8)", tr("up by 8 lessons")),
+        hidden("pagedown", "move(8)", tr("down by 8 lessons")),
         hidden("home", "move(-99)", tr("the first lesson")),
         hidden("end", "move(99)", tr("the last lesson")),
         hidden("0", "digit(0)", tr("choose a lesson by its number"), display="0-9"),
@@ -273,7 +273,7 @@ class HomeScreen(Screen[None]):
         )
 
     def _ask_for_path(self) -> None:
-        hint = tr("one trace, or the log files of all nodes. Put spaces between the names. You can use * and ~")
+        hint = tr("Name a trace, or the log files of all nodes. Put spaces between the names. You can use * and ~")
         Prompt(tr("files"), hint=hint, check=_paths_of).ask(self, lambda text: self._debug(_paths_of(text)))
 
     def _debug(self, paths: list[str]) -> None:

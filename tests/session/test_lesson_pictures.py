@@ -1435,7 +1435,13 @@ def test_a_screen_for_one_picture_shows_each_moment_in_both_clusters() -> None:
     lesson.solve()
 
     while lesson.is_playing:
-        fronts.add((lesson.front, lesson.players[lesson.front].beat))
+        fronts.add((lesson.front, lesson.players[lesson.front].scene().sentence[:8]))
         lesson.skip()
 
-    assert fronts == {(0, 0), (1, 0), (0, 1), (1, 1)}
+    assert fronts >= {(cluster, it) for cluster in (0, 1) for it in ("Both lea", "After 20")}
+
+
+def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
+    lines = CellDrawing(80, 12, DARK).draw(at("raft-and-paxos", 3).board.scene()).lines()
+
+    assert ["promised", "accepted"] in [it.split() for it in lines]

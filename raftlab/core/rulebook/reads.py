@@ -92,7 +92,7 @@ READING: tuple[Rule, ...] = (
         tr(
             "A follower asks for the leader's commit index before it answers a linearizable read. The follower "
             "applies all entries up to this index, and then answers the read.\n"
-            "If the leader has stepped down, it ignores the follower's question. If no answer comes within an "
+            "A leader that has stepped down no longer sends its commit index. If no answer comes within an "
             "election timeout, the follower asks again at the next heartbeat.\n"
             "If the follower doesn't know the leader when the read arrives, it refuses the read. The follower also "
             "refuses the read if its term changes before the leader answers.\n"

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import cells, cut, wrap
-from raftlab.language import tr
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.entries import paint_entry, paint_snapshot
 from raftlab.scene.cells.palette import hue
@@ -22,9 +22,12 @@ if TYPE_CHECKING:
 def paint_columns(painting: Painting) -> None:
     """Write the index above each column of entries, and highlight the column that the beat is about."""
     picture, places, palette = painting.picture, painting.places, painting.palette
+    top, bottom = places.ys[0] - 1 - places.edge, places.ys[-1] + places.edge
+    if picture.has_ballots:
+        promised, accepted = tr_as("heading", "promised"), tr_as("heading", "accepted")
+        painting.canvas.text(places.log_x - cells(promised) - 1, top, f"{promised}  {accepted}", palette.muted)
     if picture.columns == (1,) or not any(row.log or row.snapshot for row in picture.rows):
         return
-    top, bottom = places.ys[0] - 1 - places.edge, places.ys[-1] + places.edge
     width = places.entry_width - 1
     for place, index in enumerate(painting.columns):
         x, lit = places.log_x + place * places.entry_width, index in (picture.lit, *picture.also_lit)
