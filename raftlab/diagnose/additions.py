@@ -75,7 +75,7 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
     if finding.kind == "killed":  # A flag can explain a sudden end only if it can fill the memory.
         changes = [it for it in changes if not it.is_new_flag or it.flag in _CLEANUP_FLAGS or it.can_raise_a_limit]
     if finding.kind == "killed" and finding.can_be_earlier:
-        # After the node's last line, a membership change can be the repair. But a step looks like a cause.
+        # Hide membership changes after the node's last line. Readers would mistake such a repair for the cause.
         alive = known.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)
         changes = [it for it in changes if not it.is_membership or (alive and it.sign.at_us <= alive.at_us)]
     if last.has("ends") and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):

@@ -38,7 +38,7 @@ _CHOICE: Final = re.compile(r"<(\w+):([\w' ]+)\|([\w' ]+)>")
 def fill(choices: Sentences, values: dict[str, Any]) -> str:
     """Translate and fill in the first sentence whose values are all known. Return "" if there is no such sentence.
 
-    The top of kinds.yaml explains the brackets in a sentence.
+    An empty text, 0 and False count as unknown. The top of kinds.yaml explains the brackets in a sentence.
     """
 
     def choose(found: re.Match[str]) -> str:

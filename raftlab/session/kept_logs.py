@@ -60,7 +60,7 @@ class KeptLogs:
         self._growing: dict[Path, _Copy] = {}
         self._rotated: dict[Path, Path] = {}
         self._left_out: set[Path] = set()
-        self._ends: dict[bytes, Path] = {}  # This maps the last known line of each rotated file to its copy.
+        self._ends: dict[bytes, set[Path]] = {}  # The last known line of a rotated file, and the copies that it ends.
         self._found_ends: set[bytes] = set()  # raftlab knows what follows these lines in their rotated files.
         self._has_skipped_lines = False
         self._seen_states: dict[Path, tuple[int, int, int]] = {}  # `_file_state` of each file outside `_growing`
@@ -148,11 +148,12 @@ class KeptLogs:
         for path, lines in sorted(changed.items()):
             if not lines:
                 continue
-            is_known = self._merge_if_known(lines)
+            is_known = self._merge_if_known(path, lines)
             if path in present and path not in self._rotated:
                 self._add_file(path, is_known)
             elif not (is_known or is_start or lines[-1] in self._found_ends):
                 self._has_skipped_lines = True  # The debugger doesn't read this file, and no copy has its lines.
+            # We have read the whole file. So we know what follows each of its lines, and that nothing follows the last.
             self._found_ends.update(self._ends.keys() & lines, lines[-1:])
         self._seen_states = others
 
@@ -183,7 +184,7 @@ class KeptLogs:
                     return list(_lines(path))
         return []
 
-    def _merge_if_known(self, lines: list[bytes]) -> bool:
+    def _merge_if_known(self, path: Path, lines: list[bytes]) -> bool:
         """If these lines continue a copy, add the new lines to it. Return whether the copies now have all lines."""
         known = self._copied_lines()
         repeated = list(takewhile(lambda it: hash(it) in known, lines))
@@ -191,14 +192,21 @@ class KeptLogs:
             return True
         # All nodes can start with the same lines. So one repeated line must be the last known line of a rotated file.
         for number, line in reversed(list(enumerate(repeated, 1))):
-            if copy := self._ends.get(line):
+            if copies := self._ends.get(line):
+                copy = self._most_similar(copies, path, repeated)
                 _insert(copy, line, lines[number:])  # Keep repeated lines: a node can write a line twice.
-                self._ends[lines[-1]] = copy
+                self._ends.setdefault(lines[-1], set()).add(copy)
                 return True
         return False
 
+    def _most_similar(self, copies: set[Path], path: Path, lines: list[bytes]) -> Path:
+        """Return the copy that has most of these lines of the file `path`. If several do, the file's name decides."""
+        named = self.copies().get(unrotated(path))
+        return max(sorted(copies), key=lambda it: (len(set(lines).intersection(_lines(it))), it == named))
+
     def _mark_end(self, copy: Path) -> None:
-        self._ends.update(dict.fromkeys(deque(_lines(copy), maxlen=1), copy))
+        for line in deque(_lines(copy), maxlen=1):
+            self._ends.setdefault(line, set()).add(copy)
 
     def _copied_lines(self) -> dict[int, bool]:
         """Map the hash of each line in the copies to whether a copy or a rotated file ends with this line."""

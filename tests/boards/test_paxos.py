@@ -148,4 +148,4 @@ def test_all_numbers_beside_the_nodes_are_ballots() -> None:
 
     lines = CellDrawing(80, 13, DARK).draw(scene).lines()[2:]
 
-    assert [it for it in " ".join(lines).split() if it.isalnum()] == ["n1", "2", "2", "tea", "n2", "2", "n3", "2"]
+    assert " ".join(it for it in " ".join(lines).split() if it.isalnum()) == "promised accepted n1 2 2 tea n2 2 n3 2"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import resource
 from contextlib import closing
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -167,3 +168,19 @@ def test_a_rotation_that_can_hide_lines_is_reported(rotated, has_gap, is_old_fil
             kept.catch_up(named)
 
         assert kept.may_lack_lines() == has_gap
+
+
+def test_two_logs_with_the_same_last_line_keep_their_own_lines(tmp_path: Path) -> None:
+    logs = [tmp_path / "n1.log", tmp_path / "n2.log"]
+    for log in logs:
+        log.write_text("the same line\n")
+    kept = KeptLogs(logs, "etcd-log")
+    kept.catch_up(logs)
+    for log in logs:
+        Path(f"{log}.1").write_text(f"the same line\nunread {log.stem}\n")
+        log.write_text(f"new {log.stem}\n")
+
+    kept.catch_up(logs)
+
+    for log in logs:
+        assert kept.copies()[log].read_text() == f"the same line\nunread {log.stem}\nnew {log.stem}\n"

@@ -26,6 +26,7 @@
 #
 # values/__init__.py says where each {value} is defined, and what it means.
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
+# An empty text, 0 and false count as unknown.
 # {?!value} must be unknown or false.
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
 # A case counts only the lines that match its sign, and only in one period. So write "at least" before a count.

@@ -77,7 +77,7 @@ def _hidden_end(painting: Painting, row: Row, y: int) -> None:
     """Say where a log ends, if that is before the first column. Add the last term if it fits: it decides votes."""
     places, last = painting.places, row.log[-1]
     end, term = tr("log ends at {index}", index=last.index), f"({tr('term {term}', term=last.term)})"
-    shortest = tr("last {last}", last=f"{last.index} (t{last.term})")
+    shortest = tr("ends at {index}, t{term}", index=last.index, term=last.term)
     with_term = [f"{end} {term}"], [end, term] if places.high else [f"{end} (t{last.term})"], [shortest]
     for lines in (*(with_term if painting.picture.names_terms else ()), [end], ["…"]):
         if places.log_x + max(map(cells, lines)) <= places.width:

@@ -72,7 +72,7 @@ def weigh(possible: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> N
 
 
 def _setup_beats(possible: list[Beat]) -> list[Beat]:
-    """Return the beats before the first special one, if there is one. Return none if they have a loss or a refusal."""
+    """Return the beats before the first special one. Return [] if they include a lost election or a refused vote."""
     special = next((beat.position for beat in possible if not beat.is_about(*_ORDINARY)), 0)
     setup = [beat for beat in possible if beat.position < special]
     return [] if any(beat.is_about("elect.split", "elect.lost", "elect.no") for beat in setup) else setup
