@@ -148,6 +148,8 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
     ending = sentences(state, other_trouble(known, findings))
     is_verdict = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
+    ending = sentences(writes, ending) if is_verdict else sentences(ending, writes)
+    seems_over = is_over(known) and not (endangers_data or may_be_planned(findings))
     urls = ClientUrls(known.timeline.header.client_urls, known.members(), known.nodes_to_ask(main), findings)
     return Diagnosis(
         healthy=False,
@@ -155,13 +157,13 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
         findings=tuple(map(urls.in_finding, findings)),
         remarks=_remarks(known, findings),
         missing=known.surely_missing(),
-        ending=sentences(writes, ending) if is_verdict else sentences(ending, writes),
+        ending=sentences(SEEMS_OVER, ending) if seems_over and writes != SEEMS_OVER else ending,
         cannot_write=bool(known.ending.cannot_commit or known.ending.unreplaced) or known.has_alarm(),
         endangers_data=endangers_data,
         write_test=urls.in_text(write_test_words(known, main)) if can_test else "",
         write_command=urls.in_text(WRITE_COMMAND),
         lacks_leader=known.lacks_leader(),
-        is_over=is_over(known) and not (endangers_data or may_be_planned(findings)),
+        is_over=seems_over,
     )
 
 

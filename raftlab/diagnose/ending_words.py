@@ -125,7 +125,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
 def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
     """Return the nodes that the ending calls "down". Leave out the nodes that have never joined."""
     history, down = known.history, known.ending.down
-    if known.ending.enough and any(it.kind in kinds_with("forces-out") for it in findings):
+    if any(it.kind in kinds_with("forces-out") for it in findings):
         down = sorted({*down, *stopped_by_removal(history), *down_when_forced_out(history)})
     listed = {original_name(node) for it in history.all("voters") for node in it.members}
     if known.ending.leader not in listed:

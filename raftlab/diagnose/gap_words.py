@@ -104,7 +104,7 @@ def _for_one_gap(history: ClusterHistory, main: Finding, all_periods: list[Perio
     last_leader = [it for it in all_periods if it.kind == "leads"][-1:]
     is_over = any((it.to_us if gap.is_stall else it.from_us) >= gap.to_us for it in last_leader)
     if gap.to_us >= history.end_us and not is_over:
-        return tr("From {time} on, the files show no leader for about {length}, and none after that.")
+        return tr("raftlab sees no leader from {time} to the end of the files ({length}).")
     if gap.is_stall:
         return tr("Nobody could write for about {length}, from {time} to {end}.")
     if not has_known_start(history, all_periods, gap):

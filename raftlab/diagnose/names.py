@@ -17,8 +17,8 @@ SignName = Literal[
     "connected", "connection-broke", "connection-rejected", "database-opened", "default-directory", "defragmented",
     "disconnected", "entries-missing", "error", "fatal", "files-gone", "flags", "forced-new-cluster", "heartbeat-late",
     "inconsistent-data", "jwt-options", "key-usage", "lost-leader", "member-change-refused",
-    "memory-fault", "name-not-allowed", "other-cluster", "own-certificate", "password-changed", "permission-revoked",
-    "rare-heartbeats", "removed-still-running", "setting",
+    "memory-fault", "name-not-allowed", "nobody-to-join", "other-cluster", "own-certificate", "password-changed",
+    "peer-url-mismatch", "permission-revoked", "rare-heartbeats", "removed-still-running", "setting",
     "short-timeout", "signal", "slow-disk", "slow-requests", "snapshot-fails", "stranger", "unknown-peer-removal",
     "unreachable", "wrong-flags", "wrong-id",
 ]  # fmt: skip

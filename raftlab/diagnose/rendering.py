@@ -14,7 +14,6 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.widths import cells, wrap
-from raftlab.diagnose.ending_words import SEEMS_OVER
 from raftlab.diagnose.finding import Diagnosis, Finding
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, tr
@@ -53,8 +52,10 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         also = tr("Also found: {headline}", headline=finding.headline)
         see = tr("See {places}.", places=", ".join(dict.fromkeys(_places(finding))))
         if number and finding.is_small_delay:
+            places = zip(finding.steps, _places(finding), strict=True)
+            worst = ", ".join(place for step, place in places if step.event == finding.main)
             lines.append("")
-            add(sentences(also, see))
+            add(sentences(also, tr("See {places}.", places=worst)))
             continue
         lines += ["", also] if number else [finding.headline]
         add(finding.effect)
@@ -125,9 +126,8 @@ def _with_short_ids(diagnosis: Diagnosis) -> Diagnosis:
 
 
 def next_step(diagnosis: Diagnosis) -> str:
-    """Return the words before the first action if the trouble is over. They don't repeat the ending."""
-    verdict = "" if SEEMS_OVER in diagnosis.ending else SEEMS_OVER
-    return sentences(verdict, tr("Next step:")) if diagnosis.is_over else ""
+    """Return the words before the first action if the trouble is over."""
+    return tr("Next step:") if diagnosis.is_over else ""
 
 
 def _advice(diagnosis: Diagnosis, finding: Finding) -> tuple[str, Sequence[Action]]:

@@ -143,7 +143,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("../etcd/move_leader-capnslog", "n2's connection to n3 fails: `read tcp", "can't connect to n3: `read"),
         (
             "away-35",
-            r"(?s)seems to be over. Next step:\s+1\. Look.*at 07:22:28 or shortly before.*nc -vz 10.99.0.1 2380",
+            r"(?s)seems to be over.*Next step:\s+1\. Look.*at 07:22:28 or shortly before.*nc -vz 10.99.0.1 2380",
             "ADDRESS",
         ),
         ("snapdefrag-35/n2.log.gz", "nc -vz 10.99.0.1 2380", "RAFT_HOST"),

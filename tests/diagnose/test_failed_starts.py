@@ -59,8 +59,9 @@ def test_a_restart_shows_no_applied_index_that_is_out_of_date_at_once(tmp_path: 
     timeline = open_traces([str(leader_log(tmp_path, start))]).timeline
     last = len(timeline) - 1
 
-    assert "commit index 9, log ends at entry 9. raftlab doesn't know n1's vote and last applied entry" in words_of(
-        timeline.event(last)
+    assert (
+        "commit index 9, log ends at entry 9. From here on, raftlab doesn't know n1's vote and last applied entry"
+        in words_of(timeline.event(last))
     )
     assert timeline.state(last).nodes["n1"].last_applied is UNKNOWN
 

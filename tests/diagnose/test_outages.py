@@ -86,7 +86,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("away-35", "asks for votes at least 5 times, and gets no answer from n2 and n3."),
         ("db-34", "etcdctl member remove 53f9d3e74379ecad"),
         ("db-34", "etcdctl member add n3 --peer-urls=http://127.0.0.1:28713"),
-        ("wipenew-35", "The trouble seems to be over. Next step:\n  1. Check that all nodes are healthy"),
+        ("wipenew-35", "Next step:\n  1. Check that all nodes are healthy"),
         ("wipenew-35", "Somebody has removed n2 and added it again."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once"),
         ("torn-35", "n2 logs an error at 07:24:48. raftlab found no sign"),

@@ -34,6 +34,10 @@ HUNG = "5 a reads-eof c; 14 b asks 3; 16 b asks 4; 18 b asks 5; 29 b asks 6"
 """The follower c crashes. Later, the leader a logs nothing more."""
 SWAP = "healthy; 20 b is-taken-for c; 20 c is-taken-for b"
 LOCKED = "healthy; 10 c stops; 12 b stops; 14 a gives-up 2; 25 b warns db file is flocked; 28 a asks 3"
+BOTH_LOCKED = LOCKED.replace("25 b", "25 bc")
+FORCED = "healthy; 10 c stops; 11 c forces; 11 c starts 2; 11 c voters 12; 11.1 ab is-out; 12 c leads 3; 30 c stops"
+EMPTIED = f"{FORCED}; 40 c fails cannot fetch cluster info"
+LATE = "; ".join(f"{second} a is-late 200ms" for second in (5, *range(200, 205)))
 FAILING = "healthy; 10 c stops; 20 b fails boom; 22 a gives-up 2; 30 b starts 2; 30.5 a leads 3; 30.6 b fails boom"
 RAFT = "I | raft: {node} "
 FAILS = "W | rafthttp: health check for peer {0} could not connect: "
@@ -245,6 +249,16 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         (f"{SWAP}; 30 b starts 2; 31 b leads 3; 31 ac follows b 3", "mixed up", "each with its own ID"),
         (f"{FAILING}; 35 b starts 3; 36 a leads 4", "write for at least 10 s", "write for at least 15 s"),
         (f"{FAILING.replace('c stops', 'c fails boom')}; 40 a asks 4", "nobody can write", "ran again"),
+        (EMPTIED, "it started without data at 02:00:40.*member remove", "choose c's cluster"),
+        (EMPTIED, "a, b and c are down", "Remove `--force"),
+        (f"{FORCED}; 40 c starts 0; 50 c stops; 60 c starts 3", "it started without data", "choose c's cluster"),
+        (f"{EMPTIED}; 60 c starts 3", "choose c's cluster", "Remove `--force"),
+        (BOTH_LOCKED, "^The starts of b and c were blocked.*to the end of the files", "Also found"),
+        (f"{BOTH_LOCKED}; 30 bc starts 2; 31 a leads 3; 31 b follows a 3", "be over. At the last", "over. Next"),
+        (f"healthy; {LATE}", "heartbeats too late", "Also found"),
+        ("healthy; 5 a is-late 1ms; 6 a is-late 200ms; 20 c fails boom", "See a.log:4.$", "a.log:3"),
+        ("healthy; 10 b fails too many open files; 20 b starts 2; 21 b follows a 2", "most connections", "still down"),
+        ("healthy; 10 bc stops; 20 bc fails file already locked", "had locked a file", "were blocked"),
         (LOCKED, "b still waits for a locked", "Start b"),
         (f"{LOCKED}; 30 b starts 2; 31 a leads 3", "b is no longer blocked", "kill -9"),
         (f"{LOCKED}; 30 b starts 2; 31 a leads 3", "lost its majority", "b restarts"),

@@ -39,7 +39,7 @@ def test_a_locked_file_after_a_shutdown_belongs_to_the_new_start() -> None:
 
     assert [it.text.partition(":")[0] for it in steps] == [
         "n2 gets a signal, and starts to shut down.", "n2 tries to restart.",
-        "During this new start, n2 logs this message",
+        "During a new start, n2 logs this message",
     ]  # fmt: skip
 
 

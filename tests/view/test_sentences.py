@@ -44,12 +44,14 @@ def test_a_source_shows_what_it_knows() -> None:
 
 def test_a_source_says_what_it_does_not_know() -> None:
     said = at(e.NodeObserved, unknown=("vote", "leader"))
-    assert said == "raftlab doesn't know n1's vote and leader now: the files don't record every change."
+    assert said == "From here on, raftlab doesn't know n1's vote and leader: the files don't record every change."
     assert at(e.SourceNoted, text="lost leader n1") == "n1 notes that it is no longer the leader."
     assert at(e.SourceNoted, text="--wal-dir=w") == "n1 starts with the setting `--wal-dir=w`."
     assert at(e.SourceNoted, text="--wal-dir=") == "n1 starts without the flag `--wal-dir`."
     assert at(e.SourceNoted, text="process raft request (duration: 1.450015825s)") == "n1 spends 1.45 s on a request."
-    assert "state: term 2. raftlab doesn't know n1's vote now" in at(e.NodeObserved, term=2, unknown=("vote",))
+    assert "state: term 2. From here on, raftlab doesn't know n1's vote" in at(
+        e.NodeObserved, term=2, unknown=("vote",)
+    )
 
 
 def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -> None:

@@ -2027,7 +2027,7 @@ def test_a_quiet_follower_does_not_look_like_a_node_that_can_be_down():
 
 
 def test_neither_a_status_nor_the_advice_to_do_nothing_looks_like_a_task():
-    assert "over. Next step:1. Look for" in texts(outage("away-35"), "first-advice")[0]
+    assert "Next step:1. Look for" in texts(outage("away-35"), "first-advice")[0]
     assert texts(outage("learner-35"), "first-advice")[0].startswith("Don't change anything.")
 
 

@@ -17,14 +17,16 @@ _TROUBLE_AFTER_A_START: Final = START_TIME + REPORT_DELAY
 def without_repeats(cases: list[Case]) -> list[Case]:
     """Return the first case, and each other case that says something new."""
     stops = Counter(it.node for it in cases if it.kind == "stopped")
-    return cases[:1] + [it for it in cases[1:] if not _is_part_of(cases[0], it, stops_once=stops[it.node] == 1)]
+    overloaded = {it.node for it in cases if it.kind == "overloaded"}
+    rest = (it for it in cases[1:] if not (it.kind == "heartbeat-late" and it.is_small_delay and it.node in overloaded))
+    return cases[:1] + [it for it in rest if not _is_part_of(cases[0], it, stops_once=stops[it.node] == 1)]
 
 
 def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
     """Return whether a case says nothing new after the main case. With `stops_once`, its node has only one stop."""
     if case.kind == "majority-lost":  # The remarks already say that nobody can write.
         is_same_outage = not case.is_back or (case.start_us >= main.start_us and not main.is_back)
-        return set(case.stops.ended_with_error) >= set(case.nodes) and is_same_outage
+        return {*case.stops.ended_with_error, *case.stops.blocked} >= set(case.nodes) and is_same_outage
     if main.marks.get("refusal") in case.signs or main.marks.get("still_slow") in case.signs:
         return True  # The main finding already has a step with this line.
     match main.kind, case.kind:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import is_most_of_cluster
 from raftlab.diagnose.ending.splits import old_side_leader, rival_of
@@ -121,11 +123,22 @@ def _stops_after_a_restart(case: Case) -> list[Sign]:
     ]
 
 
+def add_later_start_without_data(case: Case) -> None:
+    """Add a start without data after the forced start. A failed start counts only until the node finds its data."""
+    history, node = case.history, case.node
+    starts = history.all("started", node, case.last.at_us)
+    since_us = starts[-1].at_us if starts else case.last.at_us
+    names: Final = ("nobody-to-join", "already-bootstrapped", "peer-url-mismatch")
+    failed = (it for name in names for it in history.all(name, node, since_us))
+    case.mark("empty", history.last("wiped", node, case.last.at_us) or next(failed, None))
+
+
 def add_leaders_after_the_forced_start(case: Case) -> None:
     """Add who leads after the start with `--force-new-cluster`: the node alone, or a node of the old cluster."""
     history = case.history
     case.clusters.only_one = len({it.node for it in history.all("forced-new-cluster")}) == 1
-    case.clusters.no_later_start = not history.first("started", case.node, case.last.at_us + START_TIME)
+    forced = history.last("forced-new-cluster", case.node) or case.last
+    case.clusters.no_later_start = not history.first("started", case.node, forced.at_us + START_TIME)
     elected = history.first("new-leader", case.node, case.first.at_us)
     if elected and history.voters(case.node, elected.at_us) == [case.node]:
         case.mark("elected", elected)

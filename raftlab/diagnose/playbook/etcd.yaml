@@ -571,31 +571,39 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Each cluster can have keys that the other clusters don't have."
     - text: "{?only_one}{?forced_out}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
-    - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
+    - text: "{?only_one}{?all_gone}{?!empty}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
-    - text: "{?only_one}{?!all_gone}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
+    - text: "{?only_one}{?!all_gone}{?!empty}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       risk: *stops-writes
       reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
-    - text: "{?only_one}{?!old_side}If {node} is still running, save its keys in a file."
+    - text: "{?only_one}{?!old_side}{?!empty}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints={client_url} get "" --prefix -w json > keys.json
       reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the new or changed keys from `keys.json`. This file has the keys and values in Base64."
-    - text: "{?only_one}{?!old_side}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
+    - text: "{?only_one}{?!old_side}{?!empty}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
       reason: "The old cluster doesn't have the changes that {node} has made since {time}. And perhaps {node} doesn't have the old cluster's newest changes."
       risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even if it confirmed them to a client."
-    - text: "{?only_one}{?!old_side}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
+    - text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
       purpose: add-node
       command: etcdctl --endpoints={client_url} member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
-    - text: "{?only_one}{?!old_side}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
+    - text: "{?only_one}{?!old_side}{?!empty}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
       wipes: true
       purpose: add-node
       command: *add-again
-      reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+    - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
+      reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
+    - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
+      risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
+      wipes: true
+      purpose: add-node
+      command: *add-again
+      reason: *join-old-cluster
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
@@ -847,6 +855,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Run this command as root on the node's machine. It counts etcd's connections for each address.
     - <<: *count-connections
       text: "{?ends}Find the client with the most connections now, on each node that is running. One client can use up the open files of several nodes."
+      outlasts_restart: true
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored: [*watchers]
   revision-back: [*watchers]

@@ -373,7 +373,7 @@ stranger:
 forced-new-cluster:
   traits: [explained, data-can-differ, forces-out, removal]
   until: works-again
-  add: [add_last_harmful_start, add_nodes_forced_out, add_leaders_after_the_forced_start, add_line_of_the_removal]
+  add: [add_last_harmful_start, add_nodes_forced_out, add_leaders_after_the_forced_start, add_later_start_without_data, add_line_of_the_removal]
   headline:
     - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
@@ -642,10 +642,12 @@ already-running:
     - "An attempt to start {node} failed: another process was using {address}."
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node}'s start was blocked, perhaps because another process had locked its database file."
-  together: "{nodes} could not start: another process was using {address}."
+  together:
+    - "{nodes} could not start: another process was using {address}."
+    - "{?!fatal}The starts of {nodes} were blocked, perhaps because other processes had locked their database files."
   steps:
     first:
-      - "{?stop.seen}{?attempt}{?!start}{?!retry}During this new start, {first} logs this message: `{text}`."
+      - "{?stop.seen}{?attempt}{?!start}{?!retry}During a new start, {first} logs this message: `{text}`."
       - "{?retry}{first} stops with this message: `{text}`."
       - *logs
     attempt: "{?stop.seen}{?!start}{node} tries to restart."
@@ -1464,7 +1466,7 @@ heartbeat-late:
   minor: true
   when: [find_delay_that_matters]
   unless: [any]
-  headline: "{node} sent a heartbeat too late. Perhaps it was too busy."
+  headline: "{node} sent a heartbeat too late. Perhaps its CPU or its disk was overloaded."
   effect: "{node} first reports this at {first.time}."
   steps: *late-steps
 send-buffer-full:

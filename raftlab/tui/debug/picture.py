@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.core.model import is_etcd_id
 from raftlab.core.widths import cells
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.scene.cells.places import MARGIN
 from raftlab.scene.moment import Moments
 from raftlab.scene.short_names import short_name
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
 
 
 class ClusterView(SceneView):
-    """Shows the picture. If there is room, its last line explains the number beside a node."""
+    """Shows the picture. If there is room, its last line explains the number beside a node, and a short ID."""
 
     def draw(self) -> Canvas | None:
         canvas = super().draw()
@@ -35,6 +36,10 @@ class ClusterView(SceneView):
             return canvas
         if row := next((it for it in self._scene.after.rows if it.term and it.term < 1000), None):  # 3 digits fit.
             text = tr("The {term} beside {node} is its term.", term=row.term, node=short_name(row.name))
+            if node := next((it.name for it in self._scene.after.rows if is_etcd_id(it.name)), ""):
+                both = sentences(tr("{short} is node {node}.", short=short_name(node), node=node), text)
+                width = MARGIN + cells(both) + 1
+                text = both if width <= canvas.width and canvas.is_free(0, canvas.height - 1, width) else text
             is_drawn = not canvas.is_free(0, 0, canvas.width)
             if is_drawn and canvas.is_free(0, canvas.height - 1, MARGIN + cells(text) + 1):
                 canvas.text(MARGIN, canvas.height - 1, text, self.palette.muted)

@@ -54,7 +54,7 @@ def _observed(event: e.NodeObserved) -> str:
     unknown = ""
     if event.unknown:
         fields = listed(_NAMES.get(name, name) for name in event.unknown)
-        text = tr("raftlab doesn't know {node}'s {fields} now: the files don't record every change")
+        text = tr("From here on, raftlab doesn't know {node}'s {fields}: the files don't record every change")
         unknown = text.format(node=event.node, fields=fields)
     if not (values := with_commas(*known)):
         return unknown or tr("The files mention {node}", node=event.node)

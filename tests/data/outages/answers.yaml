@@ -107,7 +107,7 @@ nodial-35:
 - n1 ended suddenly.
 nofile-34:
 - Leader n1 ran out of open files, and n3 replaced it.
-- n1 sent a heartbeat too late. Perhaps it was too busy.
+- n1 sent a heartbeat too late. Perhaps its CPU or its disk was overloaded.
 old-34:
 - n2 lost entries that it had confirmed, and could not start.
 - n2 ended suddenly, and then restarted.
@@ -180,7 +180,7 @@ swap-34:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 waltwo-35:
 - 'n2 and n3 could not start: their Raft logs on disk (the WAL) had wrong checksums.'
-- n2 sent a heartbeat too late. Perhaps it was too busy.
+- n2 sent a heartbeat too late. Perhaps its CPU or its disk was overloaded.
 emptycert-34:
 - 'n1 and n2 could not load a certificate or its key: `tls: failed to find any PEM data in certificate input`.'
 stopall-34:
@@ -271,7 +271,7 @@ addlate-35:
 - Somebody added a new node, but it didn't answer. Another node, n1, was stopped with a signal, so leader n3 lost its majority.
 - n3 ended suddenly, and then restarted.
 - n2 ended suddenly, and then restarted.
-- n3 sent a heartbeat too late. Perhaps it was too busy.
+- n3 sent a heartbeat too late. Perhaps its CPU or its disk was overloaded.
 portdown-35:
 - 'An attempt to start n1 failed: another process was using 127.0.0.1:28651. Another node, n3, is down at the end of these files.'
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
