@@ -85,7 +85,7 @@ def test_the_ending_has_no_doubt_about_writes_if_the_only_known_node_is_down() -
         ("nofilestays-34", "at 10:56:12. raftlab found no sign that this trouble has ended."),
         ("nodial-35", "the listen address http://10.99.0.3:2390.  (n3.log.gz:5)"),
         ("corrupt-35", "hashkv --cluster --rev=REVISION"),
-        ("dead-35", "At the last line that raftlab uses (07:26:"),
+        ("dead-35", "At 07:26:"),
         ("diskhang-35", "n2 lost its role as the leader, and its requests stayed slow or timed out."),
         ("diskhang-35", "(n2.log.gz:90)"),
         ("typosnapshot-35", "n2 is behind and needs a snapshot"),
@@ -95,7 +95,7 @@ def test_the_ending_has_no_doubt_about_writes_if_the_only_known_node_is_down() -
         ("killfour-35", "no leader at least 4 times"),
         ("killfour-35", "lease grant 10 --endpoints=http://127.0.0.1:"),
         ("swap-34", "Risk: without n"),
-        ("majority-35", "At the last line that raftlab uses (07:23:"),
+        ("majority-35", "At 07:23:"),
     ],
 )
 def test_the_answer_has_the_facts_that_an_operator_needs(name: str, words: str) -> None:

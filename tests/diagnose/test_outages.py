@@ -256,7 +256,7 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
 @pytest.mark.parametrize(
     ("name", "words", "cannot_write"),
     [
-        ("switch-35", "The trouble seems to be over. At the last line", False),
+        ("switch-35", "The trouble seems to be over. At 11:16:33", False),
         ("slowfollowers-35", "seems to lead a majority. raftlab can't tell whether writes", False),
         ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
         ("dead-35", "n3 is down. If one more node fails, nobody can write. raftlab can't tell whether writes", False),

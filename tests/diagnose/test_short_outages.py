@@ -254,7 +254,7 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         (f"{FORCED}; 40 c starts 0; 50 c stops; 60 c starts 3", "it started without data", "choose c's cluster"),
         (f"{EMPTIED}; 60 c starts 3", "choose c's cluster", "Remove `--force"),
         (BOTH_LOCKED, "^The starts of b and c were blocked.*to the end of the files", "Also found"),
-        (f"{BOTH_LOCKED}; 30 bc starts 2; 31 a leads 3; 31 b follows a 3", "be over. At the last", "over. Next"),
+        (f"{BOTH_LOCKED}; 30 bc starts 2; 31 a leads 3; 31 b follows a 3", "be over. At 02:00", "over. Next"),
         (f"healthy; {LATE}", "heartbeats too late", "Also found"),
         ("healthy; 5 a is-late 1ms; 6 a is-late 200ms; 20 c fails boom", "See a.log:4.$", "a.log:3"),
         ("healthy; 10 b fails too many open files; 20 b starts 2; 21 b follows a 2", "most connections", "still down"),

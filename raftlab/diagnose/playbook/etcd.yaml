@@ -583,7 +583,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: "The old cluster doesn't have the changes that {node} has made since {time}. And perhaps {node} doesn't have the old cluster's newest changes."
       risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even if it confirmed them to a client."
-    - text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
+    - text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, first check that it still has your keys. Then stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
       purpose: add-node
       command: etcdctl --endpoints={client_url} member add {next_name} --peer-urls={next_url}
