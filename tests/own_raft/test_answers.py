@@ -315,6 +315,8 @@ def test_a_step_has_the_role_of_its_line(path):
         ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
         (f"{ELECTED}; a term=2 role=candidate; b term=2", ""),
+        (f"{ELECTED}; b term=2; a term=2 role=candidate", ""),
+        (f"{ELECTED}; b term=2", ""),
         (f"{ELECTED}; b vote=none", "b resets its vote, although it is still in term 1."),
         (f"{ELECTED}; b vote=none; b role=candidate vote=b", ""),
         (f"{ELECTED}; a log=11; b log=11; a commit=2; a commit=1", ""),

@@ -47,17 +47,16 @@ class Recording(Struct):
         """Yield each state in which a node keeps its old vote in a new term, although this candidate hasn't asked."""
         if Assumption.NUMBERED not in self.assumptions:
             return
-        # For each (term, node), find the first line from which the node can have sent vote requests.
-        can_ask = (it for it in reversed(self.states) if it.role is not FOLLOWER or it.dead)
-        asks_from_line = {(it.term, it.node): it.line for it in can_ask}
-        has_true_order = len(self.files) == 1 and Assumption.EVERY_CHANGE in self.assumptions
+        # In Go, a request can leave before `Unlock` records the candidate. So the candidate's line can come after the
+        # voter's line. If the test ends at this moment, the term has no candidate's line at all.
+        can_ask = {(it.term, it.node) for it in self.states if it.role is not FOLLOWER or it.dead}
+        terms = {term for term, _ in can_ask}
         for state in self.states:
             # If lines are missing, the node can have started an election and lost it.
             can_be_new = state.vote == state.node and Assumption.EVERY_CHANGE not in self.assumptions
-            if state.keeps_vote and not state.restarted and not can_be_new:
-                line = asks_from_line.get((state.term, str(state.vote)))
-                if line is None or (has_true_order and line > state.line):
-                    yield state
+            is_unasked = state.term in terms and (state.term, state.vote) not in can_ask
+            if is_unasked and state.keeps_vote and not state.restarted and not can_be_new:
+                yield state
 
 
 def read_recording(sources: Sequence[Source], progress: Progress | None = None) -> Recording:
