@@ -71,6 +71,10 @@ def _rule_words(runs: list[Run]) -> str:
         return tr("several clusters, or all nodes lost their state")
     if any(it.is_undecided for it in runs):
         return tr("perhaps a rule is broken")
+    if hints := sum(it.has_hint for it in runs):
+        if len(runs) == 1:
+            return tr("no rule broken, but a possible bug")
+        return tr("no rule broken, but a possible bug in {count} of {total} runs", count=hints, total=len(runs))
     if (checked := sum(it.answer is not None for it in runs)) > 1:
         return tr("no rule broken in {count} runs", count=checked)
     return tr("no rule broken") if checked else tr("no recording")

@@ -56,6 +56,9 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             text = describe(it)
             action = Action(tr("Check that a node resets its vote when it sees a higher term."))
             return found("vote-not-reset", text, "", [(position, text)], position, action)
+        if isinstance(it, NodeObserved) and it.vote is None and isinstance(it.old_vote, str):
+            text, action = describe(it), Action(tr("Reset the vote only when a new term begins."))
+            return found("vote-reset", text, "", [(position, text)], position, action)
     if not timeline.postings("BecameLeader"):
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}

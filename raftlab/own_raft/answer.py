@@ -18,7 +18,7 @@ from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import facts
-from raftlab.own_raft.notes import false_assumption, notes_on
+from raftlab.own_raft.notes import election_hints, false_assumption, notes_on
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
 
@@ -47,7 +47,7 @@ class Finding(Struct, frozen=True):
 class Answer(Struct, frozen=True):
     """The result for one cluster. `broken` lists each broken rule once, earliest first. `notes` has extra hints.
 
-    If no rule is broken, `facts` says how far the cluster got. `has_unrest` means that elections disturb the leaders.
+    If no rule is broken, `facts` says how far the cluster got. `has_hint` means that a note points to a possible bug.
     `is_undecided` means that the lines lack a majority, but can't prove that a rule is broken.
     """
 
@@ -59,7 +59,7 @@ class Answer(Struct, frozen=True):
     notes: tuple[str, ...]
     clusters: int = 1
     facts: str = ""
-    has_unrest: bool = False
+    has_hint: bool = False
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_deletion: bool = False  # This is true if there is only one cluster, and none of its nodes deletes an entry.
@@ -93,6 +93,7 @@ def check(*paths: Path | str) -> Answer:
     trace = trace_of(recording)
     broken = tuple(_findings(recording, trace))
     unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
+    hints = list(election_hints(recording))
     states, start_us = recording.states, recording.states[0].at_us
     summary = "" if broken else facts(trace.events, {it.node: it.log for it in states}, recording.has_clock)
     if recording.clusters > 1 and not broken:
@@ -105,10 +106,10 @@ def check(*paths: Path | str) -> Answer:
         events=len(trace.events),
         nodes=recording.nodes,
         broken=broken,
-        notes=tuple(notes_on(recording, trace, unrest)),
+        notes=tuple(notes_on(recording, trace, unrest, hints)),
         clusters=recording.clusters,
         facts=summary,
-        has_unrest=unrest is not None,
+        has_hint=bool(unrest or hints),
         is_undecided=false_assumption(recording) is Assumption.MAJORITIES,
         start_us=start_us if has_date(start_us) else None,
         has_no_deletion=shows_all_entries and not any(it.deleted for it in states),

@@ -52,8 +52,10 @@ _UNCHECKED: Final = {
 """The note for each false assumption. The most important one comes first."""
 
 
-def notes_on(recording: Recording, trace: Imported, unrest: timers.Unrest | None) -> Iterator[str]:
-    """Yield the notes for a recording, in the order in which the user reads them."""
+def notes_on(
+    recording: Recording, trace: Imported, unrest: timers.Unrest | None, hints: Sequence[tuple[State, str]]
+) -> Iterator[str]:
+    """Yield the notes for a recording, in reading order. See `election_hints` for `hints`."""
     if recording.cut_short:
         yield shown(recording.cut_short)
     back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
@@ -74,8 +76,17 @@ def notes_on(recording: Recording, trace: Imported, unrest: timers.Unrest | None
             yield _later_rules(later)
     if recording.clusters > 1:
         yield _several_clusters(recording)
-    elif len(recording.nodes) > 1:
-        yield from _election_problems(recording)
+    elif hints:
+        for state, hint in hints:
+            yield sentences(hint, tr("See {places}.", places=f"{Path(state.file).name}:{state.line}"))
+    elif (
+        len(recording.nodes) > 1 and not recording.violations and not any(it.role is LEADER for it in recording.states)
+    ):
+        yield tr(
+            "The recording shows no node that becomes the leader. If your test needs a leader, check three things. "
+            "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
+            "higher term. A candidate must count its own vote."
+        )
     if unrest:
         yield from _timer_hints(unrest, trace)
     if not recording.violations:
@@ -196,48 +207,56 @@ def _looks_like_snapshot(state: State) -> bool:
     return 0 < lost <= state.commit and len(new) < state.commit and old[lost:] == new
 
 
-def _election_problems(recording: Recording) -> Iterator[str]:
-    """Yield hints about elections that break no rule. They name no line: raftlab deletes the files of passed runs."""
+def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
+    """Yield hints about elections that break no rule, each with the state that shows the problem."""
+    if recording.clusters > 1 or len(recording.nodes) == 1:
+        return
     states = recording.states
     if state := _candidate_without_own_vote(states):
-        yield tr(
-            "{node} is a candidate in term {term}, but the recording doesn't show its vote for itself. Check that a "
-            "node votes for itself when it starts an election. Otherwise it can also vote for another candidate.",
-            node=state.node,
-            term=state.term,
+        yield (
+            state,
+            tr(
+                "{node} is a candidate in term {term}, but the recording doesn't show its vote for itself. Check that a "
+                "node votes for itself when it starts an election. Otherwise it can also vote for another candidate.",
+                node=state.node,
+                term=state.term,
+            ),
         )
     elif state := next(recording.kept_votes(), None):
-        yield tr(
-            "{node} moves to term {term}, but still has its vote for {vote} from term {old_term}. Check that a node "
-            "resets its vote when it sees a higher term.",
-            node=state.node,
-            term=state.term,
-            vote=state.vote,
-            old_term=state.previous.term,
-        )
-    elif not recording.violations and not any(it.role is LEADER for it in states):
-        yield tr(
-            "The recording shows no node that becomes the leader. If your test needs a leader, check three things. "
-            "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
-            "higher term. A candidate must count its own vote."
+        yield (
+            state,
+            tr(
+                "{node} moves to term {term}, but still has its vote for {vote} from term {old_term}. Check that a node "
+                "resets its vote when it sees a higher term.",
+                node=state.node,
+                term=state.term,
+                vote=state.vote,
+                old_term=state.previous.term,
+            ),
         )
     broken = {it.invariant for it in recording.violations}
     if "Vote Once" not in broken and (state := _first_reset_of_vote(states)):
-        yield sentences(
-            tr("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term),
-            tr("So the node can vote twice in this term. Reset the vote only when a new term begins."),
+        yield (
+            state,
+            sentences(
+                tr("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term),
+                tr("So the node can vote twice in this term. Reset the vote only when a new term begins."),
+            ),
         )
     if "Leader Creates Entries" in broken:
         return  # The candidate may have created its entry itself.
     leaders = {it.term: it.node for it in states if it.role is LEADER}
     if state := _candidate_that_stores(states, leaders):
-        yield tr(
-            "In term {term}, {node} is still a candidate when it stores an entry from leader {leader}. This alone "
-            "loses no data. But Figure 2 says that {node} must become a follower. Check that your code changes the "
-            "role there, and records the new role.",
-            node=state.node,
-            term=state.term,
-            leader=leaders[state.term],
+        yield (
+            state,
+            tr(
+                "In term {term}, {node} is still a candidate when it stores an entry from leader {leader}. This alone "
+                "loses no data. But Figure 2 says that {node} must become a follower. Check that your code changes the "
+                "role there, and records the new role.",
+                node=state.node,
+                term=state.term,
+                leader=leaders[state.term],
+            ),
         )
 
 

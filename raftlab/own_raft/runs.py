@@ -60,17 +60,22 @@ class Run(Struct):
         return self.answer is not None and self.answer.is_undecided
 
     @property
+    def has_hint(self) -> bool:
+        """Return whether no rule is broken, but a line of the recording shows a possible bug."""
+        return self.answer is not None and self.answer.has_hint and not self.first
+
+    @property
     def went_wrong(self) -> bool:
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
-        has_unrest = self.answer is not None and self.answer.has_unrest
-        return bool(self.first or self.failed or self.error or self.restarts_empty or has_unrest)
+        return bool(self.first or self.failed or self.error or self.restarts_empty or self.has_hint)
 
     def rank(self) -> tuple[int, ...]:
         """Return a key that sorts the most helpful run first: a short one with a broken rule."""
         hints = len(self.answer.notes) if self.answer and not self.first else 0
         lines = self.answer.lines if self.answer else 0
         is_harmless = self.first is not None and self.first.is_harmless
-        return not self.first, is_harmless, not self.error, not self.failed, not self.is_undecided, -hints, lines
+        problems = self.error, self.failed, self.is_undecided, self.has_hint
+        return not self.first, is_harmless, *(not it for it in problems), -hints, lines
 
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""

@@ -545,3 +545,14 @@ def test_a_commit_without_a_majority_shows_the_nodes_with_and_without_the_entry(
     assert "only 2 of 5 nodes" in text
     assert "b stores entry 1" in text
     assert "last state of c before the commit" in text
+
+
+def test_a_passed_run_with_a_hint_is_kept_and_the_hint_names_its_line() -> None:
+    Path("in").write_text(recording(f"{STORED}; b vote=none"))
+
+    ran = raftlab("check -n 2 -- sh -c", 'cp in "$RAFTLAB"')
+
+    assert ran.exit_code == 0
+    assert "possible bug in 2 of 2 runs" in ran.stdout
+    assert "sh.1.jsonl:9." in ran.stdout
+    assert "resets its vote" in raftlab("diagnose raftlab-runs/1/sh.1.jsonl").stdout
