@@ -187,6 +187,8 @@ def _wrong_answers(page: str) -> list[str]:
 def _exit(runs: list[Run], *, has_run_tests: bool, has_wrong_history: bool) -> None:
     """Exit with the code for the worst result. If all is well, return."""
     if has_run_tests and not any(it.answer or it.error for it in runs):
+        if any(it.panics_in_recorder for it in runs):
+            raise RaftlabError(tr("the recorder panicked, so no rule was checked. Check your function `raftlab()`"))
         raise RaftlabError(FAILED_UNRECORDED if runs and all(it.failed for it in runs) else NOTHING_RECORDED)
     if any(it.first or it.failed for it in runs) or has_wrong_history:
         sys.exit(1)

@@ -11,6 +11,7 @@ from pathlib import Path
 from tempfile import mkdtemp
 from typing import Final
 
+from raftlab.cli.check_text import wrapped
 from raftlab.cli.errors import INTERRUPTED, TERMINATED
 from raftlab.cli.output import say, say_progress
 from raftlab.core.errors import RaftlabError
@@ -113,7 +114,7 @@ def run_command(
 
 
 def print_failure(run: Run) -> None:
-    """Print the last lines of a failed test's output, and advice if the test timed out."""
+    """Print a part of a failed test's output, and advice after a timeout or a panic in the recorder."""
     if run.result == "timeout":
         say(
             tr(
@@ -123,7 +124,15 @@ def print_failure(run: Run) -> None:
             "",
         )
     if run.output:
-        say(tr("The last lines of {file}:", file=run.stem + OUTPUT), *(f"  {it}" for it in run.output.splitlines()), "")
+        say(
+            tr("From the output in {file}:", file=run.stem + OUTPUT), *(f"  {it}" for it in run.output.splitlines()), ""
+        )
+    if run.panics_in_recorder:
+        advice = tr(
+            "The panic happens while the recorder reads your state. Check the indexes in your function `raftlab()`. "
+            "`Entry(i)` must work for each `i` from `First` to `Last`."
+        )
+        say(*wrapped(advice), "")
 
 
 @contextmanager

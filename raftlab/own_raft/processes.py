@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 import subprocess
 import time
@@ -63,10 +64,20 @@ class Process:
         self._process.wait()
 
 
-def last_lines(output: Path, count: int = 12) -> str:
+def last_lines(output: Path, count: int = 12, most_bytes: int = 4000) -> str:
     """Return the end of what a command has printed."""
     if not output.is_file():  # The command can delete this file.
         return ""
     with output.open("rb") as file:
-        file.seek(max(0, output.stat().st_size - 4000))
+        file.seek(max(0, output.stat().st_size - most_bytes))
         return "\n".join(file.read().decode(errors="replace").expandtabs(4).rstrip().splitlines()[-count:])
+
+
+def go_panic(output: Path) -> str:
+    """Return the message of a Go panic and its innermost calls, without Go's own calls. Or return ""."""
+    text = last_lines(output, 10_000, 1 << 20)
+    found = re.search(r"(?m)^(panic: .*\n)(?:.*\n){1,5}?goroutine .*\n((?:.+\n?)+)", text)
+    if not found:
+        return ""
+    calls = re.sub(r"(?m)^(testing\.|runtime\.|panic\().*\n.*\n?", "", found[2])
+    return "\n".join(it[:300] for it in (found[1] + calls).splitlines()[:11])

@@ -556,3 +556,14 @@ def test_a_passed_run_with_a_hint_is_kept_and_the_hint_names_its_line() -> None:
     assert "possible bug in 2 of 2 runs" in ran.stdout
     assert "sh.1.jsonl:9." in ran.stdout
     assert "resets its vote" in raftlab("diagnose raftlab-runs/1/sh.1.jsonl").stdout
+
+
+@pytest.mark.parametrize(("file", "is_recorder"), [("raftlab.go", True), ("raft.go", False)])
+def test_a_go_panic_is_shown_from_its_first_line(file, is_recorder) -> None:
+    stack = "testing.tRunner()\n\ttesting.go:1\n" * 6 + f"raft.f()\n\tsrc/{file}:9\n" * 300
+    Path("in").write_text(f"panic: runtime error: index out of range [1]\n\ngoroutine 6 [running]:\n{stack}")
+
+    ran = raftlab("check -- sh -c", "cat in; false")
+
+    assert "index out of range" in ran.stdout
+    assert ("`Last`" in ran.stdout, "without raftlab" in ran.stderr) == (is_recorder, not is_recorder)
