@@ -315,3 +315,10 @@ def test_a_second_commit_at_an_index_shows_the_lost_entry(tmp_path):
     )
     picture = last_picture(played(tmp_path, f"{STORED}; a commit=1; {changes}"), "InvariantBroken")
     assert [(name, it.index, it.term) for name, it in picture.deleted] == [("a", 1, 1)]
+
+
+@pytest.mark.parametrize(("height", "term"), [(14, 33), (14, 333), (6, 333)])
+def test_the_name_of_a_crashed_node_does_not_touch_its_term(tmp_path, height, term):
+    timeline = opened(tmp_path, {}, {"node": "S2", "term": term}, {"node": "S2", "term": term, "down": True})
+    scene = Moments(timeline).scene(len(timeline) - 1, "")
+    assert re.search(f"S2[ ×]{term}", "".join(CellDrawing(80, height, DARK).draw(scene).lines()))

@@ -34,9 +34,12 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
     if row.status == "crashed" or row.is_learner:
         line = palette.muted if row.status == "crashed" else palette.lines[term]
         ink = palette.muted if row.status == "crashed" else palette.ink
-        if high:
-            canvas.frame(x, y, width, line, dashed=row.is_learner)
         name_x = max(name_x, x + 1) if high else x + width - 6
+        if number:  # A long term moves the name and the frame to the left. Otherwise "S2 33" would become "S233".
+            name_x = min(name_x, x + width - 2 - len(number.strip()) - len(name))
+        if high:
+            left = min(x, name_x - 1)
+            canvas.frame(left, y, x + width - left, line, dashed=row.is_learner)
         canvas.text(name_x, y, name, ink, style=BOLD)
         canvas.text(x + width - 1 - len(number.strip()), y, number.strip(), line, style=BOLD)
     else:
