@@ -154,14 +154,14 @@ def command(
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
         if form != "json":
-            _print(students or by_test(runs), pages, stop_code)
+            _print(students or by_test(runs), pages, stop_code, offers_page=not html)
         raise
     unexplained = {page: _wrong_answers(page) for page in pages}
     if form == "json":
         found = [it.as_json() for it in (sorted(runs, key=Run.rank) if test_command else runs)]
         print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in unexplained.items()])
     else:
-        _print(students or by_test(runs), pages, stop_code)
+        _print(students or by_test(runs), pages, stop_code, offers_page=not html)
     if stop_code:
         sys.exit(stop_code)
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
@@ -220,7 +220,7 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
             raise click.UsageError(tr("--gradescope and --html name the same file. Use two different files"))
 
 
-def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int) -> None:
+def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int, *, offers_page: bool) -> None:
     """Print one line for each test or student. Then explain the run that is most useful for debugging.
 
     If that run breaks a rule, first explain one test that fails without a broken rule.
@@ -235,9 +235,9 @@ def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int) -> No
     # In a class, the groups are students, not tests. So there this list is empty.
     failed = [it for it in worst if it.failed and not it.first and it.test in groups]
     if shown.first and failed:
-        _explain(failed[0], groups)
+        _explain(failed[0], groups, offers_page)
         say()
-    _explain(shown, groups)
+    _explain(shown, groups, offers_page)
     print_other_rules([it for runs in groups.values() for it in runs], shown)
     answers = [it.answer for runs in groups.values() for it in runs if it.answer]
     if answers and not any(it.went_wrong for it in worst):
@@ -248,7 +248,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int) -> No
         offer_debugger(shown.answer)
 
 
-def _explain(shown: Run, groups: dict[str, list[Run]]) -> None:
+def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> None:
     """Print what went wrong in one run, and the commands that show more. With several groups, name its group first."""
     if len(groups) > 1 and (shown.first or shown.failed or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
@@ -256,7 +256,7 @@ def _explain(shown: Run, groups: dict[str, list[Run]]) -> None:
         print_failure(shown)
     if shown.answer:
         is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
-        print_answer(shown.answer, with_facts=shown.failed or is_only_recording)
+        print_answer(shown.answer, with_facts=shown.failed or is_only_recording, offers_page=offers_page)
     files = shown.answer.files if shown.answer else ()
     if files and shown.went_wrong and not shown.first:
         say(tr("To see it: {command}", command=shlex.join(["raftlab", "debug", *files])))

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 RED, _BLACK, _BLUE, _WHITE = 203, 16, 25, 231  # These are numbers from the terminal's 256 colours.
 
 
-def print_answer(answer: Answer, with_facts: bool) -> None:
+def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True) -> None:
     """Print the first broken rule with its proof and advice. Then print the facts and the extra hints."""
     if first := answer.first:
         rule = first.rule
@@ -57,6 +57,7 @@ def print_answer(answer: Answer, with_facts: bool) -> None:
     if first:
         command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
         say_styled(tr("To see it: {command}", command=command))
+    if first and offers_page:
         command = shlex.join(["raftlab", "check", *answer.files, "--html", "bug.html"])
         say(tr("As a web page: {command}", command=command))
 

@@ -55,7 +55,8 @@ def first_sentence_and_rest(text: str) -> list[str]:
 def entry_name(entry: Entry) -> str:
     """Return the entry's command if it is short, such as "`x=5`". Otherwise return a name such as "entry 5"."""
     short = entry.kind == "normal" and 0 < len(entry.text) <= 10 and "bytes" not in entry.text
-    return f"`{entry.text}`" if short else tr("entry {index}", index=entry.index)
+    looks_like_index = entry.text.isdecimal()
+    return f"`{entry.text}`" if short and not looks_like_index else tr("entry {index}", index=entry.index)
 
 
 def off_screen(hidden: int) -> str:

@@ -567,3 +567,13 @@ def test_a_go_panic_is_shown_from_its_first_line(file, is_recorder) -> None:
 
     assert "index out of range" in ran.stdout
     assert ("`Last`" in ran.stdout, "without raftlab" in ran.stderr) == (is_recorder, not is_recorder)
+
+
+def test_a_page_names_no_entry_by_a_bare_number_and_is_not_offered_again() -> None:
+    changes = STORED.replace("log=1", "log=1 command=106") + "; a commit=1; b vote=c"
+    Path("a.jsonl").write_text(recording(changes))
+
+    ran = raftlab("check a.jsonl --html bug.html")
+
+    assert "--html" not in ran.stdout
+    assert "a commits entry 1." in Path("bug.html").read_text()

@@ -619,7 +619,7 @@ def test_diagnose_says_what_the_unused_lines_are(path):
         (f"{ELECTED}; a term=2 role=candidate; a role=leader", [5, 7, 8], "this vote is for the older term 1."),
         (f"{STORED}; a log=11; a commit=2", [3, 8, 9, 10], "The log of b ends at index 1, so b doesn't have entry 2."),
         (f"{ELECTED}; a log=1; a commit=1", [3, 5, 7, 8], "The log of c is empty."),
-        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a has a different entry 2, from term 1."),
+        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a has entry 2 from term 1."),
     ],
 )
 def test_the_proof_of_a_missing_majority_shows_the_other_nodes(path, changes, lines, text):
