@@ -216,8 +216,8 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
         yield (
             state,
             tr(
-                "{node} is a candidate in term {term}, but the recording doesn't show its vote for itself. Check that a "
-                "node votes for itself when it starts an election. Otherwise it can also vote for another candidate.",
+                "{node} is a candidate in term {term}, but the recording doesn't show its vote for itself. Check that "
+                "a node votes for itself when it starts an election. Otherwise it can also vote for another candidate.",
                 node=state.node,
                 term=state.term,
             ),
@@ -226,8 +226,8 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
         yield (
             state,
             tr(
-                "{node} moves to term {term}, but still has its vote for {vote} from term {old_term}. Check that a node "
-                "resets its vote when it sees a higher term.",
+                "{node} moves to term {term}, but still has its vote for {vote} from term {old_term}. Check that a "
+                "node resets its vote when it sees a higher term.",
                 node=state.node,
                 term=state.term,
                 vote=state.vote,
