@@ -75,7 +75,10 @@ def _rule_words(runs: list[Run]) -> str:
         if len(runs) == 1:
             return tr("no rule broken, but a possible bug")
         return tr("no rule broken, but a possible bug in {count} of {total} runs", count=hints, total=len(runs))
-    if (checked := sum(it.answer is not None for it in runs)) > 1:
+    checked, ran = sum(it.answer is not None for it in runs), sum(it.result not in ("", "skipped") for it in runs)
+    if 0 < checked < ran:
+        return tr("no rule broken, but no recording in {count} of {total} runs", count=ran - checked, total=ran)
+    if checked > 1:
         return tr("no rule broken in {count} runs", count=checked)
     return tr("no rule broken") if checked else tr("no recording")
 

@@ -31,7 +31,10 @@ from raftlab.view.clock_words import clock_sentences
 @format_option
 @with_verdict()
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
-    """Turn the logs of one cluster into a trace."""
+    """Turn the logs of one cluster into a trace.
+
+    If the trace already exists and seems to come from other log files, raftlab keeps a copy of it.
+    """
     refuse_input(trace, (*files, kind))
     with progress_bar(tr("reading")) as progress:
         opened = open_traces(files, kind, progress)
@@ -78,6 +81,15 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
         sys.exit(1)
 
 
+def _writers(timeline: Timeline) -> set[str | None]:
+    """Return the node of the first event from each log file. Normally, this node wrote the file."""
+    first_nodes: dict[str, str | None] = {}
+    for position, event in enumerate(timeline):
+        if origin := timeline.origin(position):
+            first_nodes.setdefault(origin.file, event.node)
+    return set(first_nodes.values())
+
+
 def _keep_other_recording(path: Path, new: Timeline) -> None:
     """Copy the trace at `path` if it seems to come from other log files. These files might no longer exist."""
     if is_stream(str(path)) or not path.exists():
@@ -89,7 +101,7 @@ def _keep_other_recording(path: Path, new: Timeline) -> None:
     if old.header.is_simulation or not len(old):
         return
     begins_inside = len(new) > 0 and new.time_of(0) <= old.time_of(0) <= new.time_of(len(new) - 1)
-    if not begins_inside or len(new) < (old.header.events or len(old)):
+    if not begins_inside or len(new) < (old.header.events or len(old)) or _writers(old) - _writers(new):
         copy = shutil.copy2(path, free_name(path, "old"))
         text = tr("{path} had other events of a real cluster. raftlab keeps them in {copy}", path=path, copy=copy)
         say_note(text)

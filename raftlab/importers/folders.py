@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.errors import TraceError
 from raftlab.files import is_notes
+from raftlab.files.walking import paths_below
 from raftlab.importers.archives import on_disk, unpack_archive_at
 from raftlab.importers.source import Source
 from raftlab.language import stored, tr
@@ -104,11 +105,7 @@ def files_in(folder: Path) -> Iterator[Path]:
 
     A file that raftlab can't look at is yielded too, so that the user learns why it is skipped.
     """
-    for parent, folders, names in os.walk(folder):
-        folders[:] = [it for it in folders if not it.startswith(".")]
-        for path in (Path(parent, it) for it in names if not it.startswith(".")):
-            if os.path.isfile(path) or not os.path.lexists(path):
-                yield path
+    return (it for it in paths_below(folder) if os.path.isfile(it) or not os.path.lexists(it))
 
 
 def reason_to_skip(path: Path) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import signal
 from collections.abc import Callable, Sequence
 from concurrent import futures
@@ -9,6 +10,7 @@ from pathlib import Path
 from typing import Final, TypeVar
 
 from raftlab.core.errors import RaftlabError
+from raftlab.files.walking import paths_below
 from raftlab.language import tr
 from raftlab.own_raft.answer import is_one_cluster
 from raftlab.own_raft.results import with_results
@@ -47,7 +49,7 @@ def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
         inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))
         places = {it.name: it for it in inside if it.is_dir() or it.is_file()}  # A pipe would block.
     files = {name: _recordings(place) for name, place in places.items()}
-    if not any(files.values()) and not any(any(it.rglob(name)) for it in places.values() for name in _OWN_FILES):
+    if not any(files.values()) and not any(it.name in _OWN_FILES for at in places.values() for it in paths_below(at)):
         raise RaftlabError(tr("{path} has no recordings. Choose a folder that contains .jsonl files", path=paths[0]))
     runs = {it.test: it for it in on_all_cores(_read, [it for each in files.values() for it in each], jobs)}
     if not any(map(Path.is_dir, places.values())) and (cluster := _one_cluster(paths[0], list(runs.values()))):
@@ -59,7 +61,7 @@ def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
 def _recordings(place: Path) -> list[str]:
     if not place.is_dir():
         return [str(place)]
-    return sorted(str(it) for it in place.rglob("[!.]*") if it.name.endswith(_ENDINGS) and it.is_file())
+    return sorted(str(it) for it in paths_below(place) if it.name.endswith(_ENDINGS) and os.path.isfile(it))
 
 
 def _read(file: str) -> Run:

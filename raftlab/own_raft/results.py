@@ -12,6 +12,7 @@ import msgspec
 from msgspec.structs import replace
 
 from raftlab.files import JSON_ERRORS, read_saved_file, whole_file
+from raftlab.files.walking import paths_below
 from raftlab.language import sentences, tr
 from raftlab.own_raft.runs import RECORDING, RESULTS, RUNNING, Run
 
@@ -32,7 +33,8 @@ def write_results(runs: list[Run], folder: Path, *, was_stopped: bool = False) -
 def with_results(place: Path, recorded: list[Run]) -> list[Run]:
     """Return the runs from all result files in a folder. Then add each run in `recorded` that these files lack."""
     others, runs = {it.test: it for it in recorded}, list[Run]()
-    for path in sorted(place.rglob(RESULTS)):
+    paths = sorted(paths_below(place))
+    for path in (it for it in paths if it.name == RESULTS):
         try:
             listed = msgspec.json.decode(read_saved_file(path), type=list[Run])
             if any(
@@ -51,7 +53,7 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
             elif run.stem and not run.failed:  # raftlab kept this run only because of its recording.
                 run.error = _UNREADABLE.format(path=names[0])
         runs += listed
-    unfinished = (Run(str(it), error=_unfinished(it)) for it in sorted(place.rglob(RUNNING)))
+    unfinished = (Run(str(it), error=_unfinished(it)) for it in paths if it.name == RUNNING)
     return [*runs, *others.values(), *unfinished]
 
 

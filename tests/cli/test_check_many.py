@@ -577,3 +577,19 @@ def test_a_page_names_no_entry_by_a_bare_number_and_is_not_offered_again() -> No
 
     assert "--html" not in ran.stdout
     assert "a commits entry 1." in Path("bug.html").read_text()
+
+
+@pytest.mark.parametrize("command", ["check", "diagnose"])
+def test_a_very_deep_folder_is_no_crash(command: str) -> None:
+    record("class/ada/a.jsonl", "S1", "S2")
+    subprocess.run(["mkdir", "-p", "class/eve" + "/a" * 1100], check=True)
+    try:
+        assert raftlab(f"{command} class").output
+    finally:
+        subprocess.run(["rm", "-r", "class/eve"], check=True)
+
+
+def test_runs_without_a_recording_are_counted() -> None:
+    record("good", "S1")
+
+    assert "no recording in 2 of 3 runs" in raftlab("check -j1 -n3 -- sh -c", "mv good $RAFTLAB; true").stdout

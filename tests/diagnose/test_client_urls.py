@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import as_text
-from raftlab.diagnose.client_urls import ClientUrls
+from raftlab.diagnose.client_urls import ClientUrls, usable_urls
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 
 
@@ -65,3 +65,7 @@ def test_without_a_leader_the_removal_of_a_missing_voter_goes_to_a_node_that_wai
 
 def test_nodes_that_swap_their_ids_keep_their_urls() -> None:
     assert "_NODE" not in as_text(diagnosed(OUTAGES / "swap-34"), 500)
+
+
+def test_a_url_that_two_nodes_share_names_no_node() -> None:
+    assert usable_urls({"a": "http://x:1", "b": "http://x:1", "c": "http://y:1"}, "abc") == {"c": "http://y:1"}
