@@ -82,6 +82,6 @@ def _answers(controls: LessonControls) -> list[Line]:
             sign, ink, attributes = "✗ ", "bad_text", 0
         else:
             sign = "✓ " if right and not marked else ""
-            ink, attributes = "ink", BOLD | REVERSE if marked else BOLD if right else 0  # A bar means "your choice".
+            ink, attributes = "ink", BOLD | REVERSE if marked or right else 0
         found.append((Piece(f" {number}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
     return found

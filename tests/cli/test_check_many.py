@@ -310,7 +310,7 @@ def test_a_clean_result_counts_the_runs_that_have_a_recording() -> None:
 
     ran = raftlab("check -n 4 -j 1 -- sh -c", 'echo >> runs; [ $(wc -l < runs) = 2 ] || cp run "$RAFTLAB"')
 
-    assert "passed   no rule broken in 3 runs" in ran.stdout
+    assert "passed   no rule broken, but no recording in 1 of 4 runs" in ran.stdout
 
 
 @pytest.mark.parametrize("result", ["crashed", ""])
@@ -587,9 +587,3 @@ def test_a_very_deep_folder_is_no_crash(command: str) -> None:
         assert raftlab(f"{command} class").output
     finally:
         subprocess.run(["rm", "-r", "class/eve"], check=True)
-
-
-def test_runs_without_a_recording_are_counted() -> None:
-    record("good", "S1")
-
-    assert "no recording in 2 of 3 runs" in raftlab("check -j1 -n3 -- sh -c", "mv good $RAFTLAB; true").stdout

@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 def paint_columns(painting: Painting) -> None:
     """Write the index above each column of entries, and highlight the column that the beat is about."""
     picture, places, palette = painting.picture, painting.places, painting.palette
+    if not picture.rows:
+        return
     top, bottom = places.ys[0] - 1 - places.edge, places.ys[-1] + places.edge
     if picture.has_ballots:
         promised, accepted = tr_as("heading", "promised"), tr_as("heading", "accepted")
