@@ -1445,3 +1445,17 @@ def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
     lines = CellDrawing(80, 12, DARK).draw(at("raft-and-paxos", 3).board.scene()).lines()
 
     assert ["promised", "accepted"] in [it.split() for it in lines]
+
+
+def test_a_slow_answer_stays_in_the_picture_while_it_is_on_its_way() -> None:
+    (lesson := at("figure-8", 9)).solve()
+    lesson.finish()
+
+    assert "yes (term 1)" in small_picture(lesson.players[0].scene())
+
+
+def test_no_later_message_takes_the_place_of_one_that_has_arrived() -> None:
+    (lesson := at("final-exam", 12)).solve()
+    lesson.finish()
+
+    assert not lesson.players[0].show.waiting

@@ -21,7 +21,7 @@ from raftlab.session.lesson.details import add_details
 from raftlab.session.lesson.outlook import look_ahead
 from raftlab.session.lesson.playlist import Playlist, adapt_beats
 from raftlab.session.lesson.shown_position import position_on_screen
-from raftlab.session.lesson.stills import last_committed, still_player, why_outdated
+from raftlab.session.lesson.stills import last_committed, slow_message, still_player, why_outdated
 from raftlab.session.lesson.tables import StepTables
 from raftlab.session.player import Player
 
@@ -383,8 +383,9 @@ class LessonShow:
         self._from = [lane.position for lane in self.play.session.lanes]
 
     def _prepare_for_verdict(self) -> None:
-        """Let the last pictures show everything that the verdict can mention: any node, and the newest commit."""
-        for player in self.players:
+        """Let the last pictures show everything that the verdict can mention: nodes, a slow message, a commit."""
+        for player, first in zip(self.players, self._from, strict=True):
+            player.show.waiting = slow_message(self.play, player.lane, first)
             player.show.show_all_nodes(player.beat)
             player.finish()  # The line above can make the beat longer.
         if self._playlist.is_ahead:

@@ -53,11 +53,21 @@ def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callabl
     return player
 
 
+def slow_message(play: LessonPlay, lane: Lane, first: int) -> tuple[Flying, ...]:
+    """Return the message that the step's text is about, if it has been on its way since position `first`."""
+    sent = _oldest_message(play, lane.timeline.state(first)) if play.step.on_the_way else None
+    return (Flying(_flight_of(sent, lane), STAYS_AT),) if sent and sent in lane.state().flights.values() else ()
+
+
 def _waiting_message(play: LessonPlay, lane: Lane) -> MessageSent | None:
     """Return the message that the step's text is about, until the clusters begin to run."""
     if [it.position for it in play.session.lanes] != play.start.positions:
         return None
-    sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
+    return _oldest_message(play, lane.state())
+
+
+def _oldest_message(play: LessonPlay, cluster: Cluster) -> MessageSent | None:
+    sent = (it for it in cluster.flights.values() if isinstance(it, MessageSent))
     return next((it for it in sent if (it.node, it.to) == play.step.on_the_way), None)
 
 
