@@ -182,6 +182,8 @@ def _fetch(url: str, sha256: str) -> bytes:
 
 if __name__ == "__main__":
     site = Path(sys.argv[1] if sys.argv[1:] else "site")
+    if str(site).startswith("-"):
+        sys.exit("Usage: python -m raftlab.web.build [FOLDER]")
     try:
         build(site)
     except (RaftlabError, OSError) as problem:
