@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.core.errors import RaftlabError
 from raftlab.own_raft.folders import on_all_cores
-from raftlab.own_raft.runs import Run
+from raftlab.own_raft.runs import Run, _finish
 from raftlab.own_raft.suites import find_tests, why_not_together
 from tests.cli.test_adapter import PROGRAMS
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, STORED, UNREST, recording
@@ -422,8 +422,6 @@ def test_after_kill_9_the_next_check_says_where_the_runs_are(tmp_path) -> None:
 
 
 def test_a_folder_in_the_place_of_a_recording_does_not_end_the_other_runs(tmp_path: Path) -> None:
-    from raftlab.own_raft.runs import Run, _finish
-
     (tmp_path / "1.jsonl").mkdir()
 
     assert _finish(Run("a", stem=str(tmp_path / "1")), "passed").answer is None

@@ -46,13 +46,12 @@ def draw_caption(scene: Scene, theme: Theme) -> list[Shape]:
 def draw_progress(scene: Scene, theme: Theme) -> list[Shape]:
     """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
     found, count = list[Shape](), len(scene.progress_terms)
-    beat = scene.progress_place
     for place, term in enumerate(scene.progress_terms):
         width = (TEXT_WIDTH - _CLOCK_ROOM - 8 * (count - 1)) / count
         x = MARGIN + place * (width + 8)
-        if place == beat:
+        if place == scene.progress_place:
             found.append(Box(f"beat {place}", 1, x, 1029, width, 18, 9, term_colour(term)))
-        elif place < beat:
+        elif place < scene.progress_place:
             found.append(Box(f"beat {place}", 0.55, x, 1033, width, 10, 5, term_colour(term)))
         else:
             found.append(Box(f"beat {place}", 1, x + 1, 1034, width - 2, 8, 4, "", theme.faint, 2))
