@@ -105,7 +105,7 @@ def run_command(
         if folder:
             write_results(runs, folder, was_stopped=bool(stop_code))
     if stop_code:
-        say(tr("Stopped after {count} of {total} runs.", count=len(runs), total=total), err=True)
+        say(tr("raftlab stopped after {count} of {total} runs.", count=len(runs), total=total), err=True)
     elif len(runs) < total:
         text = tr("raftlab stopped after {count} of {total} runs, because no finished run has a readable recording.")
         say(text.format(count=len(runs), total=total), err=True)
@@ -142,7 +142,7 @@ def _reporting_early_stop(runs: list[Run]) -> Iterator[None]:
         yield
     except (KeyboardInterrupt, SystemExit) as stop:
         if not runs and (isinstance(stop, KeyboardInterrupt) or stop.code == TERMINATED):
-            say(tr("Stopped before the first run ended."), err=True)
+            say(tr("raftlab stopped before the first run ended."), err=True)
         raise
 
 

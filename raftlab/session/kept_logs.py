@@ -60,7 +60,7 @@ class KeptLogs:
         self._growing: dict[Path, _Copy] = {}
         self._rotated: dict[Path, Path] = {}
         self._left_out: set[Path] = set()
-        self._ends: dict[bytes, set[Path]] = {}  # The last known line of a rotated file, and the copies that it ends.
+        self._ends: dict[bytes, set[Path]] = {}  # This maps the last known line of a rotated file to its copies.
         self._found_ends: set[bytes] = set()  # raftlab knows what follows these lines in their rotated files.
         self._has_skipped_lines = False
         self._seen_states: dict[Path, tuple[int, int, int]] = {}  # `_file_state` of each file outside `_growing`

@@ -124,7 +124,7 @@ class Chooser(Modal[str]):
 
     def _key_words(self) -> str:
         if self._takes_text and not self._typed:
-            return tr("type your own · digit or enter: choose · esc: close")
+            return tr("type a command · digit or enter: choose · esc: close")
         if not self._typed:
             return tr("type to search · digit or enter: choose · esc: close")
         count, total = sum(it in self._all for it in self._options), len(self._all)

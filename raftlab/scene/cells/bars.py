@@ -83,7 +83,7 @@ def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
             canvas.frame(x, y, width, palette.bad, high=places.high)
             canvas.text(x + (width - len(name)) // 2, y, name, palette.bad, style=BOLD)
         elif name and not bar.blocked:
-            ticked = f"✓{name}" if len(name) < int(step) - 1 else name  # Without a tick, it looks like a node.
+            ticked = f"✓{name}" if len(name) < int(step) - 1 else name  # A plain name looks like a node.
             ballot(canvas, x, y, width, ticked, term, palette, high=places.high)
         else:
             ink = palette.lines[term] if slot < len(bar.counted) + bar.coming else palette.slot
