@@ -30,14 +30,14 @@ def test_half_a_file_is_never_left(tmp_path: Path) -> None:
     path.write_text("before")
 
     def half() -> None:
-        with whole_file(path) as file:
+        with whole_file(path, None) as file:
             file.write(b"half")
             raise ZeroDivisionError
 
     with pytest.raises(ZeroDivisionError):
         half()
     assert path.read_text() == "before"
-    with whole_file(path) as file:
+    with whole_file(path, None) as file:
         file.write(b"whole")
     assert path.read_text() == "whole"
     assert os.listdir(tmp_path) == [path.name]
@@ -49,7 +49,7 @@ def test_the_next_write_removes_what_a_killed_process_has_left(tmp_path: Path) -
     subprocess.run([sys.executable, "-c", f"import os\nfrom raftlab.files import whole_file\n{write}"])
     assert len(os.listdir(tmp_path)) == 1
 
-    with whole_file(path), whole_file(path) as file:
+    with whole_file(path, None), whole_file(path, None) as file:
         file.write(b"whole")
         assert len(os.listdir(tmp_path)) == 2, "a process that still writes keeps its file"
 
@@ -73,7 +73,7 @@ def test_a_full_disk_is_told_in_words_and_leaves_the_old_file(tmp_path: Path, nu
     path = tmp_path / "a.trace"
     path.write_text("old")
 
-    with pytest.raises(OSError, match="the disk is full: free some space") as caught, whole_file(path):
+    with pytest.raises(OSError, match="the disk is full: free some space") as caught, whole_file(path, None):
         raise OSError(number, os.strerror(number))
 
     assert caught.value.filename == str(path)
@@ -87,7 +87,7 @@ def test_a_new_file_keeps_the_permissions_of_the_old_one(tmp_path: Path, mode: i
     path.write_text("old")
     path.chmod(mode)
 
-    with whole_file(path) as file:
+    with whole_file(path, None) as file:
         file.write(b"new")
 
     assert path.read_text() == "new"
@@ -99,7 +99,7 @@ def test_a_link_stays_a_link(tmp_path: Path) -> None:
     path.write_text("old")
     link.symlink_to(path)
 
-    with whole_file(link) as file:
+    with whole_file(link, None) as file:
         file.write(b"new")
 
     assert link.is_symlink()
@@ -227,7 +227,7 @@ def test_the_temporary_file_of_a_private_file_is_private(tmp_path: Path) -> None
     path = tmp_path / "private"
     path.touch(0o600)
 
-    with whole_file(path):
+    with whole_file(path, None):
         assert [it.stat().st_mode & 0o777 for it in tmp_path.iterdir()] == [0o600, 0o600]
 
 
@@ -246,7 +246,7 @@ def test_the_data_is_on_the_disk_before_it_replaces_the_old_file(tmp_path: Path,
     path.write_text("before")
     monkeypatch.setattr(os, "fsync", lambda descriptor: seen.append((os.fstat(descriptor).st_size, path.read_text())))
 
-    with whole_file(path) as file:
+    with whole_file(path, None) as file:
         file.write(b"after")
 
     assert seen == [(len(b"after"), "before")]
@@ -268,3 +268,10 @@ def test_a_long_log_with_normal_compression_is_no_bomb() -> None:
 def test_no_file_has_a_zero_byte_in_its_name() -> None:
     with pytest.raises(FileNotFoundError):
         read_text_file("a\0.yaml", ScenarioError)
+
+
+def test_by_default_no_file_is_replaced(tmp_path: Path) -> None:
+    (tmp_path / "a").write_text("mine")
+    with pytest.raises(RaftlabError), whole_file(tmp_path / "a") as file:
+        file.write(b"new")
+    assert {it.name: it.read_text() for it in tmp_path.iterdir()} == {"a": "mine", "a.other-1": "new"}

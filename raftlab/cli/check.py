@@ -13,7 +13,6 @@ from raftlab.cli.check_history import print_history
 from raftlab.cli.check_reports import (
     print_groups,
     print_other_rules,
-    refuse_other_than_results,
     write_gradescope,
     write_pages,
 )
@@ -24,7 +23,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import RaftlabError, TraceError
-from raftlab.files import check_readable, problem_text, refuse_input
+from raftlab.files import Mark, check_readable, problem_text, refuse_input
 from raftlab.importers.own_raft import porcupine
 from raftlab.importers.source import Source
 from raftlab.jobs import cores
@@ -215,7 +214,7 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
             # Without this check, `--gradescope *.jsonl` would overwrite the first recording.
             refuse_input(report, [report])
     if gradescope:
-        refuse_other_than_results(gradescope)
+        Mark.GRADESCOPE.check(gradescope)
         if html and os.path.realpath(html) == os.path.realpath(gradescope):
             raise click.UsageError(tr("--gradescope and --html name the same file. Use two different files"))
 

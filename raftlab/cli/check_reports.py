@@ -17,17 +17,12 @@ from raftlab.cli.check_text import RED, rule_text, step_cells
 from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
-from raftlab.files import EXPORTED_PAGE, refuse_other_kind, whole_file
+from raftlab.files import Mark, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
 
-_RESULTS_START: Final = r'\s*(\Z|\{\s*(\}|"(score|tests|\w*output\w*|\w*visibility|execution_time|leaderboard)"))'
-"""This pattern matches the start of a Gradescope results file. raftlab is allowed to overwrite such a file.
-
-A teacher's script might write such a file in advance, in case the tests never end.
-"""
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
 _DASHED: Final = tr(
@@ -132,14 +127,6 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]
 
 
-def refuse_other_than_results(path: Path) -> None:
-    """Raise an error if a file exists at `path` and doesn't look like Gradescope's results.
-
-    Without this check, `--gradescope *.log` would overwrite the first log file.
-    """
-    refuse_other_kind(path, _RESULTS_START)
-
-
 def _earns_point(run: Run, strict: bool) -> bool:
     """Return whether a run earns its point. If raftlab has no result of the test, it needs a readable recording."""
     if strict and (run.first or not run.answer):
@@ -162,8 +149,9 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
             )
         output = "\n\n".join(filter(None, texts))
         tests.append({"name": name, "score": score, "max_score": 1, "status": status, "output": output})
-    results = {"score": sum(it["score"] for it in tests), "output": error, "tests": tests}
-    with whole_file(path, refuse_other_than_results) as file:
+    total = sum(it["score"] for it in tests)
+    results = {"extra_data": {"generator": "raftlab"}, "score": total, "output": error, "tests": tests}
+    with whole_file(path, Mark.GRADESCOPE.check) as file:
         file.write(json.dumps(results | {"output_format": "text", "test_output_format": "text"}, indent=1).encode())
 
 
@@ -199,7 +187,7 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
     from raftlab.session import open_traces
 
     path, student, runs = task
-    refuse_other_kind(path, EXPORTED_PAGE)
+    Mark.PAGE.check(path)
     run = min(runs, key=Run.rank)
     text = "".join(
         f"<{tag}>" + re.sub(r"`([^`]*)`", r"<code>\1</code>", escape(words)) + f"</{tag}>"
@@ -220,5 +208,5 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
         text = page(show, student, report=text, opens_at_end=bool(run.first))
     else:
         text = text_page(student, text)
-    with whole_file(path, lambda it: refuse_other_kind(it, EXPORTED_PAGE)) as file:
+    with whole_file(path, Mark.PAGE.check) as file:
         file.write(text.encode(errors="replace"))

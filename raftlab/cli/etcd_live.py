@@ -235,12 +235,14 @@ def _writable(trace: str | None, prefix: str) -> str:
 @contextmanager
 def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[Callable[[], None]]:
     """Write the trace when the block ends, even after Ctrl+C. Yield a function that saves the trace at once."""
+    from raftlab.cli.import_ import keep_other_recording
     from raftlab.trace.writer import TraceWriter
 
     def write(path: str, timeline: Timeline) -> None:
         with TraceWriter(path, timeline.header) as writer:
             for position, event in enumerate(timeline):
                 writer.append(event, timeline.origin(position))
+            keep_other_recording(Path(path), timeline)
 
     def save() -> None:
         timeline = final_timeline()

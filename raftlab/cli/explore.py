@@ -15,7 +15,7 @@ from raftlab.cli.explore_work import Resources, memory_limit, work
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
-from raftlab.files import check_writable, is_stream, refuse_input, refuse_other_kind, whole_file
+from raftlab.files import Mark, check_writable, is_stream, refuse_input, whole_file
 from raftlab.language import listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
@@ -130,7 +130,7 @@ def command(
     if checkpoint and is_stream(checkpoint):
         raise click.UsageError(tr("--checkpoint needs a normal file. Use a name such as saved.search"))
     if graph:
-        _refuse_other_than_graph(Path(graph))
+        Mark.GRAPH.check(Path(graph))
     if trace:
         keep_others(trace, is_simulation=True)
     failure = work(exploration, question, Resources(max_seconds, max_memory, checkpoint, jobs, dask))
@@ -157,10 +157,6 @@ def command(
         sys.exit(1)
 
 
-def _refuse_other_than_graph(path: Path) -> None:
-    refuse_other_kind(path, r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not translated
-
-
 def _draw(runs: AllRuns, path: str) -> None:
     from raftlab.exports.state_graph import MOST_STATES, picture
 
@@ -168,7 +164,7 @@ def _draw(runs: AllRuns, path: str) -> None:
         text = tr("raftlab wrote no graph: a graph can have at most {most_states} states. Use smaller limits.")
         say(text.format(most_states=MOST_STATES), err=True)
         return
-    with whole_file(path, _refuse_other_than_graph) as file:
+    with whole_file(path, Mark.GRAPH.check) as file:
         file.write(picture(runs).encode())
 
 

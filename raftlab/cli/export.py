@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
@@ -18,9 +17,9 @@ from raftlab.core.errors import RaftlabError
 from raftlab.core.scenario import Scenario
 from raftlab.exports.json_ import json_pieces
 from raftlab.exports.mermaid import mermaid
-from raftlab.exports.shiviz import PATTERN, shiviz
+from raftlab.exports.shiviz import shiviz
 from raftlab.exports.svg import space_time_svg
-from raftlab.files import EXPORTED_PAGE, refuse_input, refuse_other_kind, whole_file
+from raftlab.files import Mark, refuse_input, whole_file
 from raftlab.language import shown, tr
 from raftlab.session import Opened, open_scenario, open_traces
 from raftlab.session.opening import has_events, scenario_names
@@ -31,12 +30,12 @@ from raftlab.view.modified import incomplete_note, modified_label, variants_of
 class Format(NamedTuple):
     """One format of `raftlab export`.
 
-    `words` describes it in the help and in errors. The pattern `beginning` recognises raftlab's own exports.
-    An export overwrites only files that match. `pieces` returns the content of the file, as texts to write in order.
+    `words` describes it in the help and in errors. An export replaces only a file with its `mark`.
+    `pieces` returns the content of the file, as texts to write in order.
     """
 
     words: str
-    beginning: str
+    mark: Mark
     pieces: Callable[[Opened, range, Scenario | None], Iterable[str]]
 
 
@@ -72,19 +71,17 @@ def _html(opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[s
 FORMATS: Final = {
     ".mmd": Format(
         tr("a Mermaid sequence diagram"),
-        r"sequenceDiagram\n    participant p0 as ",
+        Mark.MERMAID,
         lambda opened, asked, _: [mermaid(opened.timeline, asked)],
     ),
     ".svg": Format(
         tr("a space-time diagram"),
-        r'<\?xml .*\n<svg .* role="img">\n<title>.*</title>\n<style>\ntext \{ font-family: "DejaVu Sans", Verdana',
+        Mark.SPACE_TIME,
         lambda opened, asked, _: [space_time_svg(opened.timeline, asked.start, asked.stop)],
     ),
-    ".shiviz": Format(
-        tr("a log for ShiViz"), re.escape(PATTERN) + r"\n\n", lambda opened, asked, _: shiviz(opened.timeline, asked)
-    ),
-    ".json": Format(tr("the chosen events, and the state before them"), r'\{"source":"[^"]*","unit":', _json),
-    ".html": Format(tr("a web page that shows the run in pictures, even offline"), EXPORTED_PAGE, _html),
+    ".shiviz": Format(tr("a log for ShiViz"), Mark.SHIVIZ, lambda opened, asked, _: shiviz(opened.timeline, asked)),
+    ".json": Format(tr("the chosen events, and the state before them"), Mark.JSON, _json),
+    ".html": Format(tr("a web page that shows the run in pictures, even offline"), Mark.PAGE, _html),
 }
 
 
@@ -117,12 +114,12 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
         raise RaftlabError(text.format(file=output, ending=ending, endings=there))
     chosen = FORMATS[ending]
     refuse_input(path, (*traces, kind))
-    refuse_other_kind(path, chosen.beginning)
+    chosen.mark.check(path)
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
     warn_of_source(timeline, err=True)
     asked = asked_range(timeline, first, last)
-    with whole_file(path, lambda it: refuse_other_kind(it, chosen.beginning)) as file:
+    with whole_file(path, chosen.mark.check) as file:
         whole_scenario = scenario if (first, last) == (None, None) else None
         for piece in chosen.pieces(opened, asked, whole_scenario):
             file.write(piece.encode())

@@ -49,7 +49,7 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
                 origin = replace(origin, file=opened.name_of(origin.file))
             writer.append(event, origin)
             summary.observe(event)
-        _keep_other_recording(Path(trace), timeline)
+        keep_other_recording(Path(trace), timeline)
     summary.broken += broken_documents(opened.broken)
     reports = [
         {
@@ -90,7 +90,7 @@ def _writers(timeline: Timeline) -> set[str | None]:
     return set(first_nodes.values())
 
 
-def _keep_other_recording(path: Path, new: Timeline) -> None:
+def keep_other_recording(path: Path, new: Timeline) -> None:
     """Copy the trace at `path` if it seems to come from other log files. These files might no longer exist."""
     if is_stream(str(path)) or not path.exists():
         return

@@ -30,8 +30,8 @@ def json_pieces(
 ) -> Iterator[str]:
     """Yield the text of the JSON document in pieces.
 
-    Its keys are "source", "unit", "modified", "from", "to", "state", "broken_invariants" and "events". If the trace is
-    cut or damaged, the key "incomplete" says so.
+    Its keys are "generator", "source", "unit", "modified", "from", "to", "state", "broken_invariants" and "events".
+    If the trace is cut or damaged, the key "incomplete" says so.
 
     Args:
         state: This is the state before the first event.
@@ -40,6 +40,7 @@ def json_pieces(
     """
     header = timeline.header
     head = {
+        "generator": "raftlab",
         "source": header.source,
         "unit": header.unit,
         "modified": list(variants_of(timeline)),

@@ -135,7 +135,7 @@ class _Diagram:
 
     def text(self) -> str:
         """Return the text of the whole diagram."""
-        lines = ["sequenceDiagram"]
+        lines = ["sequenceDiagram", "%% raftlab"]  # not translated
         lines += [f"participant {it} as {escaped(name)}" for name, it in self._ids.items()]  # not translated
         warnings = modified_label(variants_of(self._timeline)), incomplete_note(self._timeline)
         lines += [self._note_line(None, it) for it in warnings if it]

@@ -1,7 +1,7 @@
 """Export a range of events for ShiViz. Each event has a line with its host and vector clock, and a line of text.
 
-The first line of the file is the pattern that ShiViz needs. The second line is the delimiter between executions, which
-is usually empty. ShiViz needs clocks that count from 1, so all clocks start at the beginning of the range. A lost
+The first line of the file is the pattern that ShiViz needs. The second line is the delimiter between executions.
+ShiViz needs clocks that count from 1, so all clocks start at the beginning of the range. A lost
 message appears at its receiver, but the receiver doesn't get the sender's clock.
 """
 
@@ -22,7 +22,7 @@ from raftlab.view.modified import modified_label, variants_of
 
 PATTERN: Final = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)"
 DELIMITER: Final = r"^=== (?<trace>.*) ===$"
-"""ShiViz finds the name of an execution with this pattern. Only a run of modified Raft has such a name."""
+"""ShiViz finds the name of an execution with this pattern. The name says if the run has a modified Raft."""
 CLUSTER: Final = "(cluster)"
 """Events without a node, such as commands and changes of links, appear at this host."""
 
@@ -34,7 +34,7 @@ def shiviz(timeline: Timeline, asked: range) -> Iterator[str]:
     now = [[0] * len(hosts) for _ in hosts]  # Each host has its current vector clock.
     clocks = array("I")  # The vector clocks of all events so far follow each other here, to save memory.
     label = modified_label(variants_of(timeline))
-    yield f"{PATTERN}\n{DELIMITER}\n=== {label} ===\n" if label else f"{PATTERN}\n\n"
+    yield f"{PATTERN}\n{DELIMITER}\n=== raftlab{label and ': '}{label} ===\n"  # not translated
     for place in asked:
         event = timeline.event(place)
         host = hosts[event.node]

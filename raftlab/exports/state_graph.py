@@ -53,7 +53,8 @@ def picture(runs: AllRuns) -> str:
     if path:
         shapes.append(_text(20, 74, tr("The thick red line is the run that the search found."), _RED))
     box = f"0 0 1280 {120 + (runs.search.depth + 1) * height - height // 2}"
-    begin = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="{box}" font-family="sans-serif" font-size="14">'
+    style = 'class="raftlab-graph" font-family="sans-serif" font-size="14"'  # not translated
+    begin = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="{box}" {style}>'
     return "\n".join([begin, '<rect width="100%" height="100%" fill="white"/>', *shapes, "</svg>\n"])
 
 

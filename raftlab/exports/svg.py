@@ -128,7 +128,7 @@ class _Diagram:
             [
                 '<?xml version="1.0" encoding="UTF-8"?>',  # not translated
                 f'<svg xmlns="http://www.w3.org/2000/svg" width="{self.width:.0f}" height="{height:.0f}" '
-                f'viewBox="0 0 {self.width:.0f} {height:.0f}" role="img">',
+                f'viewBox="0 0 {self.width:.0f} {height:.0f}" class="raftlab-space-time" role="img">',
                 f"<title>{safe(name)}</title>",
                 f"<style>{STYLE}</style>",
                 f"<defs>{PATTERN}</defs>",

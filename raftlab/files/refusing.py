@@ -6,6 +6,7 @@ import os
 import re
 from collections.abc import Iterable
 from contextlib import suppress
+from enum import Enum
 from pathlib import Path
 from typing import Final
 
@@ -13,14 +14,11 @@ from raftlab.core.errors import RaftlabError
 from raftlab.files.writing import STANDARD_OUTPUT
 from raftlab.language import tr
 
-EXPORTED_PAGE: Final = r'(?s:<!doctype html>.*<meta name="generator" content="raftlab">)'  # not translated
-"""This pattern matches the beginning of an HTML page that raftlab has exported."""
 _NOTES: Final = re.compile(r"\.notes\.yaml(\.(edited|damaged|deleted)-\d+)?$")
 _OTHER_KIND: Final = tr(
     "{path}: this file doesn't look like an earlier output of this command. So raftlab doesn't "
     "replace it. Choose another name"
 )
-_BEGINNING_CHARACTERS: Final = 2000
 
 
 def is_notes(path: Path | str) -> bool:
@@ -64,23 +62,33 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
                 )
 
 
-def refuse_other_kind(path: Path, beginning: str) -> None:
-    """Raise a RaftlabError if the file has content that doesn't start with the regular expression `beginning`.
+class Mark(Enum):
+    """The pattern for the start of each kind of output. raftlab replaces a file only if it has this mark.
 
-    This protects other files from a typing mistake. For example, the shell can turn `-o *.json` into a log file's name.
+    Each mark has raftlab's name, because other programs write the same formats. Traces, saved searches and progress
+    files also start with this name. Their writers check it, because they must read the old file anyway.
+    This could be better, because an output still has its mark after the user has edited it.
     """
-    if str(path) not in STANDARD_OUTPUT and os.path.isfile(path):
-        with path.open(encoding="utf-8", errors="replace") as file:
-            old = file.read(_BEGINNING_CHARACTERS)
-        if old and not re.match(beginning, old):
-            raise RaftlabError(_OTHER_KIND.format(path=path))
 
+    GRADESCOPE = rb'\{\s*"extra_data":\s*\{\s*"generator":\s*"raftlab"'
+    JSON = rb'\{"generator":"raftlab"'
+    MERMAID = rb"sequenceDiagram\n    %% raftlab\n"
+    SHIVIZ = rb".*\n.*\n=== raftlab\b"
+    SPACE_TIME = rb'<\?xml .*\n<svg [^>]* class="raftlab-space-time"'
+    GRAPH = rb'<svg [^>]* class="raftlab-graph"'
+    PAGE = rb'(?s)<!doctype html>.{,2000}<meta name="generator" content="raftlab">'
+    REPORT = rb'(?s)<!doctype html>.{,2000}<meta name="generator" content="raftlab report">'
+    SITE = rb"(?s)<!doctype html>.{,2000} data-recorded=.{,2000}<title>raftlab</title>"
+    FILM = rb"(?s).*?Drawn by raftlab show"  # Videos and PDF files can have their mark at the end.
 
-def refuse_unmarked(path: Path, mark: str) -> None:
-    """Raise a RaftlabError if the file has content, but doesn't contain `mark`. Use this for pictures and films."""
-    if os.path.isfile(path) and path.stat().st_size:
-        import mmap
+    def check(self, path: Path) -> None:
+        """Raise a RaftlabError if the file has content, but lacks this mark.
 
-        with path.open("rb") as file, mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as content:
-            if content.find(mark.encode()) < 0:
-                raise RaftlabError(_OTHER_KIND.format(path=path))
+        This protects files from a typing mistake. For example, the shell can turn `-o *.json` into a log file's name.
+        """
+        if str(path) not in STANDARD_OUTPUT and os.path.isfile(path) and path.stat().st_size:
+            from mmap import ACCESS_READ, mmap
+
+            with path.open("rb") as file, mmap(file.fileno(), 0, access=ACCESS_READ) as content:
+                if not re.match(self.value, content):
+                    raise RaftlabError(_OTHER_KIND.format(path=path))

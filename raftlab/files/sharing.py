@@ -39,7 +39,7 @@ def change_file(path: Path, change: Callable[[bytes | None], bytes]) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     with locked(Path(os.path.realpath(path)).parent):
         document = change(read_saved_file(path) if path.exists() else None)
-        with whole_file(path) as file:
+        with whole_file(path, check=None) as file:
             file.write(document)
 
 

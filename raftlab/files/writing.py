@@ -18,13 +18,19 @@ from raftlab.language import tr
 STANDARD_OUTPUT: Final = ("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1")
 
 
+def _keep_any_file(path: Path) -> None:
+    if path.exists():
+        raise FileExistsError(path)
+
+
 @contextmanager
-def whole_file(path: Path | str, check: Callable[[Path], None] | None = None) -> Iterator[IO[bytes]]:
+def whole_file(path: Path | str, check: Callable[[Path], None] | None = _keep_any_file) -> Iterator[IO[bytes]]:
     """Yield a temporary file to write to. If the `with` block ends without an error, rename the file to `path`.
 
     A replaced file keeps its permissions. Standard output, pipes and devices get the data directly.
     `check` raises a RaftlabError if the file at `path` must stay. It runs just before the rename, because another
-    program can create the file while raftlab works.
+    program can create the file while raftlab works. By default, every file stays. To replace an earlier output, pass
+    the `check` of its `Mark`. Pass None only if you have read the old file, or if the folder belongs to raftlab.
 
     Raises:
         RaftlabError: `check` refused. The message gives the free name under which the new file is saved.

@@ -56,7 +56,7 @@ def save(search: SharedSearch, question: Question, path: str) -> str | None:
     translator = Translator(search.model)
     header = _Header(code_version(), question, search.generated, search.distinct, search.levels, search.expanded)
     try:
-        with ExitStack() as until_renamed, whole_file(path) as file:
+        with ExitStack() as until_renamed, whole_file(path, check=None) as file:
             file.write(_FIRST_LINE)
             _write(file, header)
             for first in range(1, search.distinct, _STATES_IN_A_RECORD):

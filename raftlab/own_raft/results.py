@@ -26,7 +26,7 @@ def write_results(runs: list[Run], folder: Path, *, was_stopped: bool = False) -
     ]
     if was_stopped:
         listed.append(Run(RESULTS, error=tr("This check was stopped early. Run the tests again.")))
-    with whole_file(folder / RESULTS) as file:
+    with whole_file(folder / RESULTS, check=None) as file:
         file.write(json.dumps(msgspec.to_builtins(listed), ensure_ascii=False).encode(errors="replace"))
 
 

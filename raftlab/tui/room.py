@@ -172,7 +172,7 @@ class RoomScreen(Acting):
             self._saved = saved
             with suppress(OSError, RaftlabError):  # The player can go on without a file.
                 _game_file().parent.mkdir(parents=True, exist_ok=True)
-                with whole_file(_game_file()) as file:
+                with whole_file(_game_file(), check=None) as file:
                     file.write(saved.encode())
 
     def _options(self, panel: Panel, width: int, height: int) -> list[Line]:

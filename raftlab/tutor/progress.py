@@ -191,7 +191,7 @@ class Progress:
             copy = _keep_copy(lessons, path, "export") if loses_answers(lessons, self.lessons) else None
             for name, record in self.lessons.items():
                 lessons.setdefault(name, LessonRecord(at=record.at)).add(record)
-            with whole_file(path) as file:
+            with whole_file(path, check=None) as file:
                 file.write(write_records(lessons))
         return copy
 

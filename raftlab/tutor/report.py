@@ -10,7 +10,7 @@ from pathlib import Path
 from string import Template
 from typing import TYPE_CHECKING
 
-from raftlab.files import refuse_other_kind, whole_file
+from raftlab.files import Mark, whole_file
 from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import term_colour, text_on_term
 from raftlab.tutor.course import course
@@ -33,15 +33,10 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
         LessonError: the course has mistakes.
         RaftlabError: the file exists, and isn't a report.
     """
-    _refuse_other_file(path)
+    Mark.REPORT.check(path)
     page = report_page(progress, name, exams)
-    with whole_file(path, _refuse_other_file) as file:
+    with whole_file(path, Mark.REPORT.check) as file:
         file.write(page.encode(errors="replace"))
-
-
-def _refuse_other_file(path: Path) -> None:
-    """Raise a RaftlabError if the file exists and isn't a report. A line of the style sheet marks a report."""
-    refuse_other_kind(path, r"(?s)<!doctype html>.*print-color-adjust: exact; }\nhtml { --fill")  # not translated
 
 
 def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Words]]) -> str:

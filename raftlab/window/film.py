@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import IO, TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
-from raftlab.files import refuse_unmarked, whole_file
+from raftlab.files import Mark, whole_file
 from raftlab.language import tr
 from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.slide_drawing import SlideDrawing
@@ -54,7 +54,7 @@ def check_export(path: Path, endings: tuple[str, ...]) -> None:
         raise RaftlabError(text)
     if not path.parent.is_dir():
         raise RaftlabError(tr("{path}: there is no folder {parent}. Create it first", path=path, parent=path.parent))
-    refuse_unmarked(path, _MARK)
+    Mark.FILM.check(path)
     if path.suffix.lower() == ".mp4":
         _ffmpeg()
 
@@ -127,7 +127,7 @@ def export(
 @contextmanager
 def _new_file(path: Path) -> Iterator[IO[bytes]]:
     try:
-        with whole_file(path) as file:
+        with whole_file(path, Mark.FILM.check) as file:
             yield file
     except OSError as error:
         raise RaftlabError(

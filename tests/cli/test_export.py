@@ -26,7 +26,7 @@ def trace(tmp_path_factory: pytest.TempPathFactory) -> str:
         (".mmd", "sequenceDiagram\n"),
         (".svg", "<"),
         (".shiviz", r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)"),
-        (".json", '{"source":"raftlab"'),
+        (".json", '{"generator":"raftlab","source":"raftlab"'),
         (".html", "<!doctype html>"),
     ],
 )

@@ -16,11 +16,12 @@ from raftlab.cli.etcd_live import _recording
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.own_raft.runs import Run
-from raftlab.session import Lane, Opened, Session, open_scenario
+from raftlab.session import Lane, Opened, Session, open_scenario, open_traces
 from raftlab.session.notes import Notes
 from raftlab.tui import starting
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.debug import DebugScreen
+from tests.diagnose.test_outages import OUTAGES
 
 
 @pytest.fixture(autouse=True)
@@ -48,11 +49,11 @@ def test_a_command_ends_with_an_answer_and_keeps_the_recording(line, code, words
     assert words in result.output
 
 
-@pytest.mark.parametrize(("old", "stays"), [("exit 0", True), ('{"node": 1}', True), ('{ "score": 0}', False)])
-def test_gradescope_results_replace_only_older_results(old, stays):
+@pytest.mark.parametrize("old", ["exit 0", '{"node": 1}', '{"tests": []}', '{"score": 0}'])
+def test_gradescope_results_replace_only_older_results(old):
     Path("old").write_text(old)
     CliRunner().invoke(main, "check --gradescope old -- true")
-    assert (Path("old").read_text() == old) == stays
+    assert Path("old").read_text() == old
 
 
 @pytest.mark.parametrize("option", ["-o no/folder", "-o a.log", "-o ''", "-o new/", "--graph no/folder.svg"])
@@ -123,7 +124,13 @@ def test_a_recording_of_etcd_survives_a_failed_save(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    "line", ["progress report a.html", "check --html a.html -- false", "explore --reach term==1 --graph a.svg"]
+    "line",
+    [
+        "progress report a.html",
+        "check --gradescope a.html -- false",
+        "check --html a.html -- false",
+        "explore --reach term==1 --graph a.svg",
+    ],
 )
 def test_an_output_replaces_its_older_version_but_no_other_file(line):
     path = Path("a.svg" if "svg" in line else "a.html")
@@ -208,3 +215,25 @@ def test_the_notes_appear_if_the_log_files_are_named_in_another_order():
     notes = starting.debug_screen(opened, ["n1.log", "n2.log"]).workbench.notes
 
     assert ([it.text for it in notes], notes.where) == (["my idea"], Path("n2.log.notes.yaml"))
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("a.mmd", "sequenceDiagram\n    participant p0 as raftlab\n"),
+        ("a.json", '{"source":"raftlab","unit":"kg"}'),
+        ("a.shiviz", r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)" + "\n\n"),
+    ],
+)
+def test_an_export_keeps_a_file_that_only_has_the_same_format(name, text):
+    Path(name).write_text(text)
+    assert CliRunner().invoke(main, f"export healthy-cluster --to 5 -o {name}").exit_code == 2
+    assert Path(name).read_text() == text
+
+
+def test_a_recording_of_etcd_keeps_the_trace_of_another_real_cluster():
+    CliRunner().invoke(main, ["import", str(OUTAGES / "dead-35"), "-o", "real.trace"])
+    old = Path("real.trace").read_bytes()
+    with _recording("real.trace", lambda: open_traces([str(OUTAGES / "full-35")]).timeline) as save:
+        save()
+    assert [it.read_bytes() for it in Path().glob("real.trace.*")] == [old]

@@ -17,7 +17,7 @@ from tests.exports.ranges import real, run, told, whole
 
 _TEXT = r": (?:[^#;\n<>]|#\w+;)+"
 _LINES = re.compile(
-    rf"sequenceDiagram|    (?:participant p\d+ as (?:[^#;\n<>]|#\w+;)+"
+    rf"sequenceDiagram|    %% raftlab|    (?:participant p\d+ as (?:[^#;\n<>]|#\w+;)+"
     rf"|p\d+(?:->>|-->>|-x|--x|--?\))p\d+{_TEXT}|Note over p\d+(?:,p\d+)?{_TEXT})"
 )
 
@@ -50,7 +50,8 @@ def test_names_and_texts_that_mermaid_would_take_for_its_own_are_escaped() -> No
     )
 
     assert mermaid(timeline, whole(timeline)) == (
-        "sequenceDiagram\n    participant p0 as end\n    participant p1 as a#59;b\n    p0->>p1: x#59;#35;#lt;y#gt; \n"
+        "sequenceDiagram\n    %% raftlab\n"
+        "    participant p0 as end\n    participant p1 as a#59;b\n    p0->>p1: x#59;#35;#lt;y#gt; \n"
     )
     assert escaped("50%%") == "50#37;#37;"
 
@@ -69,7 +70,7 @@ def test_arrows_say_what_became_of_a_message() -> None:
         e.MessageReceived(4, "n1", 7, None, "n2"),
     )
 
-    assert mermaid(timeline, whole(timeline)).splitlines()[3:] == [
+    assert mermaid(timeline, whole(timeline)).splitlines()[4:] == [
         "    p0->>p1: vote? 2",
         "    p0-xp1: vote? 2 (no link)",
         "    p0-)p1: vote? 2 (arrival not recorded)",
@@ -88,7 +89,7 @@ def test_heartbeats_and_their_answers_are_counted_and_not_drawn() -> None:
             e.MessageSent(1, "n2", 2, None, "n1", reply),
             e.MessageReceived(2, "n1", 3, None, "n2", reply),
         )
-        return mermaid(timeline, whole(timeline)).splitlines()[3:]
+        return mermaid(timeline, whole(timeline)).splitlines()[4:]
 
     assert exchange(AppendEntries(1, 0, 0, (), 0)) == [
         "    Note over p0,p1: 2 messages aren't drawn: heartbeats and their answers"

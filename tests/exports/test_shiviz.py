@@ -19,8 +19,8 @@ from tests.trace.causality import Causality
 
 def read(text: str) -> list[tuple[str, dict[str, int], str]]:
     """Host, clock and event of each, found with the pattern that the log's first line gives."""
-    pattern, empty, log = text.split("\n", 2)
-    assert empty == ""
+    pattern, _, name, log = text.split("\n", 3)
+    assert name == "=== raftlab ==="
     found = re.finditer(pattern.replace("(?<", "(?P<").replace(r"\n", "\n"), log)
     return [(it["host"], json.loads(it["clock"]), it["event"]) for it in found]
 
@@ -69,7 +69,7 @@ def test_an_execution_of_modified_raft_is_called_so() -> None:
 
     before, name, events = re.split(delimiter.replace("(?<", "(?P<"), log, flags=re.MULTILINE)
     assert before == ""
-    assert name == "modified Raft: stand-without-raising-term"
+    assert name == "raftlab: modified Raft: stand-without-raising-term"
     assert len(read(f"{pattern}\n\n{events}")) == len(timeline)
 
 

@@ -34,3 +34,12 @@ def test_a_new_build_deletes_only_the_older_site(tmp_path, monkeypatch):
     build.build(tmp_path)
 
     assert [it.parent.name for it in tmp_path.glob("*/pyodide.js")] == ["my-app"]
+
+
+def test_another_site_with_pyodide_is_not_replaced(tmp_path):
+    (tmp_path / ("0" * 12)).mkdir()
+    (tmp_path / ("0" * 12) / "pyodide.js").touch()
+    (tmp_path / "index.html").write_text("mine")
+
+    with pytest.raises(RaftlabError, match="earlier output"):
+        build.build(tmp_path)
