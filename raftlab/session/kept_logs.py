@@ -3,8 +3,8 @@
 After a rotation, the lines of the new log file go to the end of the same copy. So the line numbers continue.
 Rotation can give a file any name. So raftlab compares each file that has no copy with the existing copies.
 If a copy already has the file's first lines, raftlab inserts only the remaining lines after them.
-This could be better, because a WAL and a compressed file have no copy. Also, a rotation can rename a file before
-raftlab has read from it. Then raftlab doesn't know where the file's lines belong, and `may_lack_lines` says so.
+This could be better, because a WAL and a compressed file have no copy. Also, two quick rotations can delete lines
+before raftlab reads them, and leave no sign of this. So `may_lack_lines` is true after every rotation.
 """
 
 from __future__ import annotations
@@ -61,8 +61,7 @@ class KeptLogs:
         self._rotated: dict[Path, Path] = {}
         self._left_out: set[Path] = set()
         self._ends: dict[bytes, set[Path]] = {}  # This maps the last known line of a rotated file to its copies.
-        self._found_ends: set[bytes] = set()  # raftlab knows what follows these lines in their rotated files.
-        self._has_skipped_lines = False
+        self._has_new_rotated_file = False
         self._seen_states: dict[Path, tuple[int, int, int]] = {}  # `_file_state` of each file outside `_growing`
         self._suspects: set[Path] = set()  # These new files in `_growing` can have caused an error.
         self._folder: Path | None = None
@@ -98,9 +97,9 @@ class KeptLogs:
             return {**dict.fromkeys(self._left_out), **self._rotated, **growing}
 
     def may_lack_lines(self) -> bool:
-        """Return whether raftlab hasn't found a rotated file, or doesn't know where the lines of one belong."""
+        """Return whether raftlab has seen a rotation. The files can't prove that it has lost no lines."""
         with self._lock:
-            return self._has_skipped_lines or not self._found_ends.issuperset(self._ends)
+            return self._has_new_rotated_file or any(it.was_rotated for it in self._growing.values())
 
     def suspect_others(self, good: Iterable[Path]) -> None:
         """Mark the files that are not in `good`. If the user deletes a marked file, raftlab stops using its copy."""
@@ -117,7 +116,6 @@ class KeptLogs:
             with suppress(FileNotFoundError, NotADirectoryError):  # A file in an archive needs no copy.
                 self._rotated[log] = Path(shutil.copy2(log, self._free_path()))
                 self._mark_end(self._rotated[log])
-                self._found_ends.update(self._ends)
         else:
             self._keep(log)
 
@@ -151,10 +149,7 @@ class KeptLogs:
             is_known = self._merge_if_known(path, lines)
             if path in present and path not in self._rotated:
                 self._add_file(path, is_known)
-            elif not (is_known or is_start or lines[-1] in self._found_ends):
-                self._has_skipped_lines = True  # The debugger doesn't read this file, and no copy has its lines.
-            # We have read the whole file. So we know what follows each of its lines, and that nothing follows the last.
-            self._found_ends.update(self._ends.keys() & lines, lines[-1:])
+            self._has_new_rotated_file |= not is_start and unrotated(path) != path
         self._seen_states = others
 
     def _add_file(self, path: Path, is_known: bool) -> None:
@@ -294,6 +289,7 @@ class _Copy:
         self._offset, self._tail = 0, b""
         self._old_lines: dict[int, bool] = {}  # This has `copied_lines()` from a rotation until the first new line.
         self._undecided = b""  # These bytes follow `_offset`. Only a later line can show whether they are old.
+        self.was_rotated = False
         path.touch()
 
     def open_new_file(self, copies: Iterable[_Copy]) -> None:
@@ -301,10 +297,12 @@ class _Copy:
         try:
             there = self._log.stat()
             is_open = any(os.path.samestat(there, os.fstat(it._file.fileno())) for it in copies)
+            self.was_rotated |= not (there.st_size or is_open)
             if not there.st_size or is_open or not _is_plain_text(self._log):
                 return
             new = self._log.open("rb", buffering=0)
         except OSError:
+            self.was_rotated = True
             return  # The new file might not exist yet. The next call tries again.
         self._file.close()
         self._file = new
@@ -339,6 +337,7 @@ class _Copy:
 
     def _start_again(self) -> None:
         """Read the log file from its beginning, because a rotation has changed it. Its old lines aren't copied."""
+        self.was_rotated = True
         if self._undecided:  # No later line will come. Showing a line twice is better than losing it.
             self._append(self._undecided.removesuffix(b"\n") + b"\n")
         else:

@@ -146,28 +146,28 @@ def test_a_deleted_copy_is_not_called_a_full_disk(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("is_old_file_named", [False, True])
-@pytest.mark.parametrize(
-    ("rotated", "has_gap"),
-    [
-        pytest.param({"n1.log.1": "one"}, False, id="no late line"),
-        pytest.param({"n1.log.1": "one late", "n1.log.2": "old"}, False, id="late line"),
-        pytest.param({"n1.log.1": "unseen", "n1.log.2": "one"}, True, id="two rotations"),
-        pytest.param({"elsewhere": "one late"}, True, id="unknown name"),
-    ],
-)
-def test_a_rotation_that_can_hide_lines_is_reported(rotated, has_gap, is_old_file_named, tmp_path: Path) -> None:
+@pytest.mark.parametrize("is_moved", [False, True])
+@pytest.mark.parametrize("new", ["new", "", None])
+def test_a_rotation_that_can_hide_lines_is_reported(new, is_moved, is_old_file_named, tmp_path: Path) -> None:
     log, old = tmp_path / "n1.log", tmp_path / "n1.log.1"
-    write(log, "one")
     write(old, "old")
+    write(log, "one")
     named = [log, old] if is_old_file_named else [log]
     with closing(KeptLogs(named, "etcd")) as kept:
         kept.catch_up(named)
+        write(log, "one two")
+        kept.catch_up(named)
+        assert not kept.may_lack_lines()
 
-        for name, words in {"n1.log": "new", **rotated}.items():
-            write(tmp_path / name, words)
-            kept.catch_up(named)
+        if is_moved:
+            log.rename(tmp_path / "away")
+        else:
+            write(old, "one two")
+        write(log, "lost")
+        log.unlink() if new is None else write(log, new)
+        kept.catch_up(named)
 
-        assert kept.may_lack_lines() == has_gap
+        assert kept.may_lack_lines()
 
 
 def test_two_logs_with_the_same_last_line_keep_their_own_lines(tmp_path: Path) -> None:
