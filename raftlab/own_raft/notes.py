@@ -226,8 +226,9 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
         yield (
             state,
             tr(
-                "{node} moves to term {term}, but still has its vote for {vote} from term {old_term}. Check that a "
-                "node resets its vote when it sees a higher term.",
+                "{node} has a vote for {vote} in term {old_term}, and also in term {term}. But the recording doesn't "
+                "show {vote} as a candidate in term {term}. Check that a node resets its vote when it sees a higher "
+                "term.",
                 node=state.node,
                 term=state.term,
                 vote=state.vote,

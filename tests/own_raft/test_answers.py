@@ -306,17 +306,18 @@ def test_a_step_has_the_role_of_its_line(path):
     [
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; c term=3; a term=3 role=follower",
-            "still has its vote for a",
+            "doesn't show a as a candidate in term 3",
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",
-            "still has its vote for a from term 1. Check",
+            "b has a vote for a in term 1, and also in term 2.",
         ),
         ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
         (f"{ELECTED}; a term=2 role=candidate; b term=2", ""),
         (f"{ELECTED}; b term=2; a term=2 role=candidate", ""),
         (f"{ELECTED}; b term=2", ""),
+        (f"{ELECTED}; a role=follower; c term=1; c term=2 role=candidate vote=c; b term=2", ""),
         (f"{ELECTED}; b vote=none", "b resets its vote, although it is still in term 1."),
         (f"{ELECTED}; b vote=none; b role=candidate vote=b", ""),
         (f"{ELECTED}; a log=11; b log=11; a commit=2; a commit=1", ""),
@@ -684,7 +685,7 @@ def test_the_debugger_shows_a_kept_vote_as_a_bug_and_not_as_a_new_vote(path):
     timeline = open_traces([str(path)]).timeline
 
     assert ("b", 2) not in [(it.node, it.term) for it in map(timeline.event, timeline.postings("VoteGranted"))]
-    assert diagnose(timeline).headline == "Node b moves to term 2, but keeps its old vote for a."
+    assert diagnose(timeline).headline == "Node b moves to term 2, but its vote is still for a."
     assert describe(timeline.event(len(timeline) - 1)) == diagnose(timeline).headline
 
 

@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.core.invariants.recorded import Assumption, State, Violation, check_states
-from raftlab.core.model import FOLLOWER
+from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.core.origin import OWN_RAFT
 from raftlab.importers.imported import FileReport
 from raftlab.importers.own_raft.clusters import split
@@ -44,13 +44,15 @@ class Recording(Struct):
     clusters: int  # the number of clusters in the files
 
     def kept_votes(self) -> Iterator[State]:
-        """Yield each state in which a node keeps its old vote in a new term, although this candidate hasn't asked."""
+        """Yield each state in which a node keeps its old vote in a new term, although no line shows this candidacy."""
         if Assumption.NUMBERED not in self.assumptions:
             return
         # In Go, a request can leave before `Unlock` records the candidate. So the candidate's line can come after the
-        # voter's line. If the test ends at this moment, the term has no candidate's line at all.
+        # voter's line. If the test ends at this moment, the candidate's line never comes.
         can_ask = {(it.term, it.node) for it in self.states if it.role is not FOLLOWER or it.dead}
         terms = {term for term, _ in can_ask}
+        ends = [*{it.node: it for it in self.states}.values(), *(it.previous for it in self.states if it.restarted)]
+        can_ask |= {(it.term + 1, it.node) for it in ends if it.role is not LEADER}
         for state in self.states:
             # If lines are missing, the node can have started an election and lost it.
             can_be_new = state.vote == state.node and Assumption.EVERY_CHANGE not in self.assumptions

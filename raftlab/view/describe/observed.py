@@ -39,7 +39,7 @@ def _observed(event: e.NodeObserved) -> str:
     if event.old_vote is not UNKNOWN and event.vote is None:
         return tr("{node} resets its vote, although it is still in term {term}.", node=event.node, term=event.term)
     if event.keeps_vote():
-        text = tr("{node} moves to term {term}, but keeps its old vote for {vote}.")
+        text = tr("{node} moves to term {term}, but its vote is still for {vote}.")
         return text.format(node=event.node, term=event.term, vote=event.vote)
     known = []
     if event.status is not UNKNOWN:
