@@ -119,6 +119,7 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
             ("p", rule_text(first)),
             ("pre", "\n\n".join(proof)),
             ("p", sentences(rule.look_at, rule.advice)),
+            *(("p", f"• {it}") for it in rule.checklist),
         ]
     if run.answer:
         parts += [("p", it) for it in (run.answer.facts if run.failed else "", *run.answer.notes)]

@@ -47,6 +47,9 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True) -> 
         if first.votes and len(answer.nodes) <= 7 and not is_low:
             _print_votes(first, len(answer.nodes))
         _paragraph(sentences(rule.look_at, rule.advice))
+        for item in rule.checklist:
+            for number, line in enumerate(wrapped(item, 4)):
+                say(("    " if number else "  - ") + line)
         say()
     for note in filter(None, (answer.facts if with_facts else "", *answer.notes)):
         _paragraph(note)

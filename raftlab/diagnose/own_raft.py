@@ -21,11 +21,11 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     """Report the first broken rule. If no rule is broken, look for a timer or a vote that isn't reset."""
 
     def found(
-        kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, action: Action
+        kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, *actions: Action
     ) -> Diagnosis:
         steps = tuple(_step(timeline, name, *it) for it in proofs)
         nodes = tuple(sorted({node for it in steps if (node := timeline.event(it.event).node)}))
-        finding = Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, (action,))
+        finding = Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, actions)
         return Diagnosis(False, headline, (finding,))
 
     for position in timeline.postings("InvariantBroken"):
@@ -35,8 +35,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             rule = texts_for(event.invariant, node.current_term if node else UNKNOWN)
             name_of_rule = shown(event.invariant)
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
-            action = Action(rule.look_at, reason=rule.advice)
-            return found("broken-rule", _sentence(event.text), effect, event.proofs, position, action)
+            actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.checklist)
+            return found("broken-rule", _sentence(event.text), effect, event.proofs, position, *actions)
     for position in timeline.postings("InvariantBroken"):
         if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
             effect = tr("The checker Porcupine can't put the requests in an order that explains all answers.")

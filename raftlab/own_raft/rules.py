@@ -17,7 +17,8 @@ class RuleTexts(Struct, frozen=True):
     sentence: str
     effect: str
     look_at: str
-    advice: str
+    advice: str = ""
+    checklist: tuple[str, ...] = ()
 
 
 _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
@@ -176,11 +177,15 @@ RULES: Final = {
         tr("A leader commits an entry only when a majority has stored it."),
         _LOSS,
         _LEADER_COMMIT,
-        tr(
-            "Check the size of the majority: it is more than half of all nodes. "
-            "When a follower confirms a request, set its `matchIndex` to `prevLogIndex + len(entries)`. Take both "
-            "values from that request. Ignore answers from older terms, and reset `matchIndex` after each election. "
-            "Also check that a follower replaces a conflicting entry before it confirms a request."
+        checklist=(
+            tr("Check the size of the majority: it is more than half of all nodes."),
+            tr(
+                "When a follower confirms a request, set its `matchIndex` to that request's "
+                "`prevLogIndex + len(entries)`."
+            ),
+            tr("Ignore answers from older terms."),
+            tr("Reset `matchIndex` after each election."),
+            tr("Check that a follower replaces a conflicting entry before it confirms a request."),
         ),
     ),
     "State Machine Safety": RuleTexts(

@@ -723,3 +723,10 @@ def test_equal_last_entries_do_not_hide_a_second_broken_rule(path, end, rule):
     path.write_text(recording(f"{SECOND}; {wrong}; {end}"))
 
     assert [it.invariant for it in check(path).broken] == ["Log Matching", rule]
+
+
+def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
+    path.write_text(recording(f"{ELECTED}; c term=1; a log=1; a commit=1; b term=2; c term=2"))
+
+    assert "\n  - Ignore answers from older terms.\n" in run("check", path).stdout
+    assert " Ignore answers from older terms.\n" in run("diagnose", path).stdout

@@ -247,7 +247,7 @@ def _rule(finding: Finding, remarks: list[Element]) -> Element:
         tag("p.muted", tr("Broken rule: {invariant}", invariant=shown(finding.invariant))),
         tag("h2", tr("It says: {sentence}", sentence=rule.sentence)),
         tag("b", rule.look_at),
-        tag("p.muted", marked(rule.advice)),
+        [tag("p.muted", marked(text)) for text in (rule.advice, *(f"• {it}" for it in rule.checklist)) if text],
         tag("p.muted", tr("Raft paper, section {section}", section=rule.section)),
         remarks,
     )
