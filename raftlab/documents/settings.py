@@ -19,7 +19,7 @@ from raftlab.core.scenario import MOST_NODES, Scenario
 from raftlab.core.settings import CHOICES, PRESETS
 from raftlab.documents import kinds
 from raftlab.documents.yaml_reader import Document, Reader
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 
 Model = TypeVar("Model", LinkModel, DiskModel)
 
@@ -155,9 +155,10 @@ def wrong_variant(name: str) -> str:
     known = rulebook.VARIANT_IDS
     if name in known:
         return ""
-    if close := get_close_matches(name, known, 1):
-        return tr("there is no variant {name!r}. Did you mean {close!r}?", name=name, close=close[0])
-    return tr("there is no variant {name!r}. The variants are {known}", name=name, known=", ".join(sorted(known)))
+    guesses = (tr("Did you mean {close!r}?", close=it) for it in get_close_matches(name, known, 1, 0.5))
+    return sentences(
+        tr("there is no variant {name!r}.", name=name), *guesses, tr("`raftlab rules` lists all variants.")
+    )
 
 
 def apply_settings(scenario: Scenario, settings: Sequence[str]) -> Scenario:

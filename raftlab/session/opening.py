@@ -14,7 +14,7 @@ from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
 from raftlab.core.events import InvariantBroken
 from raftlab.files import check_readable, is_notes, problem_text, read_text_file
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import is_ours
@@ -225,12 +225,8 @@ def open_scenario(name: str) -> Scenario:
     if name in names:
         return built_in_scenario(name)
     if not path.suffix and not path.exists():
-        close = get_close_matches(name, names, 1)
-        hint = (
-            tr("Did you mean {close!r}?", close=close[0])
-            if close
-            else tr("The scenarios are {names}", names=", ".join(names))
-        )
+        guesses = (tr("Did you mean {close!r}?", close=it) for it in get_close_matches(name, names, 1, 0.5))
+        hint = sentences(*guesses, tr("`raftlab scenarios` lists all scenarios."))
         raise ScenarioError(tr("there is no scenario or file {name!r}. {hint}", name=name, hint=hint))
     try:
         text = read_text_file(path, ScenarioError)
