@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import io
 import os
 import shutil
 import subprocess
@@ -275,3 +276,27 @@ def test_by_default_no_file_is_replaced(tmp_path: Path) -> None:
     with pytest.raises(RaftlabError), whole_file(tmp_path / "a") as file:
         file.write(b"new")
     assert {it.name: it.read_text() for it in tmp_path.iterdir()} == {"a": "mine", "a.other-1": "new"}
+
+
+def test_a_disk_with_room_only_for_an_empty_file_is_not_writable(tmp_path: Path, monkeypatch) -> None:
+    class FullDisk(io.BytesIO):
+        def write(self, data):
+            if data:
+                raise OSError(errno.ENOSPC, "full")
+
+    monkeypatch.setattr("tempfile.TemporaryFile", lambda **_: FullDisk())
+    with pytest.raises(OSError, match=r"full.*out\.trace"):
+        files.check_writable(str(tmp_path / "out.trace"))
+
+
+def test_a_free_name_is_neither_a_file_nor_a_broken_link(tmp_path: Path) -> None:
+    (tmp_path / "a.old-1").touch()
+    (tmp_path / "a.old-2").symlink_to("gone")
+    assert files.free_name(tmp_path / "a", "old").name == "a.old-3"
+
+
+@pytest.mark.parametrize(
+    ("error", "text"), [(OSError(errno.EIO, "bad", "a"), "a: bad"), (OSError("bad"), "bad"), (OSError(), "OSError")]
+)
+def test_a_problem_always_has_a_reason(error: OSError, text: str) -> None:
+    assert files.problem_text(error) == text

@@ -12,7 +12,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.boards.paxos.board import PaxosBoard
-from raftlab.boards.paxos.rules import Paxos
+from raftlab.boards.paxos.rules import Accepted, Node, Paxos
 from raftlab.core.errors import CommandError, LessonError
 from raftlab.documents import Document
 from raftlab.scene.cells import CellDrawing
@@ -149,3 +149,10 @@ def test_all_numbers_beside_the_nodes_are_ballots() -> None:
     lines = CellDrawing(80, 13, DARK).draw(scene).lines()[2:]
 
     assert " ".join(it for it in " ".join(lines).split() if it.isalnum()) == "promised accepted n1 2 2 tea n2 2 n3 2"
+
+
+def test_a_proposer_takes_the_value_with_the_highest_ballot_among_the_promises() -> None:
+    accepted = [(1, "tea"), (3, "milk"), (1, "tea"), (2, "cola"), (4, "unseen")]
+    nodes = tuple(Node(f"n{number}", "own", it[0], (Accepted(*it),)) for number, it in enumerate(accepted, 1))
+
+    assert Paxos(nodes).cut("n1", "n5").prepare("n1").round_of("n1").value == "milk"

@@ -69,3 +69,8 @@ def test_nodes_that_swap_their_ids_keep_their_urls() -> None:
 
 def test_a_url_that_two_nodes_share_names_no_node() -> None:
     assert usable_urls({"a": "http://x:1", "b": "http://x:1", "c": "http://y:1"}, "abc") == {"c": "http://y:1"}
+
+
+@pytest.mark.parametrize(("nodes", "text"), [("a", "EACH_NODE"), ("ab", "http://a:1,http://b:1"), ("abc", "EACH_NODE")])
+def test_a_command_for_each_node_needs_several_nodes_and_all_their_urls(nodes: str, text: str) -> None:
+    assert ClientUrls({"a": "http://a:1", "b": "http://b:1"}, nodes, [], ()).in_text("EACH_NODE") == text

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 from click.testing import CliRunner
@@ -278,3 +279,18 @@ def test_progress_that_could_not_be_written_is_not_saved(tmp_path: Path) -> None
     progress.finish_lesson("commit")
 
     assert not progress.is_saved
+
+
+def test_an_export_has_the_current_step_even_if_no_step_is_finished(tmp_path: Path) -> None:
+    progress = Progress()
+    progress.move_to("lesson", "step")
+    progress.export(tmp_path / "out.json")
+    assert Progress(tmp_path / "out.json").lesson("lesson").at == "step"
+
+
+@pytest.mark.parametrize("error", [OSError(5, "bad disk"), OSError("bad disk")])
+def test_a_failed_save_gives_its_reason(error: OSError, tmp_path: Path) -> None:
+    progress = Progress(tmp_path / "a.json")
+    with patch("raftlab.tutor.progress.change_file", side_effect=error):
+        progress.finish_lesson("lesson")
+    assert progress.notice.endswith("a.json: bad disk")
