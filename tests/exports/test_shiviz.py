@@ -70,7 +70,7 @@ def test_an_execution_of_modified_raft_is_called_so() -> None:
     before, name, events = re.split(delimiter.replace("(?<", "(?P<"), log, flags=re.MULTILINE)
     assert before == ""
     assert name == "raftlab: modified Raft: stand-without-raising-term"
-    assert len(read(f"{pattern}\n\n{events}")) == len(timeline)
+    assert len(read(f"{pattern}\n\n=== raftlab ===\n{events}")) == len(timeline)
 
 
 def test_a_host_is_one_word_and_its_own() -> None:

@@ -177,7 +177,7 @@ def test_a_long_standard_input_is_read_to_its_end(form: str, monkeypatch) -> Non
     ("name", "says"),
     [
         ("leader-crsh", "mean 'leader-crash'?"),
-        ("xyz", "are acknowledge-before-fsync, "),
+        ("xyz", "`raftlab scenarios` lists"),
         ("missing.yaml", "there is no such file"),
         ("folder.yaml", "this is a folder"),
         ("bytes.yaml", "this file isn't text"),
