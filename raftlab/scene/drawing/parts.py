@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.scene.colours import term_colour, term_line, text_on_term
+from raftlab.scene.colours import mix, term_colour, term_line
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.shapes import Box, Path, Shape, Text
+from raftlab.scene.shapes import Box, Path, Shape, Text, moved
 from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
@@ -63,12 +63,22 @@ def inner_edges(x: float, y: float, width: float, height: float, edge: float) ->
 def draw_ballot(
     key: str, theme: Theme, x: float, y: float, width: float, height: float, term: int, name: str
 ) -> list[Shape]:
-    """Draw a vote or a confirmation as a box with the voter's name. Messages and majority bars use this box."""
-    name = short_name(name)
-    size = size_to_fit(name, min(38, height * 0.66), width - 8, bold=True)
+    """Draw a vote or a confirmation as a box with a tick and the voter's name, for messages and majority bars.
+
+    The box is pale, because a name on the term's full colour would look like a node.
+    """
+    name, middle = short_name(name), x + width / 2
+    if height < 70 < width:  # The tick goes before the name, and not above it.
+        size = size_to_fit(name, min(36, height * 0.66), width - 34, bold=True)
+        tick = (middle - width_of(name, size, bold=True) / 2 - 2, y + height / 2, 0.55)
+        middle, baseline = middle + 12, y + height / 2 + size * 0.36
+    else:
+        size = size_to_fit(name, min(36, height * 0.5), width - 8, bold=True)
+        tick, baseline = (middle, y + height * 0.29, min(height / 84, width / 56)), y + height * 0.89
     return [
-        Box(key, 1, x, y, width, height, 10, term_colour(term), term_line(term, theme), 2),
-        draw_label(f"{key} text", x + width / 2, y + height / 2 + size * 0.36, name, size, text_on_term(term)),
+        Box(key, 1, x, y, width, height, 10, mix(theme.ground, term_colour(term), 0.3), term_line(term, theme), 4),
+        *moved([Path(f"{key} tick", 1, (-16, 0, -5, 11, 16, -12), theme.ink, 7)], *tick),
+        draw_label(f"{key} text", middle, baseline, name, size, theme.ink),
     ]
 
 
