@@ -37,6 +37,7 @@ class _Branch(NamedTuple):
     lane: Lane
     show: Show
     action: UserAction
+    presses: int  # Before the action, the user had pressed "next" this many times at the beat's question.
 
     @property
     def seen(self) -> list[Beat]:
@@ -226,7 +227,7 @@ class Player:
 
     def _change_to(self, branch: _Branch) -> _Branch:
         """Show the run on the other side of an action. Return the run that the player leaves."""
-        left = _Branch(self.lane, self.show, branch.action)
+        left = _Branch(self.lane, self.show, branch.action, branch.presses)
         self.lane, self.show = branch.lane, branch.show
         return left
 
@@ -312,7 +313,7 @@ class Player:
         lane = Lane(timeline, title=self.lane.title)
         lane.position = position
         simulate_effects(lane, command, most_events)
-        earlier = _Branch(self.lane, self.show, UserAction(self.beat, command))
+        earlier = _Branch(self.lane, self.show, UserAction(self.beat, command), self._presses)
         self._before.append(earlier)
         self._ahead.clear()
         own_commands = [it.command.text for it in self.actions if isinstance(it.command, Propose)]
@@ -330,6 +331,7 @@ class Player:
         if self._before:
             left = self._change_to(self._before.pop())
             self.go(left.action.beat)
+            self._presses = left.presses
         return True
 
     def leave_actions(self) -> bool:
