@@ -27,13 +27,13 @@ _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right",
 
 
 def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, ...]:
-    """Return one StoryLine for each item of a `beats` list. Only a lecture has `bars`, `frames` and `on_its_way`."""
+    """Return one StoryLine for each item of a `beats` list. Some keys, such as `frames`, are only for lectures."""
     return tuple(read_line(item, is_lecture=is_lecture) for item in reader.items())
 
 
 def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
     """Return one item of a `beats` list."""
-    keys = (*_KEYS, "timers", "bars", "frames", "on_its_way") if is_lecture else (*_KEYS, "timers")
+    keys = (*_KEYS, "timers", "bars", "frames", "on_its_way", "roles") if is_lecture else (*_KEYS, "timers")
     if not item.is_mapping:
         return StoryLine(see=item.text())
     fields = item.fields((), keys)
@@ -51,11 +51,12 @@ def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
     if message and len(message) != 2:
         fields["message"].wrong(tr("name the sender and the receiver of the message, such as [n1, n2]"))
     mark = fields["mark"].texts() if "mark" in fields else ()
-    timers, bars, on_its_way = (key in fields and fields[key].boolean() for key in ("timers", "bars", "on_its_way"))
+    flags = ("timers", "bars", "on_its_way", "roles")
+    timers, bars, on_its_way, roles = (key in fields and fields[key].boolean() for key in flags)
     frames = tuple(map(_frame, fields["frames"].items())) if "frames" in fields else ()
     return StoryLine(
         **words, at_us=at_us, message=message, options=options, right=right, mark=mark, timers=timers, bars=bars,
-        frames=frames, on_its_way=on_its_way,
+        frames=frames, on_its_way=on_its_way, roles=roles,
     )  # fmt: skip
 
 

@@ -45,7 +45,7 @@ class LectureActs:
     - `finished`, if the rule must see the details that `beat_acts` adds after `detailed`, or must also hold for a real
       cluster. Example: a slow message stays on its way. Here, a picture no longer has its position in the trace.
 
-    With `shows_groups`, the nodes of a membership change get labels such as "uses old: n1 n2 n3".
+    With `shows_groups`, the nodes of a membership change get labels such as "uses old list".
     """
 
     def __init__(self, story: Story, *, shows_groups: bool) -> None:
@@ -118,6 +118,8 @@ class LectureActs:
             picture = with_answer(picture, shown)
         if beat.look.shows_only_nodes:
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
+        if beat.look.shows_roles:
+            picture = replace(picture.without_pale_nodes(), has_role_diagram=True)
         if beat.look.frames:  # The labels of the frames need the room of the bars.
             picture = replace(picture.without_pale_nodes(), frames=beat.look.frames, bars=())
         if beat.look.has_timers:  # A script can change timers, so only its author knows when to show them.

@@ -145,9 +145,8 @@ def with_used_lists(picture: Picture, cluster: Cluster, old: Collection[str]) ->
     def label(name: str) -> str:
         config = config_of(cluster, name)
         if config.outgoing:
-            return tr("uses old+new")
-        text = tr("uses old: {voters}") if set(config.voters) == set(old) else tr("uses new: {voters}")
-        return text.format(voters=" ".join(config.voters))
+            return tr("uses both")
+        return tr("uses old list") if set(config.voters) == set(old) else tr("uses new list")
 
     picture = picture.with_each_row(lambda it: replace(it, group=label(it.name), is_learner=False))
     return replace(picture, groups=tuple((it.name, it.group) for it in picture.rows))

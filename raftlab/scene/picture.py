@@ -316,6 +316,7 @@ class Picture(Struct, frozen=True):
     config: Config | None = None  # During joint consensus, this has the old and the new voters.
     is_from_log_files: bool = False  # If true, a node can be down although no log line has reported this yet.
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
+    has_role_diagram: bool = False
     only_ends: bool = False
     has_rows_only: bool = False  # If true, no bar or client will appear, so the logs can use their room.
     refused: tuple[str, ...] = ()

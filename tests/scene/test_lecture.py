@@ -31,7 +31,7 @@ def scene(number: int) -> Show:
 
 @cache
 def real_term_8() -> Show:
-    """Return two steps of the election that follows scene 10: two candidates ask, and n2 wins."""
+    """Return two steps of the election that ends scene 10: two candidates ask, and n2 wins."""
     lines = (StoryLine(at_us=9_711_000, say="n2 and n3 ask."), StoryLine("elect.win", why="n3 is still a candidate."))
     return Show(recite(scene(10).timeline, lines), is_lecture=True)
 
@@ -118,7 +118,7 @@ def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_
 
 
 @pytest.mark.parametrize(
-    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 5), (6, ["Bob", "Bob", "Bob", "Eva", "Eva", "Bob"])]
+    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 6), (6, ["Bob", "Bob", "Bob", "Eva", "Eva", "Bob"])]
 )
 def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
     clients = [scene(number).act(step).end.client for step in range(len(scene(number).beats))]
@@ -411,12 +411,12 @@ def test_the_live_scene_shows_a_sale_after_the_recovery() -> None:
 
 @pytest.mark.parametrize("number", [11, 12])
 def test_each_node_names_the_last_list_in_its_log_and_is_not_dashed(number: int) -> None:
-    labels = {"old+new": "uses old+new", "new": "uses new: n3 n4 n5"}
+    labels = {"old+new": "uses both", "new": "uses new list"}
     for act in map(scene(number).act, range(len(scene(number).beats))):
         for picture in (act.start, act.end):
             shapes = Drawing(DARK).painting(picture).shapes()
             for row in picture.rows:
-                used = ["uses old: n1 n2 n3", *(labels[it.text] for it in row.log if it.text in labels)][-1]
+                used = ["uses old list", *(labels[it.text] for it in row.log if it.text in labels)][-1]
                 assert " ".join(it.text for it in shapes if it.key.startswith(f"{row.name} group")) == used
                 assert not row.is_learner
 
@@ -504,7 +504,7 @@ def test_a_reader_takes_the_place_of_no_buyer() -> None:
     assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
 
 
-@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 3), (12, 13)])
+@pytest.mark.parametrize(("number", "step"), [(3, 6), (4, 3), (12, 13)])
 def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> None:
     assert "n4 and n5" in scene(number).beats[step - 1].reason
     assert not {"n4", "n5"} & {row.name for row in scene(number).act(step - 1).end.rows if row.is_dim}
@@ -907,3 +907,24 @@ def test_the_terms_that_decide_figure_8_are_larger_than_the_commands() -> None:
 def test_a_crown_stays_below_the_partition_line(step: int) -> None:
     shapes = drawn(scene(11), step)
     assert min(shapes["n3 crown"].points[1::2]) > shapes["cut 2"].points[1] + 3
+
+
+def test_one_step_has_the_diagram_of_the_roles() -> None:
+    (words,) = filter(None, (words_of("roles", scene(2), step) for step in range(len(scene(2).beats))))
+    assert words.startswith("follower candidate leader")
+
+
+def test_a_counted_vote_does_not_look_like_a_node() -> None:
+    shapes = drawn(scene(2), 2)
+    assert shapes["bar n3 0 n3"].fill != shapes["n3 disc"].fill
+    assert "bar n3 0 n3 tick" in shapes
+
+
+def test_the_labels_of_the_lists_stay_out_of_the_margin() -> None:
+    labels = [it for key, it in drawn(scene(12), 14).items() if " group " in key]
+    assert max(box(it)[2] for it in labels) <= 1848
+
+
+def test_the_crash_in_figure_8_comes_one_step_before_the_repair_of_the_network() -> None:
+    crashed, repaired = (scene(8).act(step).end for step in (5, 6))
+    assert (crashed.row("n5").status, len(crashed.cuts), repaired.cuts) == ("crashed", 2, ())

@@ -830,14 +830,14 @@ def test_a_node_that_restarts_does_not_answer_a_request_that_it_has_missed() -> 
 
 
 def test_the_caption_says_why_ann_has_no_ticket_after_your_entry_commits_hers() -> None:
-    scene = scene_of(acted(8, 10, "w.."))
+    scene = scene_of(acted(8, 11, "w.."))
 
     assert scene.after.tickets == ("a=Kim",)
     assert scene.reason.endswith("also commits `x=Ann`. Nobody has told Ann, who must ask again.")
 
 
 def test_the_nodes_whose_copies_make_an_entry_safe_are_not_pale() -> None:
-    assert not any(row.is_dim for row in scene_of(acted(3, 6, "")).after.rows)
+    assert not any(row.is_dim for row in scene_of(acted(3, 7, "")).after.rows)
 
 
 @pytest.mark.parametrize("keys", [["end"], ["pagedown", "end"]])
@@ -1257,7 +1257,7 @@ def test_after_late_restarts_the_captions_explain_each_vote_and_each_copy() -> N
 
 
 def test_the_last_picture_names_the_nodes_that_have_caught_up() -> None:
-    assert after(3, 6, "w > > >").reason.startswith("The missing entries have reached n4 and n5.")
+    assert after(3, 7, "w > > >").reason.startswith("The missing entries have reached n4 and n5.")
 
 
 def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
@@ -1344,7 +1344,7 @@ def test_the_picture_shows_a_deleted_entry_whose_column_is_off_screen() -> None:
 
 
 def test_the_partition_line_stays_when_the_cut_off_node_crashes() -> None:
-    assert after(3, 7, "1 / w 1 c").after.cuts == (1,)
+    assert after(3, 8, "1 / w 1 c").after.cuts == (1,)
 
 
 def test_after_two_restarts_the_story_has_each_vote_and_sends_each_entry_once() -> None:
@@ -1369,7 +1369,7 @@ def test_a_message_stays_in_the_picture_until_the_next_step_shows_its_conflict()
 
 
 def test_a_repair_does_not_blame_lost_requests_if_a_rival_has_won() -> None:
-    assert "never reached" not in after(3, 8, "1 / w 1 c > > x").reason
+    assert "never reached" not in after(3, 9, "1 / w 1 c > > x").reason
 
 
 def test_no_waiting_buyer_is_forgotten() -> None:
@@ -1398,6 +1398,21 @@ def test_home_leaves_all_changes_of_a_what_if() -> None:
     assert (it.player.has_acted, it.player.beat) == (False, 1)
 
 
+@pytest.mark.parametrize(("keys", "is_revealed"), [("2c", False), ("...2c", True)])
+def test_home_returns_to_a_question_as_the_teacher_left_it(keys: str, is_revealed: bool) -> None:
+    it = acted(6, 6, keys)
+    press(it, "home")
+    assert scene_of(it).question
+    assert scene_of(it).is_revealed == is_revealed
+
+
+@pytest.mark.parametrize(("short", "keys"), [(False, (("s", "extra scenes, from scene 11 on"),)), (True, ())])
+def test_the_last_slide_names_the_extra_scenes(short: bool, keys: tuple) -> None:
+    it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=short))
+    press(it, "end")
+    assert it.view().keys == keys
+
+
 def test_a_second_cut_in_the_same_place_changes_nothing() -> None:
     it = acted(6, 5, "/")
     press(it, "enter")
@@ -1405,7 +1420,7 @@ def test_a_second_cut_in_the_same_place_changes_nothing() -> None:
 
 
 def test_a_waiting_buyer_stays_in_the_last_picture_of_a_what_if() -> None:
-    picture = after(3, 7, "1 / w > > >").after
+    picture = after(3, 8, "1 / w > > >").after
     assert ([it.name for it in picture.waiting], picture.bars) == (["Kim"], ())
 
 
@@ -1422,7 +1437,7 @@ def test_home_also_undoes_the_changes_in_the_live_scene() -> None:
 
 
 def test_a_scene_without_its_rule_gets_no_tile_of_its_own() -> None:
-    it = acted(8, 12, "os")
+    it = acted(8, 13, "os")
 
     assert (it.view().total, it.view().chosen) == (1, 0)
 

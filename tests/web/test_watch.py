@@ -325,7 +325,7 @@ def test_the_link_of_the_hall_keeps_a_rule_turned_off():
 
 
 def test_the_link_of_the_hall_keeps_the_answer_to_a_question():
-    hall = Reader("#/present/lecture?scene=8&step=10")
+    hall = Reader("#/present/lecture?scene=8&step=11")
     press(hall, "pagedown pagedown pagedown")
 
     assert "The right answer is B." in follow(hall.now["address"]).view.text

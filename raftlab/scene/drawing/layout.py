@@ -21,7 +21,7 @@ CROWN_ROOM: Final = 200
 CLIENT_ROOM: Final = 170
 """A client or a bar needs this vertical distance from the next thing at the left of the nodes."""
 ENTRY_GAP: Final = 8
-_GROUP_ROOM: Final = 120
+_GROUP_ROOM: Final = 142
 SMALLEST: Final = 36
 """Labels normally have at least this font size. The terms of entries and column numbers can be smaller."""
 WITH_STRIPE: Final = 78

@@ -32,6 +32,7 @@ from raftlab.scene.drawing.nodes import (
     term_text,
 )
 from raftlab.scene.drawing.parts import points_of
+from raftlab.scene.drawing.roles import draw_roles
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.picture import UNTOLD
 from raftlab.scene.shapes import DASHED, Box, Path, Shape, Text, faded
@@ -59,6 +60,8 @@ class Painting(Layout):
         if picture.check is not None and picture.check.index in self.columns:
             found += draw_check(self, picture.check)
         found += _clients(self) + draw_bars(self) + draw_last_terms(self)
+        if picture.has_role_diagram:
+            found += draw_roles(self.theme, self.places.log_x + 290, self.places.top + 75)
         if picture.without_terms:  # A node's term is a text on a dot.
             found = [it for it in found if not it.key.endswith((" dot", " term"))]
         return found

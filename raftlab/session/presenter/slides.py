@@ -88,5 +88,8 @@ class RuleList(Layer):
     def view(self) -> LectureScreen:
         presenter = self.presenter
         taught = tuple(part.rule for part in presenter.parts[: presenter.at + 1] if part.rule)
-        hints = GENERAL_HINTS if presenter.reply.shows_help else ()
+        hints: tuple[Key, ...] = GENERAL_HINTS if presenter.reply.shows_help else ()
+        if not hints and any(part.is_extra for part in presenter.parts[presenter.at + 1 :]):
+            extra = next(at for at, part in enumerate(presenter.planned, 1) if part.is_extra)
+            hints = (("s", tr("extra scenes, from scene {number} on", number=extra)),)
         return LectureScreen(rules=taught or presenter.rules, scene=presenter.player.scene(), keys=hints)
