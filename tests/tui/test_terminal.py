@@ -167,7 +167,7 @@ def test_ctrl_z_goes_back_to_the_shell_and_fg_returns(trace: Path) -> None:
     assert shell.read_until(b"A cluster of"), "everything is drawn again"
     shell.type(b"q")
     assert shell.read_until(MAIN)
-    assert shell.close() == 0
+    assert shell.close() == 0, shell.output[-3000:]
 
 
 def test_the_debugger_stays_and_says_so_if_somebody_changes_its_trace(trace: Path) -> None:
