@@ -196,3 +196,10 @@ def test_a_command_in_a_sentence_stays_in_one_row(words: str) -> None:
 async def test_the_picture_explains_the_number_beside_a_node() -> None:
     async with showing(etcd, SMALL) as (app, _):
         assert "beside n1 is its term." in words_in(app, "#scene")
+
+
+async def test_the_picture_explains_a_node_without_a_name_and_a_term() -> None:
+    opened = open_traces([str(OUTAGES / "addghost-34")])
+
+    async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "logs"), (120, 36)) as (app, _):
+        assert '98f is node 98fe54c5cd3f474. The "?" means that its term is unknown.' in words_in(app, "#scene")

@@ -36,10 +36,12 @@ class ClusterView(SceneView):
             return canvas
         if row := next((it for it in self._scene.after.rows if it.term and it.term < 1000), None):  # 3 digits fit.
             text = tr("The {term} beside {node} is its term.", term=row.term, node=short_name(row.name))
-            if node := next((it.name for it in self._scene.after.rows if is_etcd_id(it.name)), ""):
-                both = sentences(tr("{short} is node {node}.", short=short_name(node), node=node), text)
-                width = MARGIN + cells(both) + 1
-                text = both if width <= canvas.width and canvas.is_free(0, canvas.height - 1, width) else text
+            if other := next((it for it in self._scene.after.rows if is_etcd_id(it.name)), None):
+                name = tr("{short} is node {node}.", short=short_name(other.name), node=other.name)
+                note = sentences(name, tr('The "?" means that its term is unknown.') if other.term is None else "")
+                widths = {it: MARGIN + cells(it) + 1 for it in (sentences(note, text), note, name)}
+                fitting = (it for it, width in widths.items() if width <= canvas.width)
+                text = next((it for it in fitting if canvas.is_free(0, canvas.height - 1, widths[it])), text)
             is_drawn = not canvas.is_free(0, 0, canvas.width)
             if is_drawn and canvas.is_free(0, canvas.height - 1, MARGIN + cells(text) + 1):
                 canvas.text(MARGIN, canvas.height - 1, text, self.palette.muted)
