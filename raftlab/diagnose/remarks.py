@@ -15,13 +15,13 @@ from raftlab.diagnose.changes import has_returned
 from raftlab.diagnose.ending.sentences import SAME_TERM
 from raftlab.diagnose.ending.splits import shared_term
 from raftlab.diagnose.evidence import Evidence
-from raftlab.diagnose.filling import fill
+from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import JUST_BEFORE, LAST_MOMENT, SLACK
-from raftlab.language import sentences, tr
+from raftlab.language import sentences, tr, tr_as
 from raftlab.view.clock_words import clock_sentences
 
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
@@ -99,7 +99,8 @@ def last_stop(known: Evidence) -> str:
 
 def file_remarks(known: Evidence) -> str:
     """Return the sentences about missing files and corrected clocks."""
-    missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": list(known.surely_missing())})
+    nodes = tr_as("list", " or ").join(map(node_words, known.surely_missing()))
+    missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": nodes})
     return sentences(missing, _missing_start(known), *clock_sentences(known.timeline.header))
 
 

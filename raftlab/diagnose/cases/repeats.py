@@ -19,16 +19,18 @@ def without_repeats(cases: list[Case]) -> list[Case]:
     stops = Counter(it.node for it in cases if it.kind == "stopped")
     overloaded = {it.node for it in cases if it.kind == "overloaded"}
     rest = (it for it in cases[1:] if not (it.kind == "heartbeat-late" and it.is_small_delay and it.node in overloaded))
+    in_steps = {it.marks.get("refusal") for it in cases} | {it.marks.get("still_slow") for it in cases[:1]}
+    rest = (it for it in rest if in_steps.isdisjoint(it.signs))
     return cases[:1] + [it for it in rest if not _is_part_of(cases[0], it, stops_once=stops[it.node] == 1)]
 
 
 def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
     """Return whether a case says nothing new after the main case. With `stops_once`, its node has only one stop."""
     if case.kind == "majority-lost":  # The remarks already say that nobody can write.
+        if main.kind == "already-running" and case.has("unblocked"):
+            return all(case.history.first(main.first.name, it, main.start_us, case.end_us) for it in case.nodes)
         is_same_outage = not case.is_back or (case.start_us >= main.start_us and not main.is_back)
         return {*case.stops.ended_with_error, *case.stops.blocked} >= set(case.nodes) and is_same_outage
-    if main.marks.get("refusal") in case.signs or main.marks.get("still_slow") in case.signs:
-        return True  # The main finding already has a step with this line.
     match main.kind, case.kind:
         case "rare-heartbeats", "returning-node" if case.first.node == main.node:
             # The impatient follower makes the leader step down.

@@ -126,11 +126,12 @@ def _stops_after_a_restart(case: Case) -> list[Sign]:
 def add_later_start_without_data(case: Case) -> None:
     """Add a start without data after the forced start. A failed start counts only until the node finds its data."""
     history, node = case.history, case.node
-    starts = history.all("started", node, case.last.at_us)
+    names = dict.fromkeys((node, history.newest_name(node)))  # A start without data can change the ID.
+    starts = [it for name in names for it in history.all("started", name, case.last.at_us)]
     since_us = starts[-1].at_us if starts else case.last.at_us
-    names: Final = ("nobody-to-join", "already-bootstrapped", "peer-url-mismatch")
-    failed = (it for name in names for it in history.all(name, node, since_us))
-    case.mark("empty", history.last("wiped", node, case.last.at_us) or next(failed, None))
+    errors: Final = ("nobody-to-join", "already-bootstrapped", "peer-url-mismatch", "not-added")
+    failed = (it for error in errors for name in names for it in history.all(error, name, since_us))
+    case.mark("empty", next((it for it in reversed(starts) if it.has_no_data), None) or next(failed, None))
 
 
 def add_leaders_after_the_forced_start(case: Case) -> None:

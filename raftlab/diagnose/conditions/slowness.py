@@ -51,7 +51,10 @@ def add_lasting_slowness(case: Case) -> None:
 
 
 def find_end_of_defragmentation(case: Case) -> bool:
-    """Find the end of a defragmentation, or else the node's last line. The case fits if it has taken long."""
-    case.mark("back", case.history.first("defragmented", case.node, case.start_us))
-    case.end_us = case.marks["back"].at_us if case.is_back else case.history.last_us[case.node]
+    """Find the end of a long defragmentation, or else the node's last line until it fails or stops."""
+    history, node = case.history, case.node
+    ends = (it for name in ("cleanup-fails", "down") for it in history.all(name, node, case.start_us))
+    until_us = min((it.at_us - MOMENT if it.unseen else it.at_us for it in ends), default=history.last_us[node])
+    case.mark("back", history.first("defragmented", node, case.start_us, until_us))
+    case.end_us = (case.marks.get("back") or history.last("line", node, end_us=until_us) or case.first).at_us
     return case.end_us - case.start_us > _LONG_DEFRAGMENTATION

@@ -412,8 +412,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?no_login}Give each client a user name and a password. If the cluster must work without them, turn authentication off."
       command: etcdctl --user root auth disable
       risk: "Risk: without authentication, everybody who reaches etcd can read and change all keys."
-    - text: "{?!no_login}Give the client the current password. Check the client's user name and roles."
-      command: etcdctl --user root user get USER --detail
+    - {text: "Check the password and the roles of the user `{user}`. The client must use the current password.", command: "etcdctl --user root user get {user} --detail"}
+    - {text: "{?!no_login}{?!user}Check the client's user name, password and roles.", command: etcdctl --user root user get USER --detail}
   request-failed: [{text: "Read the failed request in the log file. Find the client that sends this request."}]
   cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: "df -h; etcdctl --endpoints={client_url} endpoint status -w table"}]
   memory-fault:
@@ -780,7 +780,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *copy-urls
       text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
-    - {text: "{?back}{node} started at {back.time}. Find out which program blocked it before, so that this doesn't happen again."}
+    - {text: "{?back}Find out what blocked {node}'s start, so that this doesn't happen again."}
     - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."

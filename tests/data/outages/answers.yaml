@@ -266,7 +266,6 @@ forcereadd-35:
 - n1 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 - etcd refused to add a node. n1 was started anyway, and could not join.
 - n2 and n3 both ended suddenly. raftlab can't tell why.
-- etcd refused a membership change, because the cluster could lose its majority.
 addlate-35:
 - Somebody added a new node, but it didn't answer. Another node, n1, was stopped with a signal, so leader n3 lost its majority.
 - n3 ended suddenly, and then restarted.
