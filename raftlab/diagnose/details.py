@@ -118,7 +118,6 @@ class Connection(Struct):
     was_open: bool = False  # The connection was open, but brought no data.
     no_answer: bool = False  # The connection was open and brought no data, or the line names no error.
     tls: bool = False  # The error comes from TLS.
-    steady_leader: str = ""  # This node leads from before the trouble until the end of the files.
     interval_us: int = 0  # The average time between two breaks of a connection.
     near: str = ""  # One side of a simulated partition, such as "n1".
     far: str = ""  # The other side, such as "n2+n3".

@@ -105,7 +105,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
     """Return a sentence about the writes at the end of the files, or "" if there is nothing to add."""
     ending = known.ending
     if ending.enough and known.has_alarm():
-        return tr("Nobody can write, because an alarm is on.")
+        return tr("An alarm seems to be on. During an alarm, nobody can write.")
     if known.lacks_old_data():
         return tr("The cluster still seems to lack its old data.")
     if gone := _left_behind(known):
@@ -136,7 +136,9 @@ def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
 def _quiet_majority(known: Evidence) -> str:
     """Say why a leader seems to lead, although its last line is long before the end of the files."""
     last_us = known.history.last_us.get(known.ending.leader, known.history.end_us)
-    text = tr("{leader} logs nothing about its role after {time}. That is normal for a leader that keeps leading.")
+    text = tr(
+        "{leader} logs nothing about its role after {time}. That is normal, but a leader that hangs is silent too."
+    )
     is_quiet = last_us + _LONG_SILENCE < known.history.end_us and not (known.has_alarm() or known.lacks_old_data())
     return fill(text, {"leader": known.ending.leader, "time": known.time(last_us)}) if is_quiet else ""
 

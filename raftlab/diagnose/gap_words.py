@@ -51,7 +51,7 @@ def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
     loss = max(losses, key=lambda it: it.to_us - it.from_us, default=None)
     if not loss or findings[0].leaderless_us or known.ending.cannot_commit:
         return ""
-    text = tr("From {time} until at least {end}, nobody could write, because too few nodes were running.")
+    text = tr("From about {time} until at least {end}, nobody could write, because too few nodes were running.")
     return fill(text, {"time": known.time(loss.from_us), "end": known.time(loss.to_us)})
 
 
@@ -106,7 +106,7 @@ def _for_one_gap(history: ClusterHistory, main: Finding, all_periods: list[Perio
     if gap.to_us >= history.end_us and not is_over:
         return tr("raftlab sees no leader from {time} to the end of the files ({length}).")
     if gap.is_stall:
-        return tr("Nobody could write for about {length}, from {time} to {end}.")
+        return tr("It seems that nobody could write for about {length}, from {time} to {end}.")
     if not has_known_start(history, all_periods, gap):
         return tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
     if gap.to_us + SLACK < main.from_us:
@@ -118,7 +118,7 @@ def _for_several_gaps(gaps: list[Period]) -> str:
     """Return the sentences for several times without a leader, still without their values."""
     if all(it.is_stall for it in gaps):
         return tr(
-            "There were {count} periods in which nobody could write. Together they lasted at least {length}. "
+            "There were at least {count} periods in which nobody could write. Together they lasted at least {length}. "
             "The first period begins at {time}, and the last at {last}."
         )
     return tr(

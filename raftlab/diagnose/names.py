@@ -13,14 +13,14 @@ SignName = Literal[
     # `inference` adds these signs. With "line", `history` finds all signs in a node's own log lines.
     "down", "line", "new-leader", "search", "wiped",
     # The patterns in `playbook` find these signs in log lines. They also find signs that only kinds.yaml uses.
-    "address-updated", "alarm-removed", "already-bootstrapped", "already-running", "auth-enabled", "client-expired",
-    "connected", "connection-broke", "connection-rejected", "database-opened", "default-directory", "defragmented",
-    "disconnected", "entries-missing", "error", "fatal", "files-gone", "flags", "forced-new-cluster", "heartbeat-late",
-    "inconsistent-data", "jwt-options", "key-usage", "lost-leader", "member-change-refused",
-    "memory-fault", "name-not-allowed", "nobody-to-join", "other-cluster", "own-certificate", "password-changed",
-    "peer-url-mismatch", "permission-revoked", "rare-heartbeats", "removed-still-running", "setting",
-    "short-timeout", "signal", "slow-disk", "slow-requests", "snapshot-fails", "stranger", "unknown-peer-removal",
-    "unreachable", "wrong-flags", "wrong-id",
+    "address-updated", "alarm-removed", "already-bootstrapped", "already-running", "auth-enabled", "cleanup-fails",
+    "client-expired", "connected", "connection-broke", "connection-rejected", "database-opened", "default-directory",
+    "defragmented", "disconnected", "entries-missing", "error", "fatal", "files-gone", "flags", "forced-new-cluster",
+    "heartbeat-late", "inconsistent-data", "jwt-options", "key-usage", "lost-leader", "member-change-refused",
+    "memory-fault", "name-not-allowed", "nobody-to-join", "not-added", "other-cluster", "own-certificate",
+    "password-changed", "peer-url-mismatch", "permission-revoked", "rare-heartbeats", "removed-still-running",
+    "setting", "short-timeout", "signal", "slow-disk", "slow-requests", "snapshot-fails", "stranger",
+    "unknown-peer-removal", "unreachable", "wrong-flags", "wrong-id",
 ]  # fmt: skip
 
 Mark = Literal[

@@ -20,7 +20,7 @@ def how_it_ended(known: Evidence, case: Case) -> str:
         text = tr("At {time}, a later start of {node} fails with another error.")
         return fill(text, {"time": known.time(other.at_us), "node": other.node})
     if (other := case.marks.get("other_refusal")) and not known.outcomes[case].works_again:
-        text = tr("This error has ended. At {time}, {node}'s certificate is refused for another reason.")
+        text = tr("At {time}, {node}'s certificate is refused for another reason.")
         return fill(text, {"time": known.time(other.at_us), "node": case.node})
     return _proven_end(known, [case]) if known.outcomes[case].works_again else how_all_ended(known, [case])
 

@@ -36,7 +36,9 @@ def unused_voter_warning(known: Evidence) -> str:
     rest = known.voters.difference(unused)
     if not is_majority(rest, known.voters) or known.has_reserve(rest) or known.has_learners() or known.has_alarm():
         return ""
-    text = tr("{node} is still a voter, but no connection to it works. If one more node fails, nobody can write.")
+    text = tr(
+        "{node} is still a voter, but the files show no connection to it. If one more node fails, nobody can write."
+    )
     return fill(text, {"node": unused[0]})
 
 
@@ -59,10 +61,11 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
 def lost_connections(known: Evidence, last: Sign) -> tuple[str, dict[str, int]]:
     """Return a sentence about the connections that break at the end, and the time at which each node is lost."""
     signs = known.history.all("connection-broke", start_us=last.at_us - SLACK)
-    text = tr("Just before the files end, {nodes} <nodes:loses its connection|lose their connections> to {peer}.")
+    text = tr("At {time}, {nodes} <nodes:loses its connection|lose their connections> to {peer}.")
     observers = {peer: {it.node for it in signs if it.peer == peer} for peer in {it.peer for it in signs}}
     lost = {it.peer: it.at_us for it in signs if it.peer and observers[it.peer] == observers[last.peer]}
-    return fill(text, {"nodes": sorted(observers[last.peer]), "peer": sorted(lost)}), lost
+    nodes = sorted(observers[last.peer])
+    return fill(text, {"nodes": nodes, "peer": sorted(lost), "time": known.time(last.at_us)}), lost
 
 
 def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:

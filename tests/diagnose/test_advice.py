@@ -484,7 +484,7 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 
     main = diagnosed(tmp_path / "x").findings[0]
 
-    assert "another process" in main.headline
+    assert "already in use" in main.headline
     command = "etcdctl member remove 1234567890abcdef --endpoints=RUNNING_NODE"
     assert any(it.command == command for it in main.do_first) is is_advised
 
@@ -596,7 +596,7 @@ ALONE = "22 a gives-up 2; 23 a asks 3; 25 a asks 4; 27 a asks 5; 40 a asks 6"
         (
             "0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2; 19 a connects d; 19 b reads-eof c; "
             "20 b asks 3; 20 b leads 3; 20 de follows b 3; 25 b is-refused c; 40 b is-refused c",
-            "c ended suddenly.*Check that a's machine",
+            "c probably crashed.*Check that a's machine",
         ),
     ],
 )

@@ -87,9 +87,9 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
     ("outage", "words", "is_said"),
     [
         (f"{MOVES}; 10 {DAMAGED}", "a mistake: “c restarts with `--data-dir=y`", True),
-        (f"{MOVES}; 10 c {EMPTY}", "lost its data", False),
+        (f"{MOVES}; 10 c {EMPTY}", "found no data", False),
         (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
-        (f"{MOVES}; 10 b {EMPTY}", "b lost its data", True),
+        (f"{MOVES}; 10 b {EMPTY}", "b found no data", True),
         (f"{MOVES}; 10 c fails member c has already been bootstrapped", "undo the change", True),
         ("5 c stops; 9 c restores; 10 c lacks-entries 3", "kube-apiserver", False),
         ("5 ab voters 10 11; 30 b removes c; 40 b stops", "c was removed and", False),
@@ -343,7 +343,11 @@ def test_missing_data_on_a_node_of_the_same_finding_is_not_another_problem(tmp_p
         ("9 bc gets-error a proxyconnect tcp: dial tcp p:1: connection refused", "`NO_PROXY`", "address refused"),
         ("9 abc fails rename wal/0.tmp wal/1.wal: no such file or directory", "spare file", "snapshot restore"),
         ("9 abc fails boom", "Each of these nodes logs an error", "several times"),
-        ("2 c beats 100ms; 5 c beats 90ms; 5 c starts 2; 20 c starts 2", "ended suddenly", "--heartbeat-interval"),
+        (
+            "2 c beats 100ms; 5 c beats 90ms; 5 c starts 2; 20 c starts 2",
+            "crashed or was killed",
+            "--heartbeat-interval",
+        ),
     ],
 )
 def test_the_answer_suggests_no_wrong_cause(outage: str, right: str, wrong: str, tmp_path: Path) -> None:

@@ -123,10 +123,10 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
     [
         (
             "tlslisten-35",
-            "^n1 expected TLS.*\nThe files don.t show .* replaced leader n2.*no sign that this trouble has ended",
+            "^n1 expected TLS.*\nThe files show failed connections.*no sign that this trouble has ended",
             "nc -vz|urls=http:",
         ),
-        ("token-35", "(?s)^n2 and n3 lost their data.*first: If n1 still runs, stop it", "empty directory"),
+        ("token-35", "(?s)^n2 and n3 started without their data.*first: If n1 still runs, stop it", "empty directory"),
         ("addlate-35", "connection to 3d58d8 fails: .*127.0.0.1:28559", "replaced"),
         ("portdown-35", r"Remove the cause that this error names.\s+n1 logs .*address already in use", "replaced"),
         ("nofile-34", "^Leader n1 ran out of open files, and n3 replaced it", "^n1 ran"),
@@ -135,7 +135,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         (
             "dead-35",
             r"(?s)^Leader n3 was stopped.*transfer its leadership to n2.*n2 leads term 3.*"
-            r"first: If n3 is still down.*Also found: n1 ended.* for 15.3 s",
+            r"first: If n3 is still down.*Also found: n1 crashed.* for 15.3 s",
             "n3 is down from",
         ),
         ("dead-35/n3.log.gz", "Before the shutdown, the last known leader is n3", "these files, the last known"),
@@ -154,7 +154,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("away-35/n1.log.gz", "n1 could not hear leader n3", "other nodes continued"),
         ("restore-35/n3.log.gz", "can't tell whether the cluster has a leader", "last known leader is n2"),
         ("wipenew-35/n2.log.gz", "At 07:24:14, it starts without these errors", "was removed from"),
-        ("frozen-35", "n2 was paused for about 5.8 s", "paused for 5"),
+        ("frozen-35", "n2 was probably paused for about 5.8 s", "paused for 5"),
     ],
 )
 def test_the_answer_names_the_cause(name: str, true: str, false: str) -> None:
@@ -317,7 +317,7 @@ def test_no_advice_only_says_to_repair_something(source: str) -> None:
 def test_a_late_answer_is_an_answer() -> None:
     text = as_text(diagnosed(OUTAGES / "slowlinks-34" / "n1.log.gz"), 500)
 
-    assert text.startswith("The network was probably slow: n1 got late answers")
+    assert text.startswith("The network or the nodes were probably slow: n1 got late answers")
     assert "no answer" not in text
 
 
@@ -519,7 +519,7 @@ def test_a_node_that_asks_for_votes_in_the_last_line_knows_no_leader(tmp_path: P
 
 @pytest.mark.parametrize(
     ("name", "words"),
-    [("corrupt-35", "Nobody can write"), ("emptymajority-35", "The cluster still seems to lack its old data.")],
+    [("corrupt-35", "An alarm"), ("emptymajority-35", "The cluster still seems to lack its old data.")],
 )
 def test_the_ending_begins_with_the_worst_fact(name: str, words: str) -> None:
     assert diagnosed(OUTAGES / name).ending.startswith(words)

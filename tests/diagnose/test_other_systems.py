@@ -139,7 +139,7 @@ def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(t
     found = of_lines(tmp_path, [voters("a", "b", "c"), fails("c", "dial tcp: it actively refused it."), *[refusal] * 2])
 
     assert found.headline == (
-        "The files show no winner of the last election. b:1 could not win: its log was behind. "
+        "The files show no winner of the last election. b:1 asked for votes, but its log was behind. "
         "The node in n1.log could not reach c:1."
     )
     assert found.findings[0].do_first[0].text.startswith("Check that c:1 is running")

@@ -71,7 +71,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("forcenew-35", "If the flag was a mistake, you usually keep the old cluster"),
         ("copycounts-35", "n1 is part of this majority, but it uses the ID of n3."),
         ("copycounts-35", "http://127.0.0.1:21233 endpoint status"),
-        ("majority-35", "From 07:23:03 on, nobody could write for at least 9 s."),
+        ("majority-35", "From about 07:23:03 on, nobody could write. Enough nodes ran again 9 s later."),
         ("patch-35", "Do this first: Find out who sent the signal to stop n1 and n2"),
         ("corrupt-35", "1  07:25:01  n3 compares hashes (checksums) of the nodes' data, and finds a difference."),
         ("patch-35", "04:39:04  n3 finds no majority"),
@@ -109,7 +109,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("oneway-35/n2.log.gz", "n2 could not hear leader n1."),
         ("../etcd/asym_deaf-zap351", "n2 started elections although the cluster had a leader"),
         ("../etcd/asym_mute-zap351", "Leader n2 could not reach n1 and n3"),
-        ("../etcd/paused_leader-zap351", "n3 was paused for about 2.9 s"),
+        ("../etcd/paused_leader-zap351", "n3 was probably paused for about 2.9 s"),
     ],
 )
 def test_an_answer_has_the_true_details(path: str, words: str) -> None:
@@ -173,7 +173,7 @@ def test_one_file_proves_nothing_about_the_whole_cluster(name: str) -> None:
         ("frozen-35", "cut off|ended|disk"),
         ("rolling-34", "suddenly|runs, but|majority"),
         ("pause2-34", "cut off|came back|ended"),
-        ("syn-35", "lost its data|majority"),
+        ("syn-35", "without its data|found no data|majority"),
     ],
 )
 @pytest.mark.sample
@@ -198,11 +198,11 @@ def test_files_that_are_cut_off_give_no_false_headline(name: str, false: str, tm
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("away-35", "was cut off"),
-        ("emptymajority-35", "n1 and n2 lost their data"),
-        ("frozen-35", "was probably paused for about 5.8 s, so"),
+        ("away-35", "was probably cut off"),
+        ("emptymajority-35", "n1 and n2 started without their data"),
+        ("frozen-35", "was probably paused for about 5.8 s, and"),
         ("killall-34", "why n1, n2 and n3 restarted"),
-        ("syn-35", "n3 ended suddenly"),
+        ("syn-35", "n3 probably crashed"),
     ],
 )
 def test_files_can_begin_after_the_first_election(name: str, words: str, tmp_path: Path) -> None:
@@ -260,7 +260,7 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
         ("slowfollowers-35", "seems to lead a majority. raftlab can't tell whether writes", False),
         ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
         ("dead-35", "n3 is down. If one more node fails, nobody can write. raftlab can't tell whether writes", False),
-        ("full-35", "Nobody can write, because an alarm is on.", True),
+        ("full-35", "An alarm seems to be on. During an alarm, nobody can write.", True),
         ("fullfixed-35", "The trouble seems to be over.", False),
         ("torn-35", "nobody can write: n1 and n2 are down.", True),
         ("cid-35", "separate clusters, each with its own leader.", False),
@@ -280,7 +280,7 @@ def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_
         ("frozen-35", "is 5.8 s late.", "blame a slow disk"),
         ("exp-35", "1  07:27:38  At first, n2 refuses n3's certificate for this reason", "whether the change at"),
         ("away-35/n3.log.gz", "to n1 and n2. If you didn't stop n1 and n2, check whether they still run.", "to n2."),
-        ("full-35", "Nobody can write, because an alarm is on.", "to lead a majority"),
+        ("full-35", "An alarm seems to be on. During an alarm, nobody can write.", "to lead a majority"),
     ],
 )
 def test_an_answer_has_no_sentence_that_points_the_wrong_way(path: str, words: str, confusing: str) -> None:

@@ -15,7 +15,7 @@ def test_two_paused_nodes_give_one_duration_and_advice_about_both(tmp_path: Path
 
     found = diagnosed(tmp_path / "logs")
 
-    assert found.remarks == "Nobody could write for about 7 s, from 02:00:10 to 02:00:17."
+    assert found.remarks == "It seems that nobody could write for about 7 s, from 02:00:10 to 02:00:17."
     assert "For 6 s" not in found.findings[0].effect
     assert "would have started an election" in found.headline
     assert "a and b share" in found.findings[0].do_first[0].text
@@ -42,7 +42,8 @@ def test_each_pause_of_the_leader_counts(tmp_path: Path) -> None:
 
     remarks = diagnosed(tmp_path / "logs").remarks
 
-    assert remarks.startswith("There were 2 periods in which nobody could write. Together they lasted at least 28 s.")
+    assert remarks.startswith("There were at least 2 periods in which nobody could write.")
+    assert "Together they lasted at least 28 s." in remarks
 
 
 def test_a_node_is_not_cut_off_while_the_other_nodes_are_paused() -> None:
@@ -50,7 +51,7 @@ def test_a_node_is_not_cut_off_while_the_other_nodes_are_paused() -> None:
 
     (main,) = found.findings
     assert "Perhaps n2 was paused, too" in main.headline
-    assert found.remarks == "Nobody could write for about 8 s, from 13:51:15 to 13:51:23."
+    assert found.remarks == "It seems that nobody could write for about 8 s, from 13:51:15 to 13:51:23."
     assert main.steps[1].when == "13:51:16"
     assert "no answer from n1 and n2" in main.steps[1].text
 

@@ -20,7 +20,7 @@ PRESENT = re.compile(
     r"\b(is|are|has|have|can't|doesn't|don't|now|runs?|talks?|asks|waits|needs|sees|lacks|uses|refuses|differs?|reach)\b"
 )
 TIMELESS = re.compile(
-    r"`.*?`|{.*?}|(could not|can't) (tell|reach)|(didn't|would) have|This is a bug"
+    r"`.*?`|{.*?}|(could not|can't) (tell|reach)|(didn't|would) have|This is probably a bug|seemed to differ"
     r"|It is probably in|These files are|A rule of Raft is|There are two leaders"
 )
 DESTROYS = re.compile(r"empty (data )?director|snapshot restore|restore all|with `--force-new-cluster`|move [^.]+ away")

@@ -248,7 +248,7 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         ),
         (f"{SWAP}; 30 bc starts 2; 31 b leads 3; 31 ac follows b 3", "each with its own ID", "mixed up"),
         (f"{SWAP}; 30 b starts 2; 31 b leads 3; 31 ac follows b 3", "mixed up", "each with its own ID"),
-        (f"{FAILING}; 35 b starts 3; 36 a leads 4", "write for at least 10 s", "write for at least 15 s"),
+        (f"{FAILING}; 35 b starts 3; 36 a leads 4", "again 10 s later", "again 15 s later"),
         (f"{FAILING.replace('c stops', 'c fails boom')}; 40 a asks 4", "nobody can write", "ran again"),
         (EMPTIED, "it started without data at 02:00:40.*member remove", "choose c's cluster"),
         (EMPTIED, "a, b and c are down", "Remove `--force"),

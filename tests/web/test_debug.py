@@ -232,7 +232,7 @@ def test_a_whole_new_set_of_files_replaces_the_open_ones():
 
     reader.use(DROP, "files", [str(it) for it in (outages / "wipe-34").iterdir()])
 
-    assert texts(reader, "h1") == ["n3 lost its data and could not start."]
+    assert texts(reader, "h1") == ["n3 found no data and could not start."]
 
 
 def test_you_can_add_a_missing_file():
@@ -344,7 +344,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
         ("killall-34", "n1 restarts.", {"statusdown → updowndown"}),
         ("removed-35", "n1 stops itself.", {"statusup → downupup"}),
         ("twice-34", "n2 logs", {"statusupupup"}),
-        ("frozen-35", "n2 is paused.", {"statusupup → pausedup"}),
+        ("frozen-35", "n2 stops sending heartbeats.", {"statusupup → pausedup"}),
         ("pause-34", "n3 sees a higher term", {"statusupupup", "roleleaderfollowerleader → follower"}),
         ("oneway-35", "n3 still ignores the", {"log ends atunknown8, term 28, term 2"}),
     ],
@@ -352,7 +352,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
 def test_the_table_of_nodes_shows_no_old_state(outage, step, rows):
     reader = dropped(*sorted((OUTAGES / outage).iterdir()))
     if outage == "removed-35":  # This step isn't in the main finding.
-        reader.use("n1 was removed from the cluster, but somebody started it again.")
+        reader.use("n1 was removed from the cluster, but it restarted.")
 
     reader.use(step)
     reader.use("Nodes")
@@ -541,7 +541,7 @@ def test_why_connects_late_heartbeats_with_the_diagnosis():
 
     for _ in range(2):
         reader.use("Next event")
-        assert "The diagnosis for the time of this event: n1 was paused" in reader.view.text
+        assert "The diagnosis for the time of this event: n1 was probably paused" in reader.view.text
 
 
 def test_files_that_repeat_several_open_names_replace_the_open_files(tmp_path):
@@ -614,8 +614,8 @@ def test_a_step_without_an_event_of_its_own_gives_the_picture_its_sentence():
 
     reader.use(texts(reader, "proof")[0])
 
-    assert texts(reader, "sentence")[0].startswith("n2 is paused.")
-    assert "n2 is paused." in texts(reader, "event")[0]
+    assert texts(reader, "sentence")[0].startswith("n2 stops sending heartbeats.")
+    assert "n2 stops sending heartbeats." in texts(reader, "event")[0]
 
 
 def test_only_a_click_on_a_step_scrolls_to_the_picture():
@@ -1143,7 +1143,7 @@ def test_a_process_with_a_copy_of_the_data_does_not_change_the_state_of_the_owne
 
 def test_the_commit_index_of_a_real_node_does_not_fall_to_0_when_it_stops():
     reader = outage("removedown-35")
-    reader.use("e1 was removed from the cluster, but somebody started it again.")
+    reader.use("e1 was removed from the cluster, but it restarted.")
 
     assert node_row(reader, "status")[0].endswith("down")
     assert not any(it.startswith("commit index10 0") for it in texts(reader, "tr"))
@@ -1151,7 +1151,7 @@ def test_the_commit_index_of_a_real_node_does_not_fall_to_0_when_it_stops():
 
 def test_a_removed_node_is_not_described_as_a_learner():
     reader = outage("removedown-35")
-    reader.use("e1 was removed from the cluster, but somebody started it again.")
+    reader.use("e1 was removed from the cluster, but it restarted.")
     reader.use("e1 restarts with its old data.")
 
     assert "e1 is not a voter." in reader.view.text
@@ -1273,7 +1273,7 @@ def test_the_debugger_warns_of_wrong_names_if_a_process_has_the_id_of_another_no
 def test_the_advice_for_another_finding_points_to_the_main_finding():
     reader = dropped(*sorted((OUTAGES / "addkill-34").iterdir()))
 
-    reader.use("n1 ended suddenly.")
+    reader.use("n1 probably crashed or was killed.")
 
     assert "Do this first" not in reader.view.text
     assert texts(reader, "also")[0].startswith("Main finding")
@@ -1284,7 +1284,7 @@ def test_the_advice_for_another_finding_points_to_the_main_finding():
 def test_a_repair_that_must_come_first_does_not_point_back_to_the_main_finding():
     reader = dropped(*sorted((OUTAGES.parent / "port-and-database").iterdir()))
 
-    reader.use("An attempt to start n3 failed: another process was using 127.0.0.1:27343.")
+    reader.use("An attempt to start n3 failed: 127.0.0.1:27343 was already in use.")
 
     assert "First follow the advice" not in reader.view.text
 
@@ -1707,7 +1707,7 @@ def test_the_other_findings_are_in_time_order_and_an_unknown_time_is_marked(tmp_
     times = re.findall(r"\d\d:\d\d:\d\d", texts(reader, "also")[0])
     assert len(times) == 4
     assert times == sorted(times)
-    assert "02:03:20 or earlier b ended suddenly" in texts(reader, "also")[0]
+    assert "02:03:20 or earlier b crashed or was killed" in texts(reader, "also")[0]
 
 
 def test_a_step_down_shows_the_message_of_its_line_and_no_bar_has_a_bare_number():
@@ -1837,7 +1837,7 @@ def test_the_card_has_a_sentence_for_the_signal_in_a_json_line():
 def test_if_nobody_can_write_the_second_failure_comes_before_a_restart_that_is_over():
     also = texts(outage("torn-35"), "also")[0]
 
-    assert also.index("n1 could not start") < also.index("n1 ended suddenly")
+    assert also.index("n1 could not start") < also.index("crashed or was killed")
 
 
 def test_a_node_without_a_log_file_says_so_in_its_own_row():
@@ -1942,7 +1942,7 @@ def test_the_cursor_is_at_the_time_of_the_step_of_a_pause(tmp_path):
     write_logs("healthy; 12 b asks 3; 12.1 b leads 3; 12.1 c follows b 3; 16 a is-late 6s", tmp_path / "logs")
     reader = dropped(*sorted((tmp_path / "logs").iterdir()))
 
-    reader.use("a is paused.")
+    reader.use("a stops sending heartbeats.")
 
     pin = next(it for it in reader.view.walk() if it.tag == "g" and it.attributes.get("aria-current"))
     cursor = next(it for it in reader.view.walk() if it.attributes.get("class") == "now")

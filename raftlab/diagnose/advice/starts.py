@@ -61,7 +61,7 @@ def _quick_repair(known: Evidence, findings: tuple[Finding, ...]) -> Action | No
     running_then = known.voters.difference(down, troubled, known.missing).union(nodes)
     if not (nodes and troubled and troubled <= down | refused and is_majority(running_then, known.voters)):
         return None
-    reason = tr("A signal stopped {nodes}. After this start, a majority will be running, even without {troubled}.")
+    reason = tr("A signal stopped {nodes}. If this start works, a majority will be running, even without {troubled}.")
     return filled(Advice(_START_NOW, reason=reason, starts=("nodes",)), {"nodes": nodes, "troubled": sorted(troubled)})
 
 
@@ -84,7 +84,7 @@ def _last_stops(history: ClusterHistory, nodes: set[str]) -> list[Sign]:
 
 def _with_early_start(main: Finding, nodes: list[str]) -> Finding:
     """Advise to start `nodes` first, unless one of the first actions already starts them."""
-    start = _start_of(nodes, tr("After this start, a majority will be running."))
+    start = _start_of(nodes, tr("If this start works, a majority will be running."))
     # The advice for these kinds already tells the user to start the finding's own nodes.
     own = main.nodes if main.kind in ("majority-lost", "stopped", "killed") else ()
     if not set(nodes).difference(own, *(it.starts for it in main.do_first[:_EARLY_ACTIONS])):

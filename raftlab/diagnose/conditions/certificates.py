@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, SLACK
@@ -88,10 +87,6 @@ def find_plain_http(case: Case) -> bool:
     """Find proof that the node closes connections because they don't use TLS."""
     if not re.search("EOF|reset by peer", case.logged.error):
         return False
-    history = case.history
-    leader = history.last("new-leader")
-    if leader and leader.at_us < case.start_us and leader.node == state_at_the_end(history).leader in history.files:
-        case.connection.steady_leader = leader.node
     return _find_refusals_of_plain_http(case) or _find_https_address(case)
 
 

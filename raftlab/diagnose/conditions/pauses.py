@@ -27,9 +27,8 @@ def logs_nothing_while_late(case: Case) -> bool:
     return case.end_us - case.start_us > _SHORTEST_PAUSE and not line
 
 
-def add_proof_of_the_pause(case: Case) -> None:
-    """Add whether the node's log file covers the time of the pause, and whether etcd's warning blames the disk."""
-    case.general.weak_evidence = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
+def add_blame_of_the_disk(case: Case) -> None:
+    """Add whether etcd's warning blames the disk."""
     # The importer gives the old and the new warning the same words. Only the new one has this field and names the disk.
     case.slowness.blames_disk = "expected-duration" in case.logged.text
 

@@ -21,7 +21,6 @@ _OLD_NODE_RETURNS: Final = 60 * MINUTE
 def find_restored_start(case: Case) -> bool:
     """Find the node's last start, if this start was from a restored snapshot."""
     start = case.history.last("started", case.node, end_us=case.first.at_us + SLACK)
-    case.general.weak_evidence = set(case.others).isdisjoint(case.history.files)
     return bool(start and start.restored) and case.mark("start", start)
 
 

@@ -159,10 +159,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *status
       reason: If there is a leader, its row has `true` in the column `IS LEADER`.
   unused-voter:
-    - text: "Somebody added voter {new_voter} with the URL `{url}`, but no connection to it works. If you don't need {new_voter}, remove it when the cluster has a leader."
+    - text: "Somebody added voter {new_voter} with the URL `{url}`, but the files show no connection to it. If you don't need {new_voter}, remove it when the cluster has a leader."
       command: "etcdctl member remove {new_id}"
       reason: The cluster counts this voter when it calculates the majority.
-    - text: "{?!url}Somebody added voter {new_voter}, but no connection to it works. If you don't need {new_voter}, remove it when the cluster has a leader."
+    - text: "{?!url}Somebody added voter {new_voter}, but the files show no connection to it. If you don't need {new_voter}, remove it when the cluster has a leader."
       command: "etcdctl member remove {new_id}"
       reason: The cluster counts this voter when it calculates the majority.
   two-voters:
@@ -224,7 +224,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}Check that {owner} is running. If it is down, start it with its old data."
     - text: "{?owner_can_be_down}If {owner} crashes with `tocommit` at its start, restart the leader. Then start {owner} again."
-      reason: "The leader has mixed up the two processes with this ID. So it expects entries that {owner} doesn't have. A restart makes the leader forget this. Writes pause during this restart."
+      reason: "The leader has probably mixed up the two processes with this ID. So it expects entries that {owner} doesn't have. A restart makes the leader forget this. Writes pause during this restart."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
       purpose: add-node
@@ -815,7 +815,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If a voter will never start, remove it with `etcdctl member remove`. Next time, use `--learner` when you add a node.
     - text: "{?!back}{?only_stopped}Start {also_silent} with <also_silent:its|their> old data."
       starts: [also_silent]
-    - text: "{?!back}Somebody also added {also_silent}, and it has never answered. Start it at `{also_url}` with `--initial-cluster-state=existing`."
+    - text: "{?!back}Somebody also added {also_silent}, and the files show no answer from it. Start it at `{also_url}` with `--initial-cluster-state=existing`."
     - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also_silent} <also_silent:is|are> running. If a node is down, start it with its old data."
       starts: [also_silent]
     - text: "{?!back}{?also_silent}If the cluster has a leader again, remove {new_voter}. If this works, skip all later steps."

@@ -96,7 +96,7 @@ advice:
       text: "Find out what {all_paused} share, such as a host or its storage. Look there for a pause at {time} or earlier."
       command: journalctl -k
       reason: Common causes are memory swapping, the signal STOP, and a migration or snapshot of the virtual machine.
-    - {<<: *why-paused, text: "{?!all_paused}Find out what paused {node}'s process or machine at {time} or earlier."}
+    - {<<: *why-paused, text: "{?!all_paused}Check whether something paused {node}'s process or machine at {time} or earlier."}
   silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "The column `STAT` shows the state of each process. `T` means that the process is paused. To continue it, run `kill -CONT` with its process ID. `D` usually means that the process is waiting for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
@@ -172,13 +172,13 @@ advice:
   many-elections: &check-timeouts [{text: Check that the election timeouts are random and much longer than a round trip.}]
   late-answers: *check-timeouts
   stuck-followers:
-    - {text: "Check whether a disk hangs on {stuck}.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But while a node waits for its disk, it can stop answering, and its timers can stop."}
+    - {text: "Check whether a disk hangs on {stuck}.", command: iostat -x 1 5; dmesg | tail, reason: "raftlab doesn't know the cause. But while a node waits for its disk, it can stop answering, and its timers can stop."}
     - text: "{?!back}If a disk hangs, repair its storage first. Don't delete the data on this disk."
     - text: "{?!back}If the disks work, restart {stuck} with <stuck:its|their> old data."
       risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   leader-lost:
     - text: "{?log_is_missing}Also give raftlab the log file of {node}."
-    - {text: "{?still_slow}Send the clients to the other nodes. Then check whether {node}'s disk hangs.", command: iostat -x 1 5; dmesg | tail, reason: "The files don't show the cause. But a hanging disk can stop both heartbeats and requests."}
+    - {text: "{?still_slow}Send the clients to the other nodes. Then check whether {node}'s disk hangs.", command: iostat -x 1 5; dmesg | tail, reason: "raftlab doesn't know the cause. But a hanging disk can stop both heartbeats and requests."}
     - text: "Check {node}'s network, CPU and disk at {time} and shortly before."
     - text: "{?lost_majority}Check the other nodes, too: {node} got too few answers from them."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]

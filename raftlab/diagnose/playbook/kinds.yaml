@@ -31,6 +31,7 @@
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
 # A case counts only the lines that match its sign, and only in one period. So write "at least" before a count.
 # Nodes log much trouble only after a timeout. So say when the files show it, and don't say that it begins then.
+# Write "because" or "so" only if the conditions prove the cause. A missing log line doesn't prove that nothing happened.
 # A translation needs the same {values}. It can leave out the other brackets.
 
 # -- lost data ---------------------------------------------------------------------------------------------------
@@ -89,7 +90,7 @@ wrong-id:
     - "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
     first: "The process at {node}'s address has the ID of {owner}. So it refuses a connection from a node that expects {node}."
-    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {node}. Probably {node}'s process has ended suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
+    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {node}. Probably {node}'s process has crashed or was killed.", "{?stop.seen}{?stop.is_crash}{node} probably crashes or is killed.", "{?stop.seen}{node} stops."]
     panic:
       - "{?copy_fails}The process at {node}'s address stops: it lacks entries that {owner} had confirmed."
       - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
@@ -108,7 +109,7 @@ empty-majority:
   headline:
     - "{nodes} started with a different data directory than before, and formed a new, empty cluster.{?has_new_directory}"
     - "{nodes} probably lost their data and formed a new, empty cluster.{?without_file}"
-    - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
+    - "{nodes} started without <nodes:its|their> data and formed a new, empty cluster."
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}.", "From {time} on, the cluster lacked the old keys."]
   steps:
     last_start:
@@ -135,7 +136,7 @@ empty-disk:
   unless: [swapped, wrong-id, unexpected-commit]
   headline:
     - &new-directory "{node} could not start: after a change of `--{directory_flag}`, it didn't find its write-ahead log (WAL)."
-    - "{node} lost its data and could not start."
+    - "{node} found no data and could not start."
   together: "{nodes} found no data and could not start."
   effect: &start-fails
     - "{node} fails to start at {as_new.time}, and again at {first.time}. At {back.time}, it starts without these errors."
@@ -147,10 +148,10 @@ empty-disk:
   steps:
     first:
       - "{?as_new}{node} tries again. It had confirmed {had} entries, but they are missing. So {node} stops."
-      - "{node} had confirmed {had} entries. Now its own disk lacks these entries, so {node} stops."
+      - "{node} had confirmed {had} entries. Now its log lacks these entries, so {node} stops."
       - "{node} finds no data."
     as_new: &starts-as-new "{node} starts as a new node, with an empty log. But {node} has run in this cluster before, so etcd stops."
-    start: ["{?!as_new}{?directory_flag}{node} restarts with an empty log.", "{?!as_new}{node} restarts, but its disk is empty."]
+    start: "{?!as_new}{node} restarts with an empty log."
     stop: *stops
     back: &works
       - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts without the error."
@@ -162,11 +163,11 @@ old-data:
   unless: [node]
   headline:
     - "{?start.restored}{node} could not start: somebody restored it from a snapshot while the cluster was running."
-    - "{node} lost entries that it had confirmed, and could not start."
-  together: "{nodes} lost entries that they had confirmed, and could not start."
+    - "{node} stopped: entries were missing from its log."
+  together: "{nodes} stopped: entries were missing from their logs."
   effect:
     - "{?start.restored}{node} logs an error at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
-    - "{node} logs an error at {first.time}. Its data was an old copy, or its disk lost the last writes."
+    - "{node} logs an error at {first.time}. Perhaps its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, so {node} stops.", "{node} logs this message: `{text}`."]
     last: "After a restart at {retry.time}, {last} stops in the same way."
@@ -195,10 +196,10 @@ damaged-files:
     - "{?wal}{?bad_sum}{node} could not start: its Raft log on disk (the WAL) had a wrong checksum."
     - "{?bad_length}{node} could not start: its Raft log on disk (the WAL) had a damaged record."
     - "{?database}{node} could not start: its database file `member/snap/db` was damaged."
-    - "{node} could not start: one of its data files was damaged or missing."
+    - "{node} stopped: one of its data files seemed to be damaged or missing."
   together:
     - "{?wal}{?bad_sum}{nodes} could not start: their Raft logs on disk (the WAL) had wrong checksums."
-    - "{nodes} could not start: some of their data files were damaged or missing."
+    - "{nodes} stopped: some of their data files seemed to be damaged or missing."
   effect: *start-fails
   steps:
     <<: &fatal-steps
@@ -237,8 +238,7 @@ corrupt-alarm:
   until: unknown
   about: cluster
   add: [add_end_of_alarm]
-  headline: "The nodes had different data (CORRUPT)."
-  effect: "etcd finds the difference at {time}, and turns on an alarm."
+  headline: "etcd reported that the nodes had different data (CORRUPT)."
   steps:
     first:
       - "{?hashes}{first} compares hashes (checksums) of the nodes' data, and finds a difference."
@@ -260,8 +260,8 @@ no-space:
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
   traits: [stops-again]
-  headline: ["{?full}{node}'s disk was full.", "Leader {node} could not write to its disk, and {new_leader} replaced it.", "{node} could not write to its disk."]
-  together: "{nodes} could not write to their disks."
+  headline: ["{?full}{node}'s disk was full.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
+  together: "{nodes} could not write or read files."
   effect: &can-be-fatal
     - &stops-and-restarts "{node} stops at {ends.time}, and restarts at {back.time}."
     - &stops-at-once "{?ends_at_once}{node} stops at {ends.time}."
@@ -289,7 +289,7 @@ restored-differently:
   about: cluster
   when: [find_different_restores]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
-  effect: "From {time} on, they could not form one cluster. The restores used different values for `--initial-cluster` or `--initial-cluster-token`."
+  effect: "From {time} on, they could not form one cluster. The restores probably used different values for `--initial-cluster` or `--initial-cluster-token`."
   steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The files show this problem at least {times}."}
 restore-mistake:
   traits: [data-can-differ]
@@ -301,9 +301,8 @@ restore-mistake:
   when: [find_restored_start]
   add: [add_later_repair]
   headline:
-    - "{?weak_evidence}{node} was restored from a snapshot. The other nodes ignored it. They were not restored, or they were restored with different settings."
     - "{?also_restored}At first, only {node} was restored from a snapshot. So the other nodes ignored {node}."
-    - "{node} was restored from a snapshot, but the other nodes were not. So they ignored {node}."
+    - "{node} was restored from a snapshot. Other nodes had a different cluster ID, so they ignored {node}."
   effect: &mismatch ["At {time}, the cluster IDs were different. By {restored_too.time}, {also_restored} <also_restored:was|were> restored, too.", "{?one_moment}At {time}, the cluster IDs differ.", "From {time} until at least {end}, the cluster IDs are different."]
   steps: &mismatch-steps
     first:
@@ -375,7 +374,7 @@ forced-new-cluster:
   until: works-again
   add: [add_last_harmful_start, add_nodes_forced_out, add_leaders_after_the_forced_start, add_later_start_without_data, add_line_of_the_removal]
   headline:
-    - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
+    - "{node} was started with `--force-new-cluster`, but {rival} probably still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {forced_out} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
@@ -386,8 +385,8 @@ certificate-expired:
   until: works-again
   about: peer
   add: [add_rejected_connections]
-  headline: ["{node}'s certificate expired on {date} at {expiry} UTC.", "{node}'s certificate expired on {date}."]
-  together: "{nodes} had certificates that expired on {date}."
+  headline: ["{node}'s certificate or CA expired on {date} at {expiry} UTC.", "{node}'s certificate or CA expired on {date}."]
+  together: "{nodes} had certificates or CAs that expired on {date}."
   effect: &refuse
     - "{?is_shut_out}{node} is cut off from the other nodes."
     - "{?start}A node logs the error at {time}."
@@ -478,9 +477,9 @@ own-certificate:
   until: works-again
   symptom: true
   unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed]
-  headline: "{others} refused {node}'s certificate."
-  together: "{nodes} had certificates that other nodes refused."
-  effect: "The files show this at {time}. The reason is in the log file of {peer}."
+  headline: "{others} refused TLS connections from {node}."
+  together: "Other nodes refused TLS connections from {nodes}."
+  effect: "The files show this at {time}. Look for the reason in the log file of {peer}."
   steps: {first: "{node} connects to {peer}, and gets `{error}`.", start: *restarts, stop: *stops}
 expects-tls:
   until: works-again
@@ -489,7 +488,7 @@ expects-tls:
   when: [find_failed_connection, find_plain_http]
   unless: [node]
   headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
-  effect: "{?enough}The files don't show that another node replaced leader {steady_leader}, so perhaps writes still work. The files show failed connections from {time} to {end}."
+  effect: "The files show failed connections from {time} to {end}."
   steps:
     plain: "{node} refuses a connection without TLS."
     first: "{first} can't connect to {node}: `{error}`."
@@ -499,8 +498,8 @@ removed-still-running:
   until: works-again
   when: [find_start_after_removal]
   unless: [old-id, forced-new-cluster]
-  headline: "{node} was removed from the cluster, but somebody started it again."
-  effect: ["{?works_again}{node} stops itself at {end}.", "{node} stops itself at {end}. With its old data, it can never join the cluster again."]
+  headline: "{node} was removed from the cluster, but it restarted."
+  effect: "{node} stops itself at {end}."
   steps:
     shut_out: "The cluster refuses {node}, and {node} stops itself."
     start: "{node} restarts with its old data."
@@ -539,7 +538,7 @@ other-address:
   unless: [node]
   headline: "{node} started with the address {address}, but {first} tried to connect to it at {tried_address}."
   effect:
-    - "This problem has ended. At {corrected.time}, somebody corrected the stored address."
+    - "At {corrected.time}, somebody corrected the stored address."
     - "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."
   steps:
     first: "{first} can't connect to {node}: `{error}`."
@@ -615,11 +614,11 @@ not-added:
   add: [add_refused_member]
   headline:
     - "{?refusal}etcd refused to add a node. {node} was started anyway, and could not join."
-    - "{node} could not join: nobody had added it as a new node with `etcdctl member add`."
+    - "{node} could not join: the cluster expected no new node."
   effect: *start-fails
   steps:
     first: "{node} starts without data. The cluster expects no new node, so {node} stops."
-    refusal: "{refusal} refuses to add a node, because the cluster could lose its majority."
+    refusal: "{refusal} refuses to add a node, to protect the cluster's majority."
     last: "{?retry}{node} tries again, and stops with this error: `{last.error}`."
     stop: *stops
     back: *works
@@ -638,12 +637,12 @@ already-running:
   traits: [only-at-a-start]
   add: [add_failed_starts, add_end_of_the_wait]
   headline:
-    - "{node} failed to start at least {starts} times: another process was using {address}."
-    - "An attempt to start {node} failed: another process was using {address}."
+    - "{node} failed to start at least {starts} times: {address} was already in use."
+    - "An attempt to start {node} failed: {address} was already in use."
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node}'s start was blocked, perhaps because another process had locked its database file."
   together:
-    - "{nodes} could not start: another process was using {address}."
+    - "{nodes} could not start: {address} was already in use."
     - "{?!fatal}The starts of {nodes} were blocked, perhaps because other processes had locked their database files."
   steps:
     first:
@@ -668,7 +667,7 @@ version-skew:
   steps: {<<: *line-steps, stop: *stops}
 unknown-peer-removal:
   until: works-again
-  headline: "{node} stopped when it had to remove an unknown node. This is a bug in etcd."
+  headline: "{node} stopped when it had to remove an unknown node. This is probably a bug in etcd."
   effect: *start-fails
   steps: *fatal-steps
 file-limit:
@@ -677,8 +676,8 @@ file-limit:
   headline:
     - "{?ran_out}Leader {node} ran out of open files, and {new_leader} replaced it."
     - "{?ran_out}{node} ran out of open files."
-    - "{node} needed a higher limit for open files and connections."
-  together: ["{?ran_out}{nodes} ran out of open files.", "{nodes} needed a higher limit for open files and connections."]
+    - "{node} reported a problem with the limit for open files and connections."
+  together: ["{?ran_out}{nodes} ran out of open files.", "{nodes} reported a problem with the limit for open files and connections."]
   effect:
     - "{?ran_out}{node} stops at {ends.time}, and restarts at {back.time}. Perhaps clients couldn't connect to {node} even before this stop."
     - "{?ran_out}{?ends_at_once}{node} stops at {ends.time}. Perhaps clients couldn't connect to {node} even before this stop."
@@ -735,7 +734,7 @@ short-timeout:
 rare-heartbeats:
   when: [find_elections_between_heartbeats]
   headline: "Leader {node} was set to send a heartbeat only every {setting}, and {vote_request} started an election."
-  effect: ["Because of the long time between heartbeats, followers asked for votes at least {rounds} times. The first time was at {vote_request.time}.", "This election begins at {vote_request.time}."]
+  effect: ["Followers asked for votes at least {rounds} times. The files first show it at {vote_request.time}.", "This election begins at {vote_request.time}."]
   steps: {vote_request: "{vote_request} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   traits: [data-can-differ]
@@ -756,7 +755,7 @@ wiped:
   until: works-again
   when: [had_data]
   unless: [node]
-  headline: "{node} lost its data: it restarted with an empty log."
+  headline: "{node} restarted without its data: its log was empty."
   steps: {first: "{node} starts without its data.", stop: *stops}
 different-snapshots:
   traits: [data-can-differ]
@@ -828,9 +827,9 @@ all-ended:
   add: [add_last_line]
   unless: [all-ended, empty-majority]
   headline:
-    - "{nodes} ended suddenly while {down_earlier} <down_earlier:was|were> already down. So the whole cluster was down."
-    - "{?both}{nodes} both ended suddenly. raftlab can't tell why."
-    - "All {size} nodes ended suddenly. raftlab can't tell why."
+    - "{nodes} crashed or were killed while {down_earlier} <down_earlier:was|were> already down. So the whole cluster was down."
+    - "{?both}{nodes} both crashed or were killed. raftlab can't tell why."
+    - "All {size} nodes crashed or were killed. raftlab can't tell why."
   effect:
     - "{?unseen}The nodes ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
     - "{?unseen}The nodes ended between {alive.time} and {time}."
@@ -853,9 +852,9 @@ majority-lost:
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
-    - "{?ends_without_majority}{?back}From {time} on, nobody could write for at least {length}."
-    - "From {time} on, nobody could write for at least {length}.{?back} Then enough nodes ran again."
-    - "From {time} on, nobody can write."
+    - "{?ends_without_majority}{?back}From about {time} on, nobody could write for about {length} or longer."
+    - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
+    - "From about {time} on, nobody can write."
   steps:
     first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without it, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
@@ -879,7 +878,7 @@ slow-disk:
   merges_into: slow-disks
   includes: overloaded
   add: [add_earlier_delay]
-  headline: ["{node}'s disk was slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
+  headline: ["{node}'s disk was slow, and {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect:
     - "At {late.time}, {node} sent a heartbeat too late. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
     - "At {late.time}, {node} sent a heartbeat too late. Later, a write to disk took {took}."
@@ -917,7 +916,7 @@ pause:
   traits: [reads-old-requests]
   each: sign
   add: [add_end_of_pause]
-  headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
+  headline: ["{node} was paused, and {new_leader} replaced it as the leader.", "{node} was paused."]
   effect: ["The pause lasted from {time} to {crash_in_pause.time}.", "The pause lasted from {time} to {back.time}.", "The pause begins at {time}, and lasts until the trace ends."]
   steps: {first: "{node} is paused.", back: "{node} continues.", crash_in_pause: "{node} crashes.", <<: *takeover}
 paused:
@@ -925,19 +924,17 @@ paused:
   sign: heartbeat-late
   each: sign
   when: [logs_nothing_while_late]
-  add: [add_proof_of_the_pause, add_quiet_followers]
+  add: [add_blame_of_the_disk, add_quiet_followers]
   unless: [node, paused]
   headline:
-    - "{?weak_evidence}{node} was probably paused for about {took}, so {new_leader} replaced it as the leader."
-    - "{?weak_evidence}{node} was probably paused for about {took}."
-    - "{node} was paused for about {took}. Perhaps {quiet_followers} <quiet_followers:was|were> paused, too: a running follower would have started an election."
-    - "{node} was paused for about {took}, so {new_leader} replaced it as the leader."
-    - "{node} was paused for about {took}."
+    - "{node} was probably paused for about {took}. Perhaps {quiet_followers} <quiet_followers:was|were> paused, too: a running follower would have started an election."
+    - "{node} was probably paused for about {took}, and {new_leader} replaced it as the leader."
+    - "{node} was probably paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
   steps:
     first_begins:
-      - "{?blames_disk}{node} is paused. Its next heartbeat, at {first.time}, is {took} late. etcd's own warning blames a slow disk, but etcd says this about every late heartbeat."
-      - "{node} is paused. Its next heartbeat, at {first.time}, is {took} late."
+      - "{?blames_disk}{node} stops sending heartbeats. Its next heartbeat, at {first.time}, is {took} late. etcd's own warning blames a slow disk, but etcd says this about every late heartbeat."
+      - "{node} stops sending heartbeats. Its next heartbeat, at {first.time}, is {took} late."
     <<: *takeover
     election: ["{?elections}From this time on, {election} asks for votes at least {tries}, and gets no answer from {silent}.", *starts-election]
 paused-leader:
@@ -958,7 +955,7 @@ updated-address:
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
-    - "This problem has ended. At {corrected.time}, somebody corrected the stored address."
+    - "At {corrected.time}, somebody corrected the stored address."
     - "{?is_last_update}The address changes at {update.time}. At {snapshot.time}, {node} is behind and needs a snapshot, but the snapshot doesn't reach it. Without this snapshot, {node} can't catch up."
     - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
@@ -999,13 +996,13 @@ killed:
   add: [add_last_line, add_long_timeout]
   unless: [node, empty-majority, all-ended, crashed]
   headline:
-    - "Leader {node} ended suddenly, and restarted. {ignoring} ignored its vote requests, because <ignoring:this node's|their> election timeout was at least {timeout}."
-    - "{?all_wait}Leader {node} ended suddenly. The other nodes started no election, because their election timeout was at least {timeout}."
-    - "Leader {node} ended suddenly. {long_timeout} replaced it late, because {long_timeout}'s election timeout was {timeout}."
-    - "Leader {node} ended suddenly, and {new_leader} replaced it."
-    - "{?begins_later}{node} ended suddenly. Perhaps an older part of its log file shows why."
-    - "{?back}{?!added_again}{node} ended suddenly, and then restarted."
-    - "{node} ended suddenly."
+    - "Leader {node} crashed or was killed, and restarted. {ignoring} ignored its vote requests, because <ignoring:this node's|their> election timeout was at least {timeout}."
+    - "{?all_wait}Leader {node} probably crashed or was killed. The other nodes started no election, because their election timeout was at least {timeout}."
+    - "Leader {node} probably crashed or was killed. {long_timeout} replaced it late, because {long_timeout}'s election timeout was {timeout}."
+    - "Leader {node} probably crashed or was killed, and {new_leader} replaced it."
+    - "{?begins_later}{node} probably crashed or was killed. Perhaps an older part of its log file shows why."
+    - "{?back}{?!added_again}{node} crashed or was killed, and then restarted."
+    - "{node} probably crashed or was killed."
   effect:
     - "{?ignoring}After the last heartbeat, a follower ignores vote requests for one election timeout."
     - &replaced "{?added_again}Later, somebody removed {node} and added it again. It started as a new node at {back.time}."
@@ -1026,10 +1023,8 @@ killed:
     back: [&as-new-node "{?added_again}{node} starts as a new node.", "{?observer}{node} restarts."]
 leaders-killed:  # Other kinds become this kind: see their `merges_into`.
   traits: [spares-the-node, series]
-  headline: "At least {count} times in a row, the leader ended suddenly."
-  effect:
-    - "{?all_run}This happened to {nodes}, from {time} to {last.time}, probably for the same reason. Each time, the node restarted later."
-    - "This happened to {nodes}, from {time} to {last.time}, probably for the same reason."
+  headline: "At least {count} times in a row, the leader crashed or was killed."
+  effect: "This happened to {nodes}, from {time} to {last.time}."
   steps:
     first: "The process of leader {first} ends (case 1 of {count})."
     second: "The process of leader {second} ends (case 2 of {count})."
@@ -1147,7 +1142,7 @@ late-answers:
   when: [find_late_answers]
   add: [add_other_candidates, add_time_without_any_leader]
   unless: [any, late-answers]
-  headline: "The network was probably slow: {late_nodes} got late answers to vote requests."
+  headline: "The network or the nodes were probably slow: {late_nodes} got late answers to vote requests."
   effect: &no-leader
     - "{?brief_leaders}From {time} to {back.time}, each new leader stepped down within 3 s."
     - "{?brief_leaders}From {time} until at least {end}, each new leader stepped down within 3 s."
@@ -1264,7 +1259,7 @@ cut-off:
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
     - "{?log_is_missing}{node} could not hear leader {leader}."
-    - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
+    - "{node} was probably cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
     first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From this time on, {node} asks for votes at least {tries}, and gets no answer from {silent}.", "From this time on, {node} asks for votes at least {tries}."]
@@ -1297,7 +1292,7 @@ new-voter-missing:
     nearby_restart: "{nearby_restart} restarts."
     failed: *connection-fails
     back: *follows
-    voter_crash: "{?voter_crash.seen}{voter_crash.observer} loses contact with {voter_crash}. Probably {voter_crash}'s process has ended suddenly."
+    voter_crash: "{?voter_crash.seen}{voter_crash.observer} loses contact with {voter_crash}. Probably {voter_crash}'s process has crashed or was killed."
 all-cut-off:
   symptom: true
   sign: search
@@ -1323,7 +1318,7 @@ no-majority:
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: {lost_majority: *gives-up, leader_down: ["{?leader_down.is_crash}{?leader_down.seen}{leader_down.observer} loses contact with {leader_down}. Probably {leader_down}'s process has ended suddenly.", "{leader_down} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
+  steps: {lost_majority: *gives-up, leader_down: ["{?leader_down.is_crash}{?leader_down.seen}{leader_down.observer} loses contact with {leader_down}. Probably {leader_down}'s process has crashed or was killed.", "{leader_down} goes down."], first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   traits: [failed-elections]
   sign: refused-log
@@ -1333,9 +1328,9 @@ log-behind:
   add: [add_result_of_the_election, add_raised_terms]
   unless: [any]
   headline:
-    - "{node} forced {raised_nodes} to move to term {term}. But {node} could not win the election: its log was behind."
-    - "The files show no winner of the last election. {node} could not win: its log was behind. {callers} could not reach {unreached}."
-    - "{node} could not become the leader: its log was behind."
+    - "{node} forced {raised_nodes} to move to term {term}. But {node}'s log was behind."
+    - "The files show no winner of the last election. {node} asked for votes, but its log was behind. {callers} could not reach {unreached}."
+    - "{node} asked for votes, but its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
     - "{others} refused to vote for {node}, for example at {time}."
@@ -1406,7 +1401,7 @@ connections-hang:
       first: "{first}'s connection to {first.peer} breaks."
       connected: "{connected} is connected to {connected.peer} again."
       last: "{last}'s connection to {last.peer} breaks."
-  headline: "The connections between {nodes} stayed open, but they often carried no data."
+  headline: "The connections between {nodes} often carried no data, and then broke."
 connections-close:
   sign: connection-broke
   <<: *unstable
@@ -1443,7 +1438,7 @@ unreachable:
   steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], mismatch: "{mismatch} finds a process with another ID at {node}'s address.", broke: "{broke} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
-  headline: "etcd refused a membership change, because the cluster could lose its majority."
+  headline: "etcd refused a membership change, to protect the cluster's majority."
   steps: *line-steps
 never-joined:
   when: [no_leader_follows]
@@ -1471,7 +1466,7 @@ heartbeat-late:
   steps: *late-steps
 send-buffer-full:
   unless: [any]
-  headline: "{node} dropped messages, because it could not send them to {peer} fast enough."
+  headline: "{node} dropped messages, because its buffer for messages to {peer} was full."
   steps: *line-steps
 token-signature:
   traits: [refuses-clients, explained]
@@ -1486,8 +1481,8 @@ access-denied:
   symptom: true
   about: cluster
   least: 3
-  headline: ["{?no_login}etcd refused clients that didn't log in.", "etcd refused clients, because their login failed or they had no permission."]
-  effect: "The first failed login is at {time}, for the user `{user}`."
+  headline: ["{?no_login}etcd refused clients that didn't log in.", "etcd refused clients, because of a failed login, an invalid token or a missing permission."]
+  effect: "A login fails at {time}, for the user `{user}`."
   steps: *refusals
 request-failed:
   traits: [refuses-clients]
@@ -1497,7 +1492,7 @@ request-failed:
   least: 3
   unless: [no-space, corrupt-alarm]
   headline: "Requests failed with `{error}`."
-  effect: "The files show this error only from {time} to {end}."
+  effect: "The files show this error from {time} to {end}."
   steps: *refusals
 cleanup-fails:
   unless: [node]
@@ -1506,7 +1501,7 @@ cleanup-fails:
 request-too-large:
   traits: [refuses-clients]
   symptom: true
-  headline: "A client sent a request that was too large."
+  headline: "A request or its answer was too large."
   steps: *error-steps
 too-many-requests:
   headline: "etcd refused requests, because too many entries were waiting to be applied."
@@ -1624,12 +1619,12 @@ slow-requests:
   add: [add_waiting_reads]
   headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
   together: "{nodes} answered slowly."
-  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "This lasts from {time} to {end}. raftlab can't tell why."]
+  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "The files show this from {time} to {end}. raftlab can't tell why."]
   steps: {worst: "The slowest request takes {took}.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
 clock-difference:
   minor: true
   least: 2
-  headline: "The clock of {node} differed from the clock of {others} by more than 1 s."
+  headline: "The clock of {node} seemed to differ from the clock of {others} by more than 1 s."
   together: "{nodes} reported that clocks differed by more than 1 s."
   effect: "The files show this at {time}. Raft doesn't compare clocks, so this difference causes no elections."
   steps: {first: "{first} reports a difference between clocks.", last: "{last} reports a difference between clocks again."}

@@ -204,11 +204,6 @@ class CaseFacts:
         return self._known.ending.cannot_commit
 
     @property
-    def all_run(self) -> bool:
-        """At the end, none of `nodes` is down or removed."""
-        return {*self.nodes}.isdisjoint({*self._known.ending.down, *self._history.gone()})
-
-    @property
     def leads_itself(self) -> bool:
         """The trouble ends when the node itself becomes the leader."""
         return self._case.is_back and self._case.marks["back"].peer == self.node

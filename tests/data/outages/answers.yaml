@@ -2,25 +2,25 @@
 # Each headline was compared with what was done to the cluster.
 addlater-34:
 - Somebody added a new node, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
-- n3 ended suddenly.
+- n3 probably crashed or was killed.
 - n1 had a higher term and made the leader step down.
 killloop-34:
-- At least 3 times in a row, the leader ended suddenly.
+- At least 3 times in a row, the leader crashed or was killed.
 addrepair-35:
 - Somebody added a new node, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
-- n2 ended suddenly, and then restarted.
+- n2 crashed or was killed, and then restarted.
 addreturn-35:
 - Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n1 lost its majority.
 addrestart-35:
 - Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
-- n1 ended suddenly, and then restarted.
+- n1 crashed or was killed, and then restarted.
 addtypo-35:
 - Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 addwrongport-34:
 - "n2 could not join: its `--initial-cluster` didn't list http://127.0.0.1:22019. The cluster had stored this address."
 - Somebody added a new node, but it didn't answer. So leader n1 lost its majority.
 away-35:
-- n1 was cut off from the majority. The other nodes continued with leader n3.
+- n1 was probably cut off from the majority. The other nodes continued with leader n3.
 bridge-34:
 - n1 and n2 could not reach each other.
 - n2 started elections although the cluster had a leader. n2's higher term made the leader step down.
@@ -31,36 +31,36 @@ cid-35:
 clone-35:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
 corrupt-35:
-- The nodes had different data (CORRUPT).
-- n1 ended suddenly, and then restarted.
+- etcd reported that the nodes had different data (CORRUPT).
+- n1 crashed or was killed, and then restarted.
 db-34:
 - 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
 - Leader n3 was stopped with a signal.
-- n1 ended suddenly, and then restarted.
+- n1 crashed or was killed, and then restarted.
 disc-35:
 - n1 could not reach the DNS server at 10.255.255.53:53.
 - n1 could not use the discovery service.
 - 'n1 could not start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
 disk-35:
-- n1's disk was slow, so n2 replaced it as the leader.
-- n2's disk was slow, so n1 replaced it as the leader.
+- n1's disk was slow, and n2 replaced it as the leader.
+- n2's disk was slow, and n1 replaced it as the leader.
 emptymajority-35:
-- n1 and n2 lost their data and formed a new, empty cluster.
+- n1 and n2 started without their data and formed a new, empty cluster.
 emptyrepair-35:
-- n1 and n3 lost their data and formed a new, empty cluster.
+- n1 and n3 started without their data and formed a new, empty cluster.
 - n1 started from a restored snapshot.
 evenold-35:
-- n2 and n3 lost their data and formed a new, empty cluster.
+- n2 and n3 started without their data and formed a new, empty cluster.
 exp-35:
 - "n3's certificate was not yet valid (start date: 2026-12-22)."
-- n3's certificate expired on 2026-12-07.
+- n3's certificate or CA expired on 2026-12-07.
 flag-34:
 - 'n3 could not start because of a setting: `--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]`.'
 flags-35:
-- 'n4 could not join: nobody had added it as a new node with `etcdctl member add`.'
+- 'n4 could not join: the cluster expected no new node.'
 - 'n4 could not start because of a setting: `couldn''t find local name "n4" in the initial cluster configuration`.'
-- 'An attempt to start n1 failed: another process was using 10.99.0.1:2380.'
+- 'An attempt to start n1 failed: 10.99.0.1:2380 was already in use.'
 - 'n1 could not start because of a setting: `couldn''t find local name "nX" in the initial cluster configuration`.'
 - 'n1 could not start because of a setting: `expected IP in URL for binding (http://node1.invalid:2380)`.'
 - 'n1 could not start because of a setting: `--election-timeout[1000ms] should be at least as 5 times as --heartbeat-interval[1000ms]`.'
@@ -72,7 +72,7 @@ force-34:
 forcenew-35:
 - n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 frozen-35:
-- n2 was paused for about 5.8 s, so n3 replaced it as the leader.
+- n2 was probably paused for about 5.8 s, and n3 replaced it as the leader.
 frozenfollowers-35:
 - "Leader n3 lost its majority: n1 and n2 didn't answer."
 full-34:
@@ -80,19 +80,19 @@ full-34:
 full-35:
 - The database was full (NOSPACE).
 killall-34:
-- All 3 nodes ended suddenly. raftlab can't tell why.
+- All 3 nodes crashed or were killed. raftlab can't tell why.
 killeach-34:
-- At least 4 times in a row, the leader ended suddenly.
+- At least 4 times in a row, the leader crashed or was killed.
 killl-34:
-- Leader n1 ended suddenly, and n2 replaced it.
+- Leader n1 probably crashed or was killed, and n2 replaced it.
 latency-34:
-- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 latency-35:
-- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 learner-35:
 - Somebody tried to promote learner n4 before it had caught up with the leader.
 longfreeze-35:
-- n1 was paused for about 16.9 s, so n3 replaced it as the leader.
+- n1 was probably paused for about 16.9 s, and n3 replaced it as the leader.
 - 'n2 was probably paused: it didn''t answer, and it started no election.'
 majority-35:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
@@ -101,28 +101,28 @@ newip-34:
 - "n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
 newips-35:
 - n1, n2 and n3 started with addresses that the cluster didn't know.
-- All 3 nodes ended suddenly. raftlab can't tell why.
+- All 3 nodes crashed or were killed. raftlab can't tell why.
 nodial-35:
 - n3 listened at http://10.99.0.3:2390, but other nodes looked for it at http://10.99.0.3:2380.
-- n1 ended suddenly.
+- n1 probably crashed or was killed.
 nofile-34:
 - Leader n1 ran out of open files, and n3 replaced it.
 - n1 sent a heartbeat too late. Perhaps its CPU or its disk was overloaded.
 old-34:
-- n2 lost entries that it had confirmed, and could not start.
-- n2 ended suddenly, and then restarted.
+- "n2 stopped: entries were missing from its log."
+- n2 crashed or was killed, and then restarted.
 oneway-35:
 - n2 could not hear leader n1, but its own messages reached n1 and n3.
 pause-34:
-- n3 was paused for about 4.8 s, so n1 replaced it as the leader.
+- n3 was probably paused for about 4.8 s, and n1 replaced it as the leader.
 pause2-34:
 - n1 and n2 were probably paused at the same time.
 pause2-35:
 - n1 and n2 were probably paused at the same time.
 hostpause-34:
-- "n1 was paused for about 11.9 s. Perhaps n2 was paused, too: a running follower would have started an election."
+- "n1 was probably paused for about 11.9 s. Perhaps n2 was paused, too: a running follower would have started an election."
 allpaused-34:
-- "n2 was paused for about 7.8 s. Perhaps n1 and n3 were paused, too: a running follower would have started an election."
+- "n2 was probably paused for about 7.8 s. Perhaps n1 and n3 were paused, too: a running follower would have started an election."
 slowfollowers-35:
 - The disks of n2 and n3 became slow at the same time.
 switch-35:
@@ -132,22 +132,22 @@ pausef-34:
 perm-34:
 - n2 could not use its data directory.
 port-34:
-- 'n3 failed to start at least 3 times: another process was using 127.83.6.3:2379.'
+- 'n3 failed to start at least 3 times: 127.83.6.3:2379 was already in use.'
 removed-35:
 - n1 was removed and n2 was down, so the cluster lost its majority.
-- n1 was removed from the cluster, but somebody started it again.
-- n2 was removed from the cluster, but somebody started it again.
+- n1 was removed from the cluster, but it restarted.
+- n2 was removed from the cluster, but it restarted.
 restore-35:
 - At first, only n3 was restored from a snapshot. So the other nodes ignored n3.
 - n1, n2 and n3 started from a restored snapshot.
 rolling-34:
 - n1, n2 and n3 were restarted, one at a time.
 snapdefrag-35:
-- n1 ended suddenly, and then restarted.
+- n1 crashed or was killed, and then restarted.
 starved-35:
 - "n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
 syn-35:
-- n3 ended suddenly, and then restarted.
+- n3 crashed or was killed, and then restarted.
 term2-34:
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 tls-35:
@@ -157,18 +157,18 @@ tls-35:
 - The certificate from n3's address 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses is from 07:25:10. raftlab can't tell what happened later. A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
+- raftlab found no trouble in these files. n2 leads term 2. At 07:25:10, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses is from 07:25:10. raftlab can't tell what happened later. A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
 torn-35:
 - 'n2 could not start: its Raft log on disk (the WAL) had a damaged record. n1 also failed to start.'
 - 'n1 could not start: it didn''t find its Raft log on disk (the WAL).'
-- n1 ended suddenly, and then restarted.
+- n1 crashed or was killed, and then restarted.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
 - n1 and n2 were restarted, one at a time. n1 and n2 changed to etcd 3.5.1.
 wipe-34:
-- n3 lost its data and could not start.
+- n3 found no data and could not start.
 wipenew-35:
-- n2 lost its data and could not start.
+- n2 found no data and could not start.
 addnew-34:
 - n2 started a new cluster, and didn't join the existing cluster of n1.
 halftls-35:
@@ -194,21 +194,21 @@ slowbeat-35:
 timeout-34:
 - n3 started with an election timeout of only 25 ms, and asked for votes at least 241 times.
 login-34:
-- etcd refused clients, because their login failed or they had no permission.
+- etcd refused clients, because of a failed login, an invalid token or a missing permission.
 httpclient-35:
 - 'TLS connections from 127.0.0.1 to n1 failed: `tls: first record does not look like a TLS handshake`.'
 - n1, n2 and n3 were restarted, one at a time. This changed `--advertise-client-urls`, `--cert-file`, `--key-file` and `--listen-client-urls`.
 twice-34:
 - n2's start was blocked, perhaps because another process had locked its database file.
 emptywal-34:
-- 'n1 could not start: one of its data files was damaged or missing.'
+- 'n1 stopped: one of its data files seemed to be damaged or missing.'
 silent-35:
 - Leader n1 became silent, and n2 replaced it.
 - n3 was stopped with a signal, and then restarted.
 addstop-35:
 - Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n1 lost its majority.
 porttwo-35:
-- 'n1 and n2 could not start: another process was using 127.0.0.1:27773.'
+- 'n1 and n2 could not start: 127.0.0.1:27773 was already in use.'
 oldclient-35:
 - The client certificate from 127.0.0.1 expired on 2026-12-25.
 serveronly-35:
@@ -232,7 +232,7 @@ rename-34:
 count-35:
 - "n3 could not join: its `--initial-cluster` listed the wrong number of nodes."
 rbac-35:
-- etcd refused clients, because their login failed or they had no permission.
+- etcd refused clients, because of a failed login, an invalid token or a missing permission.
 newca-35:
 - "n1 and n2 refused n3's certificate: `certificate signed by unknown authority`."
 tlsflags-34:
@@ -248,61 +248,61 @@ moved-34:
 - n1 and n3 changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.
 - n2 was stopped with a signal.
 twoleaders-35:
-- n1 was started with `--force-new-cluster`, but n2 still led the old cluster.
+- n1 was started with `--force-new-cluster`, but n2 probably still led the old cluster.
 password-34:
-- etcd refused clients, because their login failed or they had no permission.
+- etcd refused clients, because of a failed login, an invalid token or a missing permission.
 forceback-35:
 - n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
-- n3 ended suddenly, and then restarted.
-- etcd refused a membership change, because the cluster could lose its majority.
+- n3 crashed or was killed, and then restarted.
+- etcd refused a membership change, to protect the cluster's majority.
 addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 tried to connect to it at 127.0.0.1:24782.
 forcerejoined-35:
 - n2 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 - Somebody added a new node, but it didn't answer. So leader n2 lost its majority.
-- etcd refused a membership change, because the cluster could lose its majority.
+- etcd refused a membership change, to protect the cluster's majority.
 - Leader n2 was stopped with a signal, and then restarted.
 forcereadd-35:
 - n1 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 - etcd refused to add a node. n1 was started anyway, and could not join.
-- n2 and n3 both ended suddenly. raftlab can't tell why.
+- n2 and n3 both crashed or were killed. raftlab can't tell why.
 addlate-35:
 - Somebody added a new node, but it didn't answer. Another node, n1, was stopped with a signal, so leader n3 lost its majority.
-- n3 ended suddenly, and then restarted.
-- n2 ended suddenly, and then restarted.
+- n3 crashed or was killed, and then restarted.
+- n2 crashed or was killed, and then restarted.
 - n3 sent a heartbeat too late. Perhaps its CPU or its disk was overloaded.
 portdown-35:
-- 'An attempt to start n1 failed: another process was using 127.0.0.1:28651. Another node, n3, is down at the end of these files.'
+- 'An attempt to start n1 failed: 127.0.0.1:28651 was already in use. Another node, n3, is down at the end of these files.'
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
-- n2 ended suddenly, and then restarted.
+- n2 crashed or was killed, and then restarted.
 tlslisten-35:
 - n1 expected TLS, but got connections without TLS. n2 and n3 could not connect to it.
 - n3 expected TLS, but got connections without TLS. n2 could not connect to it.
 - 'n2 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.'
 token-35:
-- n2 and n3 lost their data and formed a new, empty cluster.
+- n2 and n3 started without their data and formed a new, empty cluster.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 copy-34:
 - e2 started with e3's ID, probably because it got a copy of e3's data.
 copykill-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
-- n1 ended suddenly.
+- n1 probably crashed or was killed.
 - n2 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.
 removedown-35:
 - e1 was removed and e3 was down, so the cluster lost its majority.
-- e1 was removed from the cluster, but somebody started it again.
+- e1 was removed from the cluster, but it restarted.
 twodamaged-34:
-- "e2 and e3 could not start: some of their data files were damaged or missing."
+- "e2 and e3 stopped: some of their data files seemed to be damaged or missing."
 slowlinks-34:
-- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 addghost-34:
 - Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n2 lost its majority.
 addleaderkill-34:
 - "Somebody added voter 5004395e016e3021, but it didn't answer. Then leader n3 went down. That left 2 of 4 voters: too few for a majority."
-- n3 ended suddenly.
+- n3 probably crashed or was killed.
 addkill-34:
 - Somebody added a new node, but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
-- n1 ended suddenly.
+- n1 probably crashed or was killed.
 copyvote-34:
 - n2 started with n3's ID, probably because it got a copy of n3's data. Then n3 crashed.
 - n3 started elections although the cluster had a leader. n3's higher term made the leader step down.
@@ -311,32 +311,32 @@ copycounts-35:
 copyrun-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data. Then n2 crashed.
 delayed-34:
-- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 delayedprevote-34:
-- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 timers-34:
 - Leader n1 was set to send a heartbeat only every 1 s, and n3 started an election.
 - n3 was stopped with a signal, and then restarted.
 addcrash-34:
 - Somebody added a new node, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
-- n3 ended suddenly.
+- n3 probably crashed or was killed.
 nofilestays-34:
 - n2 ran out of open files.
 - n3 could not reach n2.
 - n3 was stopped with a signal, and then restarted.
 twofrozen-34:
-- "n1 was paused for about 7.8 s. Perhaps n2 was paused, too: a running follower would have started an election."
+- "n1 was probably paused for about 7.8 s. Perhaps n2 was paused, too: a running follower would have started an election."
 diskhang-35:
 - n2 lost its role as the leader, and its requests stayed slow or timed out.
 authon-35:
 - etcd refused clients that didn't log in.
 - n1 was stopped with a signal, and then restarted.
 killfour-35:
-- At least 4 times in a row, the leader ended suddenly.
+- At least 4 times in a row, the leader crashed or was killed.
 dbwait-35:
 - n3's start was blocked, perhaps because another process had locked its database file.
 longtimeout-34:
-- Leader n1 ended suddenly. n2 replaced it late, because n2's election timeout was 30 s.
+- Leader n1 probably crashed or was killed. n2 replaced it late, because n2's election timeout was 30 s.
 - n2 and n3 were restarted, one at a time. This changed `--election-timeout`.
 copyleads-34:
 - n3 started with n2's ID, probably because it got a copy of n2's data.
@@ -344,29 +344,29 @@ copyleads-34:
 stuckfollowers-35:
 - n2 and n3 seemed to hang, and didn't notice that n1 was no longer the leader.
 noelection-35:
-- Leader n2 ended suddenly. The other nodes started no election, because their election timeout was at least 50 s.
+- Leader n2 probably crashed or was killed. The other nodes started no election, because their election timeout was at least 50 s.
 - n1 and n3 were restarted, one at a time. This changed `--election-timeout`.
 swapleads-35:
 - n1 and n2 had swapped their data directories or their addresses.
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 portfreed-34:
-- 'n1 failed to start at least 3 times: another process was using 127.0.0.1:28561.'
+- 'n1 failed to start at least 3 times: 127.0.0.1:28561 was already in use.'
 leaderurl-35:
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 - Somebody changed the address of n3 to http://127.0.0.1:28237. n1 and n2 could not reach this address.
 restended-34:
 - Leader n1 ran out of open files, and n2 replaced it.
-- n2 and n3 ended suddenly while n1 was already down. So the whole cluster was down.
+- n2 and n3 crashed or were killed while n1 was already down. So the whole cluster was down.
 stopthenadd-34:
 - n1 was stopped with a signal. Then somebody added a new node, but it didn't answer. So leader n3 lost its majority.
 twoports-34:
-- 'n1 failed to start at least 2 times: another process was using 127.0.0.1:27221.'
+- 'n1 failed to start at least 2 times: 127.0.0.1:27221 was already in use.'
 - n3 listened at 127.0.0.1:27239, but other nodes looked for it at 127.0.0.1:27233.
 diskthenport-34:
-- 'n1 failed to start at least 3 times: another process was using 127.0.0.1:23361.'
-- Leader n1 could not write to its disk, and n2 replaced it.
+- 'n1 failed to start at least 3 times: 127.0.0.1:23361 was already in use.'
+- Leader n1 could not write or read a file, and n2 replaced it.
 twodisks-34:
-- n2 and n3 could not write to their disks.
+- n2 and n3 could not write or read files.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 walgone-35:
 - 'e1 could not start: it didn''t find its Raft log on disk (the WAL).'
@@ -375,13 +375,13 @@ swapalone-35:
 - e1 and e3 had swapped their data directories or their addresses.
 - e1 and e3 were down, so the cluster of 3 nodes lost its majority.
 leaderwaits-35:
-- Leader n2 ended suddenly, and restarted. n1 and n3 ignored its vote requests, because their election timeout was at least 50 s.
+- Leader n2 crashed or was killed, and restarted. n1 and n3 ignored its vote requests, because their election timeout was at least 50 s.
 - n1 and n3 were restarted, one at a time. This changed `--election-timeout`.
 movethenkill-35:
-- At least 3 times in a row, the leader ended suddenly.
+- At least 3 times in a row, the leader crashed or was killed.
 portandwal-34:
 - 'n3 could not start: it didn''t find its Raft log on disk (the WAL). n2 failed to start.'
-- 'n2 failed to start at least 2 times: another process was using 127.0.0.1:23482.'
+- 'n2 failed to start at least 2 times: 127.0.0.1:23482 was already in use.'
 copyends-35:
 - Two processes seem to use n1's ID at the same time.
 - n3 was stopped with a signal.
@@ -390,11 +390,11 @@ oomonefile-34:
 oomagain-34:
 - At least 3 times in a row, the connection to the leader broke, and another node became the leader.
 urlthenkill-34:
-- All 3 nodes ended suddenly. raftlab can't tell why.
+- All 3 nodes crashed or were killed. raftlab can't tell why.
 - Somebody changed the address of n3 to http://127.0.0.1:28479. n2 could not reach this address.
 - n3 was stopped with a signal, and then restarted.
 farapart-34:
-- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 swaponefile-35:
 - n2 started with n3's ID, so it had n3's data or a copy of it.
 swapbothask-34:
@@ -407,14 +407,14 @@ copydies-34:
 copydies-35:
 - Two processes seem to use n1's ID at the same time.
 briefleaders-34:
-- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 briefleaders-35:
-- "The network was probably slow: n1, n2 and n3 got late answers to vote requests."
+- "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 - n2 was stopped with a signal, and then restarted.
 copyhalf-35:
 - "n3 started with n2's ID, probably because it got a copy of n2's data."
-- "n3 lost its data: it restarted with an empty log."
+- "n3 restarted without its data: its log was empty."
 - "n1, n2 and n3 were down, so the cluster of 3 nodes lost its majority."
 - "n2 and n3 were down, so the cluster of 3 nodes lost its majority."
-- "etcd refused a membership change, because the cluster could lose its majority."
+- "etcd refused a membership change, to protect the cluster's majority."
 - "n1 was stopped with a signal, and then restarted."
