@@ -49,7 +49,9 @@ class BeatActs:
         self, story: Story, *, is_lecture: bool, hidden: Collection[str], cuts: Sequence[tuple[str, range]]
     ) -> None:
         self._timeline, self._beats, self._hidden, self._cuts = story.timeline, story.beats, hidden, cuts
-        stage = Stage(story.timeline, story.commits, is_steady=is_lecture, rows_return=is_lecture and story.start > 0)
+        # A story that shows only a later part of a run doesn't explain the order from an old partition.
+        rows_return = story.start > 0 or (len(story.beats) == 1 and not is_lecture)
+        stage = Stage(story.timeline, story.commits, is_steady=is_lecture, rows_return=rows_return)
         self.director = Director(stage)
         self._lecture = LectureActs(story, shows_groups=not hidden) if is_lecture else None
         self._order: ActOrder | None = None  # Only a simulation records every state, which `ActOrder` needs.
