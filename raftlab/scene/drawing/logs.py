@@ -12,7 +12,7 @@ from raftlab.scene.drawing.layout import ENTRY_GAP, Layout
 from raftlab.scene.drawing.nodes import draw_beside
 from raftlab.scene.drawing.parts import draw_label
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.places import WIDE
+from raftlab.scene.places import PILL, WIDE
 from raftlab.scene.shapes import Box, Path, Shape, Text
 from raftlab.scene.words import off_screen
 
@@ -28,10 +28,7 @@ def draw_columns(layout: Layout) -> list[Shape]:
     picture, places, theme, found = layout.picture, layout.places, layout.theme, list[Shape]()
     if not any(row.log for row in picture.rows):
         return found
-    title, colour = tr("entry"), theme.muted
-    if picture.tickets and layout.columns[0] > 1:  # A ticket without a visible entry would look like a lost entry.
-        title, colour = off_screen(layout.columns[0] - 1), theme.ink
-    found.append(Text("columns", 1, places.log_x - 14, places.top - 14, title, 34, colour, "end"))
+    found += _title(layout)
     last = picture.last_index
     for place, index in enumerate(it for it in layout.columns if it <= last):
         x, lit = places.log_x + place * places.column, index in (picture.lit, *picture.also_lit)
@@ -46,6 +43,21 @@ def draw_columns(layout: Layout) -> list[Shape]:
         size = size_to_fit(text, 34, places.column - 4, bold=lit)
         found.append(Text(f"column {index}", 1, middle, places.top - 14, text, size, colour, "middle", bold=lit))
     return found
+
+
+def _title(layout: Layout) -> list[Shape]:
+    """Write "entry" before the indices. If the first entries don't fit, say so, or they would look deleted."""
+    places, hidden = layout.places, layout.columns[0] - 1 if layout.columns else 0
+    x, y = places.log_x - 14, places.top - 14
+    if not (hidden and any(row.log and not row.snapshot for row in layout.picture.rows)):
+        return [Text("columns", 1, x, y, tr("entry"), 34, layout.theme.muted, "end")]
+    note, room = off_screen(hidden), x - places.leader_x - 50  # A crown can be at the left.
+    lines = [note] if size_to_fit(note, 34, room) >= 30 else two_lines(note)
+    size = min(size_to_fit(it, 34 if len(lines) == 1 else 30, room) for it in lines)
+    return [
+        Text(f"columns{' above' * up}", 1, x, y - up * size, line, size, layout.theme.ink, "end")  # not translated
+        for up, line in enumerate(reversed(lines))
+    ]
 
 
 def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
@@ -94,7 +106,10 @@ def draw_group(layout: Layout, row: Row, y: float) -> list[Shape]:
     has_deleted = any(name == row.name for name, _ in layout.picture.deleted)
     if not row.group or has_votes or has_deleted or layout.picture.is_cut(row):
         return []
-    x, width = layout.places.follower_x - layout.radius - 16, width_of(row.group, 32)
+    x, width = (
+        layout.places.follower_x - (PILL[0] / 2 if layout.has_pills else layout.radius) - 16,
+        width_of(row.group, 32),
+    )
     if row.role != "follower":  # In a narrow picture, the node would cover the label.
         x = max(x, min(layout.x(row) + layout.half_width(row) + 24 + width, layout.places.log_x - 12))
     return [
