@@ -76,6 +76,8 @@ def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
     def remark(node: Node, cluster: Cluster) -> str:
         parameters = cluster.parameters
         oldest = min(cluster.leaders(), key=lambda it: it.current_term, default=None)
+        if node is oldest and node.lease_broken:
+            return tr("no lease")
         ignores_drift = "lease-without-drift" in cluster.off
         lease_us = parameters.election_timeout_min_us if ignores_drift else parameters.read_lease_us
         left_us = lease_us - lease_age_us(node, cluster)
