@@ -49,7 +49,7 @@ class Table(Struct, frozen=True):
         names = [tr("you") if it == "you" else it for it in self.names]
         if self.kind == "round-trips":  # A name such as "n1 in Paris" has a translation.
             names = [tr(it) for it in self.names]
-        elif self.kind == "sessions":  # The table of the clients has a row with the same name.
+        elif self.kind == "sessions" and not heading:  # The table of the clients has a row with the same name.
             names = [tr("last number ({client})", client=it) for it in names]
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and not heading:
