@@ -88,6 +88,16 @@ def narrow(columns: int) -> Places:
     return replace(_PHONE, follower_x=400, log_x=492, column=158, columns=min(columns, 2))
 
 
+def _room_in_still(picture: Picture) -> int:
+    """Return the distance between the leaders and the followers in a narrow picture without messages."""
+    has_links = picture.working or picture.broken or any(map(picture.is_cut, picture.rows))
+    has_labels = any(it.group or it.fault or it.is_real_candidate for it in picture.rows)
+    if has_links or has_labels or (picture.deleted and len(picture.rows) > 4):  # Fewer rows have room below them.
+        return 290
+    # A follower's clock, or the note about hidden entries, must not touch the leader.
+    return 170 if picture.columns[:1] > (1,) or any(it.time_left for it in picture.rows) else 126
+
+
 def fitted(
     picture: Picture,
     *,
@@ -116,9 +126,9 @@ def fitted(
         columns = max(WIDE.columns + 1 if only_terms else 3, sum(it <= picture.last_index for it in picture.columns))
     rows, cuts = len(picture.rows), len(picture.cuts)
     if is_narrow:
-        message_room = 126 if is_still or only_terms else 250
+        message_room = _room_in_still(picture) if is_still else 126 if columns > 8 else 250
         places = replace(places, top=310) if is_tall else places
-        if rows == 5:  # In lower rows, the nodes wouldn't be circles.
+        if rows in (5, 6):  # In lower rows, the nodes wouldn't be circles.
             top = places.top + 40  # The first row's crown needs this room.
             places = replace(places, top=top, bottom=max(places.bottom, top + rows * 108 + GAP * cuts))
     else:

@@ -123,6 +123,8 @@ class Stage:
         is_tall = is_narrow and needs_height and (is_still or not self.was_crowded)
         sizes = {"is_narrow": is_narrow, "is_still": is_still, "is_tall": is_tall, "is_flat": self.is_wide}
         places = fitted(shown, has_message=has_message, **sizes)
+        if is_narrow and not (needs_height or self.was_crowded):  # Give up the room for a second bar.
+            places = replace(places, top=places.top - 140, bottom=places.bottom - 140)
         new = Drawing(self._browser.theme, lambda _: places)
         drawing = self._drawings.setdefault((self._browser.is_dark, places), new)
         left, top = (0, 10) if is_narrow else (56, 190)

@@ -306,7 +306,7 @@ class LessonPage(Page):
         names_messages = any(it.message or it.see == "down.term" for it in step.beats)
         shows_messages = names_messages and not (has_short_logs or self.play.allowed)
         stage.has_message = bool(step.on_the_way or shows_messages) and not is_phone
-        if is_phone and not self.play.allowed:
+        if is_phone and (not self.play.allowed or (self.play.passed and not show.is_playing)):
             stage.is_still = not show.is_playing  # After the animation, the explanation needs the room.
             stage.has_rows_only = not show.players[number].show.has_bar_or_client()
         elif stage.has_message:  # The step is about single messages, so its animation needs no more room.

@@ -1,0 +1,44 @@
+"""A lesson's picture is clear on the site, also on a phone."""
+
+import pytest
+
+from raftlab.scene.measure import width_of
+from tests.web.test_learn import at
+
+
+def on_phone(name, step, *, is_solved=False):
+    """Return the values of each shape by its key."""
+    learner = at(name, step, width=390, height=844)
+    if is_solved:
+        learner.solve()
+    return {key: values for _, key, _, *values in learner.now["draw The cluster still"]}
+
+
+def test_a_link_from_the_leader_does_not_run_along_the_followers():
+    points, *_ = on_phone("partial-partitions", "check-quorum")["link n1 n5"]
+
+    assert points[-2] - points[0] > 100
+
+
+def test_a_label_at_the_left_of_a_node_is_inside_the_picture():
+    right, _, text, size, *_ = on_phone("joint-consensus", "swap")["n4 group"]
+
+    assert right > width_of(text, size)
+
+
+def test_a_repaired_partition_does_not_change_the_order_of_the_rows():
+    shapes = on_phone("joint-consensus", "three-enough")
+
+    assert shapes["n3 disc"][1] < shapes["n4 disc"][1]
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "key", "words"),
+    [
+        ("snapshots", "covers-part", "columns", "off screen"),
+        ("reads", "exam-handover", "n1 remark", "no lease"),
+        ("partition-recovery", "vanish", "n1 deleted", "deleted"),
+    ],
+)
+def test_the_last_picture_says_what_is_missing(name, step, key, words):
+    assert words in on_phone(name, step, is_solved=True)[key][2]
