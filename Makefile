@@ -12,13 +12,14 @@ INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 # The tests start Python many times. Without bytecode files, each start compiles raftlab again.
 unexport PYTHONDONTWRITEBYTECODE
 
-# Each of these folders gets its own process, and the longest ones start first. This is faster than `pytest -n`,
-# because only one process imports a folder's tests and fills their caches. Tests often wait, so 4 jobs fit on 2 cores.
-JOBS ?= 4
-FOLDERS := $(addprefix tests/,tui session web lab diagnose cli importers explore scene)
-pytest = report=$$($(BIN)/pytest --timeout 300 $(1) 2>&1); status=$$?; printf '%s\n' "$@:" "$$report"; exit $$status
+# Each group of tests gets its own process, and the longest groups start first. This is faster than `pytest -n`, because
+# only one process imports a group's tests and fills their caches. A folder leaves out the groups that are inside it.
+# Tests often wait, so 6 jobs fit on 2 cores.
+JOBS ?= 6
+GROUPS := tests $(addprefix tests/,tui web/test_in_chromium.py session diagnose lab cli importers explore web \
+  session/test_room.py scene tutor core sim engine)
 
-.PHONY: run test types $(FOLDERS) other-tests site soak bench format clean
+.PHONY: run test types $(GROUPS) site soak bench format clean
 .DEFAULT_GOAL := run
 
 run: $(VENV)/.installed
@@ -28,17 +29,15 @@ test: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
-	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) types other-tests $(FOLDERS)
+	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) types $(GROUPS)
 	@echo 'All checks have passed.'
 
 types: $(VENV)/.installed-dev
 	$(BIN)/mypy --strict raftlab
 
-$(FOLDERS): $(VENV)/.installed-dev
-	@$(call pytest,$@)
-
-other-tests: $(VENV)/.installed-dev
-	@$(call pytest,$(addprefix --ignore=,$(FOLDERS)))
+$(GROUPS): $(VENV)/.installed-dev
+	@report=$$($(BIN)/pytest --timeout 300 $@ $(addprefix --ignore=,$(filter $@/%,$(GROUPS))) 2>&1); \
+	status=$$?; printf '%s\n' "$@:" "$$report"; exit $$status
 
 site: $(VENV)/.installed
 	@$(BIN)/python -c 'import playwright' 2>/dev/null || $(INSTALL) --editable '.[site]'

@@ -44,6 +44,7 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     question.value.dismiss()
 
 
+@pytest.mark.soak
 def test_files_open_although_the_page_has_changed_behind_the_file_dialog(visit):
     page = visit("", reduced_motion="reduce")
     with page.expect_file_chooser() as dialog:
@@ -102,6 +103,7 @@ def test_on_a_bad_network_the_home_page_moves_keeps_an_early_click_and_says_what
         page.locator("main").get_by_text("Check your network").wait_for()
 
 
+@pytest.mark.soak
 def test_the_lecture_keeps_early_keys_except_those_that_only_move(chromium, site):
     with chromium.new_page(reduced_motion="reduce") as page:
         with python_is_late(page, f"{site}#/present/lecture?scene=5", "#starting"):
@@ -113,6 +115,7 @@ def test_the_lecture_keeps_early_keys_except_those_that_only_move(chromium, site
         assert "n4 is down." not in page.text_content("#screen")
 
 
+@pytest.mark.soak
 def test_f5_does_not_reload_a_lecture_that_is_still_loading(chromium, site):
     with chromium.new_page(reduced_motion="reduce") as page:
         with python_is_late(page, f"{site}#/present/lecture?scene=5", "#starting"):
@@ -279,6 +282,7 @@ def test_a_clicker_works_in_the_teachers_window(visit):
     opened.value.wait_for_function(f"{has_picture}.size > 9")
 
 
+@pytest.mark.soak
 def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium, site):
     logs = sorted((Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap").glob("*.log"))
     with chromium.new_page() as page:
@@ -294,6 +298,7 @@ def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium,
         assert page.locator("header .file-names b").all_inner_texts() == [it.name for it in logs]
 
 
+@pytest.mark.soak
 def test_back_and_forward_keep_the_open_files_but_a_link_asks_for_new_files(visit):
     page = visit("", reduced_motion="reduce")
     page.set_input_files("input[type=file]", sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz")))
