@@ -65,10 +65,7 @@ class Repair(Board, frozen=True):
         return Sheet(sentence, self.answer, rows)
 
     def facts(self) -> dict[str, object]:
-        # `jumped` means a skipped check: the learner has just sent entry N, although no check of entry N has failed.
-        # This doesn't count if the follower has already confirmed a later entry.
-        jumped = self.sent not in (0, *self.refused) and self.confirmed <= self.sent
-        return {"confirmed": self.confirmed, "jumped": jumped, "repeats": len(self.refused) - len(set(self.refused))}
+        return {"confirmed": self.confirmed, "sent": self.sent, "repeats": len(self.refused) - len(set(self.refused))}
 
     def controls(self) -> list[Key]:
         first, later = tr("Send entry 1 (no check)"), tr("Send entry {index} (check {before})")

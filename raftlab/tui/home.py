@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from rich.cells import cell_len
 from textual.binding import BindingType
 from textual.containers import Container, Vertical
+from textual.message import Message
 from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError
@@ -56,6 +57,12 @@ def recent_words(paths: tuple[str, ...]) -> str:
 
 class LessonList(Pane):
     """Says how many lessons are hidden. Headings and empty rows don't count."""
+
+    class Resized(Message):
+        """The list has a new size, so it needs new lines."""
+
+    def on_resize(self) -> None:
+        self.post_message(self.Resized())
 
     def count(self, hidden: list[Line]) -> int:
         return sum(len(row) > 1 for row in hidden)  # Only a lesson's row has two pieces: its number and its title.
@@ -126,6 +133,9 @@ class HomeScreen(Screen[None]):
 
     def on_resize(self, event: events.Resize) -> None:
         self.call_after_refresh(self.show_all)
+
+    def on_lesson_list_resized(self) -> None:
+        self._show_lines()
 
     def show_all(self) -> None:
         """Redraw the list of lessons and the description of the chosen lesson."""

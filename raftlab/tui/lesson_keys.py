@@ -121,9 +121,7 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
     if action.startswith("choice"):
         return "" if screen.controls.asks and play.choices and "down" not in screen.controls.board_keys() else None
     if action == "do('space')":
-        if screen.show.moving:
-            return tr_as("key", "stop")
-        return tr_as("key", "play") if screen.show.is_playing or play.step.plays_by_itself else tr_as("key", "wait")
+        return tr_as("key", "stop") if screen.show.moving else tr_as("key", "play")
     if screen.controls.has_failed and action in ("do('reset')", "enter"):  # Both keys work, but the texts name `t`.
         return None if action == "enter" else screen.controls.enter_words
     if action == "do('reset')" and not play.step.is_task:

@@ -808,6 +808,17 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
     assert 'test the cluster with "Write a value"' in controls.remark
 
 
+def test_the_refusal_of_an_early_membership_change_stays_on_the_screen() -> None:
+    controls = LessonControls(at("single-server-changes", 11).play, lambda: None)
+    remove, _, add = controls.play.step.solution
+
+    controls.give(remove.command)
+    controls.give(add.command)
+    controls.show.finish()
+
+    assert "refused your change" in controls.remark
+
+
 def test_a_refusal_names_the_leader() -> None:
     controls = LessonControls(at("partition-recovery", 10).play, lambda: None)
     controls.give(Propose("x=3", "n3"))

@@ -197,3 +197,12 @@ async def test_the_help_keeps_the_chosen_lesson_and_ends_its_number() -> None:
         await pilot.press("1")
         await pilot.pause()
         assert "Lesson 1:" in words_in(app, "#about")
+
+
+async def test_no_title_is_cut_if_the_list_gets_its_width_late() -> None:
+    async with showing(HomeScreen) as (app, pilot):
+        await pilot.pause()
+        app.screen.query_one("#lessons").styles.width = 36
+        await pilot.pause()
+
+        assert "Why a log? " in words_in(app, "#lessons")

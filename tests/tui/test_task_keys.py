@@ -113,7 +113,7 @@ async def test_a_small_terminal_shows_the_keys_that_the_task_names() -> None:
 
         await pilot.press("c", "3", "n")
 
-        assert "space wait  c crash  r restart  p write  m more" in words_in(app, "KeyLine")
+        assert "space play  c crash  r restart  p write  m more" in words_in(app, "KeyLine")
 
 
 async def test_the_list_of_nodes_has_room_for_why_a_crashed_node_takes_no_snapshot() -> None:

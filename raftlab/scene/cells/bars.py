@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.widths import cells
 from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD
-from raftlab.scene.cells.palette import hue
+from raftlab.scene.cells.palette import DIM, hue
 from raftlab.scene.cells.places import MARGIN
 from raftlab.scene.reach import share_of
 from raftlab.scene.short_names import short_name
@@ -100,10 +100,13 @@ def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
 
 
 def ballot(canvas: Canvas, x: int, y: int, width: int, name: str, term: int, palette: Palette, *, high: bool) -> None:
-    """Draw a vote or a confirmation as a block with the voter's name. Messages and majority bars use this block."""
-    canvas.block(x, y, width, palette.fills[term], high=high)
+    """Draw a vote or a confirmation as a block with the voter's name. If possible, it is paler than a node."""
+    fill, ink = palette.fills[term], palette.on_fills[term]
+    if palette.mixes:
+        fill, ink = palette.dim(DIM).fills[term], palette.ink
+    canvas.block(x, y, width, fill, high=high)
     name = name[-width:]
-    canvas.text(x + (width - len(name)) // 2, y, name, palette.on_fills[term], style=BOLD)
+    canvas.text(x + (width - len(name)) // 2, y, name, ink, style=BOLD)
 
 
 def _label(bars: list[Bar], nearest: int, width: int) -> str:

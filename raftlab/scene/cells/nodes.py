@@ -46,6 +46,9 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
         if is_outlined and high:
             canvas.fill(x, y - 1, width, 3, palette.fills[term])
             canvas.fill(end, y - 1, len(number), 3, palette.ends[term])
+        elif not number:  # Without its term, a node would look like an entry. So leave out the corners.
+            canvas.block(x + 1, y, width - 2, palette.fills[term], high=high)
+            canvas.fill(x, y, width, 1, palette.fills[term])
         else:
             canvas.block(x, y, width, palette.fills[term], high=high)
             canvas.block(end, y, len(number), palette.ends[term], high=high)

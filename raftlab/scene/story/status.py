@@ -104,7 +104,7 @@ def _same_logs(cluster: Cluster, leader: Node, voters: tuple[str, ...]) -> str:
             nodes=list_or_count(writing),
         )
     if len({cluster.nodes[name].log.snapshot_index for name in voters}) > 1:  # The logs look different.
-        return tr("{leader} leads, and no voter is behind.", leader=leader.name)
+        return tr("{leader} leads.", leader=leader.name)
     if len(voters) == len(members(cluster)):
         two = tr("{leader} leads, and both nodes have the same log.")
         more = tr("{leader} leads, and all {count} nodes have the same log.")

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError
-from raftlab.core.events import ClientAnswered
+from raftlab.core.events import ClientAnswered, ConfigRefused
 from raftlab.core.model import LEADER, UP
 from raftlab.language import sentences, tr, tr_as
 from raftlab.session.lesson.play import LessonPlay
@@ -30,6 +30,7 @@ _REFUSALS = {
     "nobody": tr("{node} isn't running, so the client gets no answer."),
 }
 _NO_LEADER = tr("There was no leader, so no node got `{text}`. Send it again when there is a leader.")
+_EARLY_CHANGE = tr("The leader refused your change. Send it again when the previous change is committed.")
 
 
 class Reply(NamedTuple):
@@ -361,10 +362,12 @@ class LessonControls:
                 self.message = tr("Done: {command}.", command=describe_command(command))
 
     def _refusal(self, command: AnyCommand, before: int) -> str:
-        """Return why no node has stored a client's command, or "". The command came after the position `before`."""
+        """Return why the cluster has refused a command, or "". The command came after the position `before`."""
+        events = self.play.session.timeline.events(before + 1)
         if not isinstance(command, Propose):
-            return ""
-        for event in self.play.session.timeline.events(before + 1):
+            is_early = any(isinstance(it, ConfigRefused) and it.reason in ("pending", "joint") for it in events)
+            return _EARLY_CHANGE if is_early else ""
+        for event in events:
             if isinstance(event, ClientAnswered) and event.client == command.client and event.outcome in _REFUSALS:
                 words = _REFUSALS[event.outcome] if event.node else _NO_LEADER
                 leader = self.play.session.state().nodes.get(str(event.leader))
