@@ -47,6 +47,8 @@ class Record:
     """The recorder of one node. Make a new one at each restart."""
 
     def __init__(self, state, clock=None):
+        if not callable(state):
+            raise TypeError("Record needs a function. Pass it without `()`: Record(self.raftlab)")
         self.clock = clock or time.time
         self.state, self.boot, self.lock = state, time.time_ns(), threading.RLock()
         self.line, self.log, self.disk = {"first": 1}, [], None

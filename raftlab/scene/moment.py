@@ -150,7 +150,7 @@ class Moments:
             # A picture without columns hides the logs, or shows only their ends. A crashed node must do the same.
             return down if picture.columns else replace(down, last=row.last, snapshot=row.snapshot)
 
-        return picture.with_each_row(with_crash)
+        return replace(picture.with_each_row(with_crash), has_rows_only=not picture.bars)
 
     def _with_membership(
         self, rows: tuple[Row, ...], cluster: Cluster, position: int, removed: list[str]

@@ -322,3 +322,16 @@ def test_the_name_of_a_crashed_node_does_not_touch_its_term(tmp_path, height, te
     timeline = opened(tmp_path, {}, {"node": "S2", "term": term}, {"node": "S2", "term": term, "down": True})
     scene = Moments(timeline).scene(len(timeline) - 1, "")
     assert re.search(f"S2[ ×]{term}", "".join(CellDrawing(80, height, DARK).draw(scene).lines()))
+
+
+def test_a_proof_without_bars_gives_their_room_to_the_entries(tmp_path):
+    log = [[it, 1, f"x={it}"] for it in range(1, 21)]
+    timeline = opened(tmp_path, {"log": log}, {"log": log[:18]})
+    assert places(last_picture(timeline, "InvariantBroken"), 84, 24).entry_count == 5
+
+
+def test_the_python_recorder_asks_for_a_function(monkeypatch):
+    monkeypatch.delenv("RAFTLAB", raising=False)
+    recorder = runpy.run_path(str(data_path("assets", "recorders", "raftlab_recorder.py")))
+    with pytest.raises(TypeError, match="without"):
+        recorder["Record"]({"node": "a"})
