@@ -127,7 +127,12 @@ def command(
     if bool(files) == bool(test_command) or test_command[:1] == [""]:
         raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))
     if files and (times or names or output):
-        raise click.UsageError(tr("-n, --test and --output need a test command. For a recording, leave them out"))
+        raise click.UsageError(
+            tr(
+                "-n, --test and --output need a test command. Write `--` before it: `raftlab check -n 20 -- pytest`. "
+                "For a recording, leave these options out"
+            )
+        )
     _check_report_names(gradescope, html, files)
     students, stop_code = None, 0
     try:

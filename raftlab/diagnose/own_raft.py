@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from raftlab.core.events import InvariantBroken, NodeObserved
-from raftlab.core.model import UNKNOWN
+from raftlab.core.model import LEADER, UNKNOWN
 from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
@@ -32,7 +32,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         event = timeline.event(position)
         if isinstance(event, InvariantBroken) and event.proofs and event.invariant in RULES:
             node = timeline.state(position).nodes.get(event.node or "")
-            rule = texts_for(event.invariant, node.current_term if node else UNKNOWN)
+            term, role = (node.current_term, node.role) if node else (UNKNOWN, UNKNOWN)
+            rule = texts_for(event.invariant, term, is_leader=role is LEADER)
             name_of_rule = shown(event.invariant)
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
             actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.checklist)

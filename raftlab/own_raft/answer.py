@@ -10,6 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
+from raftlab.core.model import LEADER
 from raftlab.core.times import has_date
 from raftlab.importers.imported import without_collector
 from raftlab.importers.own_raft.events import trace_of
@@ -150,8 +151,9 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         proofs = zip(violation.proofs, event.proofs, strict=True)
         steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
-        text, rule = shown(violation.text), texts_for(event.invariant, violation.state.term)
-        yield Finding(event.invariant, position, violation.state.line, text, rule, steps, votes, violation.is_harmless)
+        text, state = shown(violation.text), violation.state
+        rule = texts_for(event.invariant, state.term, is_leader=state.role is LEADER)
+        yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless)
 
 
 def _voters_by_candidate(violation: Violation, states: Sequence[State]) -> dict[str, tuple[str, ...]]:

@@ -27,7 +27,12 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
     if not wins:
         return ""
     commit = max((it.index for it in events if isinstance(it, _COMMITS)), default=0)
-    ends = (tr("{index} on {node}", index=logs[it].last_index, node=it) for it in sorted(logs))
+    ends = (
+        tr("entry {index} on {node}", index=logs[it].last_index, node=it)
+        if logs[it].last_index != 0
+        else tr("no entry on {node}", node=it)
+        for it in sorted(logs)
+    )
     return sentences(
         tr_count(
             "raftlab sees {count} election with a winner. The winner is {node}, in term {term}.",
@@ -38,8 +43,22 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
         ),
         _last_terms(events, max(it.term for it in wins) + 1, len(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
-        tr("At the end, the logs have these last indexes: {indexes}.", indexes=listed(ends)),
-        _follower_behind(events, logs, wins[-1]),
+        tr("The logs end with these entries: {entries}.", entries=listed(ends)),
+        _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1]),
+    )
+
+
+def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
+    """Return a hint if the last leader reaches a follower, but only leaders ever commit entries."""
+    is_replaced = any(type(it) is e.TermAdvanced and it.term > win.term for it in events)
+    if is_replaced or sum(it.last_term == win.term for it in logs.values()) < 2:
+        return ""
+    commits = [it for it in events if isinstance(it, _COMMITS)]
+    if not commits or any(it.rule == "follow_commit" or type(it) is e.SnapshotInstalled for it in commits):
+        return ""
+    return tr(
+        "raftlab sees no follower that raises its commit index. Perhaps the test has ended too early. Otherwise check "
+        "that the leader sends `leaderCommit` in each AppendEntries, and that the followers use it."
     )
 
 
@@ -58,13 +77,17 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
         behind = [it for it in behind if before and logs[it].term_at(before) != log.term_at(before)]
     if not behind:
         return ""
-    return tr(
+    return tr_count(
         "{leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
         " has no entry from this term. Perhaps {node} has crashed or is cut off, or the test has ended "
         "too early. Otherwise check how the leader lowers `nextIndex` and tries again after a follower "
         "refuses entries.",
+        "{leader} stores an entry from term {term}. {node} also reach this term. But at the end, they have no entry "
+        "from this term. Perhaps they have crashed or are cut off, or the test has ended too early. Otherwise check "
+        "how the leader lowers `nextIndex` and tries again after a follower refuses entries.",
+        len(behind),
         leader=win.node,
-        node=behind[0],
+        node=listed(behind),
         term=win.term,
     )
 

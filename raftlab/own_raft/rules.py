@@ -99,6 +99,18 @@ RULES: Final = {
         tr("Look at the code that adds a new command to the log."),
         tr("This code must first check that the node is still the leader. Otherwise the node must refuse the command."),
     ),
+    "Same Index": RuleTexts(
+        "5.3",
+        tr("A follower stores each entry at the same index as the leader."),
+        _DIFFERENT,
+        _APPEND_ENTRIES,
+        tr(
+            "The first entry of a request belongs at `prevLogIndex + 1`, even if the follower's log is longer. "
+            "If the log ends before `prevLogIndex`, refuse the request. If an old entry conflicts with a new entry, "
+            "delete the old entry and all entries after it. Append only the entries that the log doesn't have yet. "
+            "Also check that only the leader creates entries."
+        ),
+    ),
     "Leader Append-Only": RuleTexts(
         "5.3",
         tr("A leader never deletes or changes its own entries."),
@@ -217,7 +229,7 @@ RULES: Final = {
         tr("Look at all code that sets the commit index."),
         tr(
             "Change the commit index only if the new value is higher. An old AppendEntries or InstallSnapshot can"
-            " arrive late."
+            " arrive late. Also, a new leader can have a lower commit index than its followers."
         ),
     ),
     "Snapshot Term": RuleTexts(
@@ -256,8 +268,16 @@ RULES: Final = {
 }
 
 
-def texts_for(invariant: str, term: int) -> RuleTexts:
-    """Return the texts for a rule that a node breaks in this term. A leader of term 0 gets its own advice."""
+def texts_for(invariant: str, term: int, *, is_leader: bool) -> RuleTexts:
+    """Return the texts for a rule that a node breaks in this term. Some advice depends on the term or the role."""
+    if is_leader and invariant == "Commit Within Log":
+        advice = tr(
+            "raftlab counts entries from 1. Leave out `log[0]` only if it is a placeholder. Add 1 to `commit` only if "
+            "your first real entry has index 0. If the recording is right, check the code that increases the leader's "
+            "commit index."
+        )
+        look_at = tr("Look at the code that records the log and the commit index.")
+        return replace(RULES[invariant], look_at=look_at, advice=advice)
     if term != 0 or invariant not in ("Election Quorum", "Election Safety"):
         return RULES[invariant]
     advice = tr(

@@ -458,7 +458,7 @@ def test_a_leader_that_has_stepped_down_is_not_disturbed(path):
 )
 def test_a_recording_without_a_broken_rule_gets_facts(path, changes, commits):
     for text in (said(path, changes), " ".join(run("diagnose", path).stdout.split())):
-        for part in ("2 elections with a winner", "winner is b, in term 2", commits, "1 on a, 1 on b and 0 on c"):
+        for part in ("2 elections with a winner", "winner is b, in term 2", commits, "entry 1 on b and no entry on c"):
             assert part in text
 
 
@@ -620,7 +620,7 @@ def test_diagnose_says_what_the_unused_lines_are(path):
         (f"{ELECTED}; a term=2 role=candidate; a role=leader", [5, 7, 8], "this vote is for the older term 1."),
         (f"{STORED}; a log=11; a commit=2", [3, 8, 9, 10], "The log of b ends at index 1, so b doesn't have entry 2."),
         (f"{ELECTED}; a log=1; a commit=1", [3, 5, 7, 8], "The log of c is empty."),
-        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a has entry 2 from term 1."),
+        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a still has this entry"),
     ],
 )
 def test_the_proof_of_a_missing_majority_shows_the_other_nodes(path, changes, lines, text):
@@ -730,3 +730,27 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
 
     assert "\n  - Ignore answers from older terms.\n" in run("check", path).stdout
     assert " Ignore answers from older terms.\n" in run("diagnose", path).stdout
+
+
+@pytest.mark.parametrize(
+    ("changes", "right", "wrong"),
+    [
+        (f"{ELECTED}; a commit=1", "placeholder", "leaderCommit"),
+        (f"{ELECTED}; b commit=1", "leaderCommit", "placeholder"),
+        (f"{STORED}; a commit=1", "leaderCommit", "nextIndex"),
+        (f"{STORED}; a commit=1; b commit=1", "entry 1 on b", "leaderCommit"),
+        (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can have a lower", "placeholder"),
+        (f"{STORED}; a commit=1; b term=2 role=candidate vote=b", "no winner", "leaderCommit"),
+        (f"{ELECTED}; a log=111; c term=1", "b and c also reach", "leaderCommit"),
+        (f"{STORED}; b log=11; a commit=1", "answers AppendEntries", "creates entry"),
+        (f"{SECOND}; a log=11; b log=12; b role=follower log=11", "b itself was the leader", "doesn't have"),
+    ],
+)
+def test_the_explanation_fits_the_mistake(path, changes, right, wrong):
+    for text in (said(path, changes), " ".join(run("diagnose", path).stdout.split())):
+        assert right in text
+        assert wrong not in text
+
+
+def test_a_test_command_needs_two_dashes():
+    assert "Write `--` before" in " ".join(run("check", "-n", 2, "pytest").output.split())

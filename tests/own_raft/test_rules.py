@@ -30,6 +30,7 @@ BUGS = [
     ("Leader Creates Entries", f"{ELECTED}; b log=1 | a"),
     ("Leader Creates Entries", f"{ELECTED}; b log=1 | a log=1 command=y"),
     ("Leader Creates Entries", f"{ELECTED}; c term=1 role=candidate vote=c; c log=1 | a"),
+    ("Same Index", f"{STORED}; b log=11 | a commit=1"),
     ("Leader Append-Only", f"{STORED}; a log="),
     ("Needless Truncation", f"{STORED}; a commit=1; b commit=1; b log="),
     ("Current Leader", f"{RIVAL}; b log=2; b log=1"),
@@ -61,6 +62,7 @@ BUGS = [
     ("Persistent State", f"{STORED}; b boot=1 log="),
 ]
 CORRECT = {
+    "a leader sends a repeated command before it writes its line": f"{STORED}; b log=11; a log=11",
     "a leader sends before it writes its line": f"{ELECTED}; b log=1; a log=1",
     "a leader sends, and crashes before it writes": f"{ELECTED}; b log=1; a boot=1 role=follower",
     "a winner adds an entry before it sets its role": ELECTED.replace("a role=leader", "a log=1; a; a role=leader"),
@@ -169,4 +171,4 @@ def test_real_recordings_break_the_right_rule_or_none(tmp_path):
 def test_an_entry_of_an_old_leader_is_not_told_as_a_needless_truncation(tmp_path):
     (tmp_path / "run.jsonl").write_text(recording(f"{RIVAL}; b log=2; b log=1"))
 
-    assert "an entry that the leader of this term doesn't have" in str(check(tmp_path / "run.jsonl").first)
+    assert "an entry that leader c doesn't have" in str(check(tmp_path / "run.jsonl").first)

@@ -42,7 +42,7 @@ PROPERTY_NAMES = (
     tr("Monotonic Match"), tr("Commit Is Final"), tr("Commit Within Log"), tr("Needless Truncation"),
     tr("Snapshot Term"), tr("Saved Before Seen"), tr("Persistent State"), tr("At Most Once"), tr("Linearizable Read"),
     tr("Linearizability"), tr("Liveness"), tr("Order"), tr("Only Committed Values"), tr("Step Down"),
-    tr("Leader Creates Entries"), tr("Current Leader"),
+    tr("Leader Creates Entries"), tr("Current Leader"), tr("Same Index"),
 )  # fmt: skip
 """Events and rules store a property's name in English. This list marks the names for translation with `tr(name)`."""
 

@@ -238,7 +238,12 @@ def _lacking(state: State, entry: Entry) -> Proof:
     node, index, last = state.node, entry.index, state.log.last_index
     if index <= last:
         term = state.log.term_at(index)
-        text = stored("{node} has entry {index} from term {term}.", node=node, index=index, term=term)
+        text = stored(
+            "{node} has entry {index} from term {term}. At the time of the commit, {node} still has this entry.",
+            node=node,
+            index=index,
+            term=term,
+        )
         if (own := state.log.entry(index)) and own in (storing := state.since(own)).added:
             return Proof(storing, "log", text)
     elif last:

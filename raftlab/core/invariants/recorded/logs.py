@@ -38,7 +38,7 @@ class Logs:
     def __init__(self, found: Findings, elections: Elections, states: Sequence[State]) -> None:
         self._found, self._elections = found, elections
         self._first_copies: dict[tuple[int, int], _FirstCopy] = {}
-        self._commands: set[tuple[int, str]] = set()  # the term and the command of each entry
+        self._commands: dict[tuple[int, str], _FirstCopy] = {}  # the first entry with each term and command
         self._deletions: dict[tuple[str, int, int], State] = {}  # The key is a node, an index and a term.
         self._copies: defaultdict[tuple[int, int], dict[str, State]] = defaultdict(dict)
         for state in states:  # A process can still answer while the test is killing it, so include its copies.
@@ -91,22 +91,22 @@ class Logs:
         node, index, term = state.node, entry.index, state.term
         leader, new = self._elections.leaders.get(term), state.log.entry(index)
         leader_has = self.proof_that_leader_has(leader, entry) if leader and leader.node != node else None
-        rule = "Needless Truncation"
-        if new and (index, new.term) in self._first_copies:  # The new entry isn't invented, so the conflict was real.
-            rule = "Current Leader"
-            text = stored(
-                "In term {term}, {node} replaces entry {index} with an entry that the leader of this term "
-                "doesn't have.",
-                node=node,
-                index=index,
-                term=term,
-            )
-        elif leader and leader.node == node:
+        is_conflict = new is not None and (index, new.term) in self._first_copies  # The new entry isn't invented.
+        rule = "Current Leader" if is_conflict else "Needless Truncation"
+        if leader and leader.node == node:
             text = stored(
                 "{node} deletes entry {index} in term {term}, but {node} itself was the leader of this term.",
                 node=node,
                 index=index,
                 term=term,
+            )
+        elif leader and is_conflict:
+            text = stored(
+                "In term {term}, {node} replaces entry {index} with an entry that leader {leader} doesn't have.",
+                node=node,
+                index=index,
+                term=term,
+                leader=leader.node,
             )
         elif leader and leader_has:
             text = stored(
@@ -131,10 +131,9 @@ class Logs:
         term_before = state.log.term_at(state.added[0].index - 1)
         for entry in state.added:
             first = self._first_copies.setdefault((entry.index, entry.term), _FirstCopy(entry, term_before, state))
-            is_new_command = first.state is state and (entry.term, entry.text) not in self._commands
-            if is_new_command and state.role is not LEADER:
-                self._check_creator(state, entry)
-            self._commands.add((entry.term, entry.text))
+            original = self._commands.setdefault((entry.term, entry.text), first)
+            if first.state is state and state.role is not LEADER:
+                self._check_creator(state, entry, original)
             if term_before and first.term_before and term_before != first.term_before:
                 self._report_different_starts(first, state, entry)
             elif entry.text != first.entry.text and commands_differ(entry.text, first.entry.text):
@@ -178,8 +177,8 @@ class Logs:
             proofs = _stores_after(first.state, entry, first.term_before), _stores_after(state, entry, before)
         self._found.add("Log Matching", headline, *proofs, index=index)
 
-    def _check_creator(self, state: State, entry: Entry) -> None:
-        """Check a new command that appears first on a node that is not the leader."""
+    def _check_creator(self, state: State, entry: Entry, original: _FirstCopy) -> None:
+        """Check an entry that appears first on a node that is not the leader. `original` has the same command."""
         old, node, index, term = state.previous, state.node, entry.index, entry.term
         winner = self._elections.winner(term)
         if term != state.term or winner == node:
@@ -189,23 +188,30 @@ class Logs:
         if later is None or later.term > term or later.restarted:
             return  # The leader may have lost the entry before its next line.
         copy = later.log.entry(index)
-        if later.lacks(entry) or (copy is not None and commands_differ(copy.text, entry.text)):
+        if not later.lacks(entry) and (copy is None or not commands_differ(copy.text, entry.text)):
+            return
+        text = stored(
+            "{node} stores entry {index} from term {term}. {winner} wins this term, but the next line of {winner} "
+            "doesn't have this entry.",
+            winner=winner,
+            node=node,
+            index=index,
+            term=term,
+        )
+        proof, needs = Proof(state, "log", text), (Assumption.EVERY_CHANGE, Assumption.VOTERS)
+        if original.entry.index == index:
+            text = stored("{node} creates entry {index}, but it is not the leader.", node=node, index=index)
+            self._found.add("Leader Creates Entries", text, in_term(old), proof, needs=needs, index=index)
+        elif entry.text and original.state.node == winner:
             text = stored(
-                "{node} stores entry {index} from term {term}. {winner} wins this term, but the next line of {winner} "
-                "doesn't have this entry.",
-                winner=winner,
+                "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
                 node=node,
                 index=index,
-                term=term,
+                leader=winner,
+                original=original.entry.index,
             )
-            self._found.add(
-                "Leader Creates Entries",
-                stored("{node} creates entry {index}, but it is not the leader.", node=node, index=index),
-                in_term(old),
-                Proof(state, "log", text),
-                needs=(Assumption.EVERY_CHANGE, Assumption.VOTERS),
-                index=index,
-            )
+            leader_stores = _stores_command(original.state, original.entry)
+            self._found.add("Same Index", text, leader_stores, proof, needs=needs, index=index)
 
 
 def commands_differ(one: str, other: str) -> bool:
