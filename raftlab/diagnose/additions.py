@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from raftlab.diagnose.advice.change_check import with_change_check
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, loss_of_majority
-from raftlab.diagnose.changes import Change, changes_before, is_correction
+from raftlab.diagnose.changes import Change, changes_before, is_correction, later_repeats
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding, ProofStep
@@ -48,7 +48,8 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
     # If the case has found the wrong address, its own advice says how to undo this change.
     if not known.outcomes[last].works_again and not (last.addresses.new_address or last.has("other_refusal")):
-        finding = with_change_check(known, finding, changes, main_us, last.logged.error)
+        later = later_repeats(known.history, changes, finding.nodes, finding.to_us)
+        finding = with_change_check(known, finding, changes + later, main_us, last.logged.error)
     # Every node logs a membership change, so the finding can already have this step from another file.
     events = {it.event for it in finding.steps}
     shown_us = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]

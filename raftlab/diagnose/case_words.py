@@ -89,7 +89,9 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     if all(it.addresses.connects_itself for it in lasts):
         effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
     effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts))
-    effect = sentences(effect, undone_flags(known, lasts), how_all_ended(known, lasts))
+    effect = sentences(
+        effect, undone_flags(known, lasts), how_all_ended(known, lasts) or _last_time(known, lasts, steps)
+    )
     return replace(
         first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
         nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
@@ -98,6 +100,15 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
         cases_us=tuple(pair for it in found for pair in it.cases_us),
         in_headline=shown_values(kinds()[first.kind].together, values),
     )  # fmt: skip
+
+
+def _last_time(known: Evidence, cases: list[Case], steps: list[ProofStep]) -> str:
+    """Return when the trouble last appears, if this is after all steps. A joined finding has no step "last"."""
+    last = max((it.last for it in cases), key=lambda it: it.at_us)
+    is_news = "last" in kinds()[cases[0].kind].steps and last.at_us > steps[-1].at_us + SLACK
+    if not is_news or known.history.first(last.name, start_us=last.at_us + 1):
+        return ""
+    return fill(tr("raftlab found the last sign of this trouble at {time}."), {"time": known.time(last.at_us)})
 
 
 def _finding_for(known: Evidence, cases: list[Case], together: Collection[str]) -> Finding:

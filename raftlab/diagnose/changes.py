@@ -80,6 +80,11 @@ class Change(NamedTuple):
         """Return whether a flag has another value than at the node's previous start."""
         return self.kind == "new-flag"
 
+    def repeats(self, other: Change) -> bool:
+        """Return whether this is the same change of a flag as `other`, but on another node."""
+        is_same = (self.kind, self.flag, self.new, self.old) == (other.kind, other.flag, other.new, other.old)
+        return self.is_new_flag and is_same and self.node != other.node
+
     @property
     def can_raise_a_limit(self) -> bool:
         """Return whether a size limit, such as the quota, can be higher than before. "" and "0" mean the default."""
@@ -169,12 +174,23 @@ def is_undone(history: ClusterHistory, change: Change) -> bool:
     return change.is_new_flag and history.settings(change.flag, change.node)[-1].logged.value == change.old
 
 
-def undoing_changes(history: ClusterHistory, nodes: Collection[str], at_us: int) -> tuple[Change, ...]:
-    """Return the later changes that undo each flag that these nodes got just before `at_us`, or else ()."""
+def later_repeats(history: ClusterHistory, changes: list[Change], nodes: Collection[str], end_us: int) -> list[Change]:
+    """Return the same changes of flags on more of these nodes, until `end_us`. Nodes often restart one at a time."""
+    changes = [it for it in changes if it.node in nodes]
+    later = _of_settings(history, min(it.sign.at_us for it in changes), end_us) if changes else ()
+    return [it for it in later if it.node in nodes and it not in changes and any(map(it.repeats, changes))]
+
+
+def undoing_changes(history: ClusterHistory, nodes: Collection[str], at_us: int, last_us: int) -> tuple[Change, ...]:
+    """Return the later changes that undo each flag that these nodes got just before `at_us`, or else ().
+
+    If more of these nodes got the same flag until `last_us`, they must undo it, too.
+    """
     since_us, end_us = at_us - SAME_TROUBLE, at_us + MOMENT
     if not any(history.first("setting", it, since_us, end_us) for it in nodes):
         return ()  # This is only for speed: a big trace has many cases.
     made = [it for it in _of_settings(history, since_us, end_us) if it.is_new_flag and it.node in nodes]
+    made += later_repeats(history, made, nodes, last_us)
     old = {(it.node, it.flag, it.old) for it in made}
     later = _of_settings(history, end_us, history.end_us) if made else ()
     found = tuple(it for it in later if it.is_new_flag and (it.node, it.flag, it.new) in old)

@@ -40,6 +40,7 @@ class ClientUrls:
         self, logged: dict[str, str], nodes: Collection[str], running: Sequence[str], findings: Sequence[Finding]
     ) -> None:
         urls, self._replacements = usable_urls(logged, nodes), dict[str, str]()
+        self._has_tls = bool(logged) and all(it.startswith("https:") for it in logged.values())
         if len(urls) == len(nodes) > 1:
             self._replacements[EACH_NODE] = fill(tr("The command has the client URLs of {nodes}."), {"nodes": [*urls]})
             self._replacements["EACH_NODE"] = ",".join(urls.values())
@@ -55,7 +56,7 @@ class ClientUrls:
         """Return a command or a sentence with the known URLs."""
         for old, new in self._replacements.items():
             text = text.replace(old, new)
-        return text
+        return text.replace("http://HOST:", "https://HOST:") if self._has_tls else text
 
     def in_finding(self, finding: Finding) -> Finding:
         """Return the finding with the known URLs in its advice."""

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from raftlab.core.model import original_name
-from raftlab.diagnose.advice.commands import RUNNING_NODE
+from raftlab.diagnose.advice.commands import RUNNING_NODE, TLS_NOTE
 from raftlab.diagnose.ending import sentences as texts
 from raftlab.diagnose.ending.splits import down_when_forced_out, stopped_by_removal
 from raftlab.diagnose.ending.state import leader_changes_in_shutdown
@@ -60,7 +60,9 @@ def is_over(known: Evidence) -> bool:
 def write_test_words(known: Evidence, main: Finding) -> str:
     """Return how to test writes. Explain the placeholder only if the advice doesn't."""
     is_explained = any("RUNNING_NODE" in it.command for it in main.do_first)
-    return sentences(known.old_etcd, _WRITE_TEST, "" if is_explained else RUNNING_NODE)
+    has_tls = any("https:" in it for it in known.timeline.header.client_urls.values())
+    notes = sentences(RUNNING_NODE, TLS_NOTE if has_tls else "")
+    return sentences(known.old_etcd, _WRITE_TEST, "" if is_explained else notes)
 
 
 def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:

@@ -91,8 +91,7 @@ def _after_lost_majority(known: Evidence, findings: Sequence[Finding], gap: Peri
     if not loss or gap.to_us >= known.history.end_us:
         return ""
     return tr(
-        "It seems that nobody could write for about {length}, from {time} to {end}. "
-        "First too few nodes were running, and then there was no leader yet.",
+        "The cluster seems to have had no majority or no leader for about {length}, from {time} to {end}.",
         length=known.span(gap.to_us - loss.from_us),
         time=known.time(loss.from_us),
         end=known.time(gap.to_us),

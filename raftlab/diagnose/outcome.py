@@ -86,7 +86,7 @@ def undoing(case: Case) -> tuple[Change, ...]:
     """Return the changes that give the nodes of the case their flags from before the trouble again."""
     if case.is_minor or case.first.name in ("down", "started", "leads"):
         return ()  # New flags are normal around a stop or a restore.
-    return undoing_changes(case.history, case.nodes or case.history.files, case.first.at_us)
+    return undoing_changes(case.history, case.nodes or case.history.files, case.first.at_us, case.last.at_us)
 
 
 def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:

@@ -187,7 +187,7 @@ def test_tls_flags_are_advised_unless_clients_use_plain_http(scheme: str, needs_
 
     text = as_text(diagnosed(tmp_path / "a.log"), 500)
 
-    assert "http://HOST:2379" in text
+    assert f"{scheme or 'http'}://HOST:2379" in text
     assert ("TLS flags" in text) == needs_flags
 
 

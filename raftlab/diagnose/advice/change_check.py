@@ -44,8 +44,17 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     if has_less_space and known.has_alarm():  # The next steps delete history, and nobody can undo that.
         text = sentences(text, tr("Then remove the alarm. If writes succeed again, skip the next steps."))
         command = "etcdctl alarm disarm"  # not translated
-    more = (tr("Also ask about this change: {change}", change=fill(it.text, it.values)) for it in rest)
-    reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
+    same = sorted(it.node for it in rest if it.repeats(first))
+    different = [it for it in rest if not it.repeats(first)]
+    more = (
+        tr("Also ask about this change: {change}", change=fill(it.text, it.values))
+        for it in different[: _MOST_SUSPECTS - 1]
+    )
+    reason = sentences(
+        fill(tr("{nodes} got the same change."), {"nodes": same}),
+        *more,
+        tr("The files don't prove that a change caused the trouble."),
+    )
     if finding.kind == "no-majority" and first.is_membership:  # Without a majority, nobody can undo this change.
         place = len(finding.do_first)
     elif finding.kind == "certificate-early":  # A wrong clock can make a good new certificate fail.
@@ -66,7 +75,7 @@ def _suspects(history: ClusterHistory, finding: Finding, changes: list[Change], 
     own = [it for it in changes if it.is_new_flag and it.node in nodes]
     recent = [it for it in own if _has_just_started(history, it.sign, main_us)]
     if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in kinds_with("explained"):
-        return recent[:_MOST_SUSPECTS]
+        return recent
     if _membership_change_has_worked(history, finding, [it for it in changes if it.is_membership]):
         changes = [it for it in changes if not it.is_membership]
     return changes[:1] if kind.symptom else []

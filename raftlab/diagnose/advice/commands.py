@@ -18,6 +18,7 @@ _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= 
 """Matches a whole `etcdctl` command without `--endpoints`."""
 RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of a running node, such as `http://HOST:2379`.")
 EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
+TLS_NOTE: Final = tr("If your client URLs begin with `https://`, add your TLS flags.")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
@@ -96,14 +97,13 @@ def with_endpoints(known: Evidence, finding: Finding) -> Finding:
     actions = [
         replace(it, command=_NO_ENDPOINTS.sub(r"\g<0> --endpoints=RUNNING_NODE", it.command)) for it in finding.do_first
     ]
-    tls_note = tr("If your client URLs begin with `https://`, add your TLS flags.")
     first_placeholder = next((it for it in actions if "RUNNING_NODE" in it.command), None)
     first_command = next((it for it in actions if "etcdctl" in it.command), None)
     first_mention = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
 
     def explained(action: Action) -> Action:
         needs_tls_note = action is first_command and not known.timeline.header.plain_clients
-        note = sentences(known.old_etcd if action is first_mention else "", tls_note if needs_tls_note else "")
+        note = sentences(known.old_etcd if action is first_mention else "", TLS_NOTE if needs_tls_note else "")
         reason = sentences(RUNNING_NODE if action is first_placeholder else "", action.reason)
         return replace(action, note=note, reason=reason)
 

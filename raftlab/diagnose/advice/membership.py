@@ -18,6 +18,8 @@ def with_third_voter(known: Evidence, main: Finding) -> Finding:
     if not (known.describes_the_end(main) and known.shows_majority() and known.two_remain()) or _adds_a_node(main):
         return main
     new = [filled(it, {}) for it in known.system.advice.get("two-voters", ())]
+    if new and main.kind == "needed-voter-removed":  # Its own advice would add a second node.
+        return replace(main, do_first=tuple(new))
     # The majority is back, so the advice for its loss only looks for the cause. Other advice can be a repair.
     return replace(main, do_first=(*new, *main.do_first) if main.kind == "majority-lost" else (*main.do_first, *new))
 

@@ -3,7 +3,7 @@
 The cases arrive in the order of kinds.yaml, so causes come before their effects. We change this order in three ways:
 
 1. Minor trouble comes last.
-2. A case moves behind a more urgent case. The four functions in `_REASONS_TO_WAIT` say when.
+2. A case moves behind a more urgent case. The functions in `_REASONS_TO_WAIT` say when.
 3. If a node has had different errors, its last error comes first, because the user must repair this one now.
 """
 
@@ -13,7 +13,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.playbook import kinds, kinds_with
-from raftlab.diagnose.windows import REPORT_DELAY, SAME_TROUBLE
+from raftlab.diagnose.windows import JUST_BEFORE, REPORT_DELAY, SAME_TROUBLE
 
 _WELL_BEFORE: Final = 2 * REPORT_DELAY
 """Two cases that are further apart than this can't be late reports of the same trouble."""
@@ -90,5 +90,21 @@ def _is_a_short_silence(case: Case, other: Case) -> bool:
     return is_same_leader and is_short and case.end_us < other.start_us
 
 
-_REASONS_TO_WAIT: Final = (_cannot_end_the_outage, _is_only_a_restart, _has_ended_before, _is_a_short_silence)
+def _is_shorter_than_refusals(case: Case, other: Case) -> bool:
+    """Return whether `case` is over, and nodes then refuse clients for a longer time, until the files end."""
+    # A port scan or a probe can also be rejected all the time, but it causes no certificate error.
+    is_certificate = other.first.name == "connection-rejected" and "x509" in other.logged.error
+    if not (is_certificate or other.kind in kinds_with("refuses-clients")) or not (case.is_back and _is_over(case)):
+        return False
+    is_longer = other.end_us - other.start_us > case.end_us - case.start_us
+    return is_longer and other.start_us > case.start_us and other.end_us > other.history.end_us - JUST_BEFORE
+
+
+_REASONS_TO_WAIT: Final = (
+    _cannot_end_the_outage,
+    _is_only_a_restart,
+    _has_ended_before,
+    _is_a_short_silence,
+    _is_shorter_than_refusals,
+)
 """If any of these functions returns True, its first case comes after its second case."""

@@ -383,9 +383,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If the key matches the certificate, both commands print the same public key. Don't delete any data.
     - text: If `openssl` asks for a password, etcd can't read this key. Save a copy of the key without a password, and give etcd this copy.
   certificate-revoked:
-    - text: Find the node or client that has the certificate with this serial number. Give it a new certificate.
+    - text: Check the list of revoked certificates. If it contains a serial number by mistake, correct the list on each node.
+      command: openssl crl -inform DER -noout -text -in CRL
+      reason: CRL is the file in `--peer-crl-file` or `--client-crl-file`. For a PEM file, leave out `-inform DER`.
+    - text: If the list is right, find each node or client that uses a revoked certificate. Give it a new certificate.
       command: openssl x509 -noout -serial -in CERT
-      reason: The file in `--peer-crl-file` or `--client-crl-file` lists the revoked certificates.
   name-not-allowed:
     - text: "Compare the names in the refused certificates with the names that {node} allows. Look at `--peer-cert-allowed-cn`, `--peer-cert-allowed-hostname` and `--client-cert-allowed-hostname`."
       command: openssl x509 -noout -subject -ext subjectAltName -in PEER.crt
@@ -420,6 +422,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
       reason: etcd's database library is called `bolt`. It can cause a memory fault if the database file is too short.
     - *copy
+    - text: "Look for a complete copy of {node}'s data directory from after {node} last worked. If you find one, start {node} with it."
+      risk: "Risk: with an older copy, a node forgets entries and votes. So don't use an older copy."
+      reason: If somebody has moved the data, look in its old place. If all nodes work again, skip the next steps.
     - *repair
   unknown-peer-removal: [*copy, *repair]
   already-bootstrapped:

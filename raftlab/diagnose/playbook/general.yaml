@@ -46,7 +46,8 @@ advice:
     - text: "{?!back}Start {down} with <down:its|their> old data."
       starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, restore a backup."
-    - text: "If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
+    - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
+    - text: "{?back}If you still need {node}, add it again. Its data directory must be empty."
   repeated-transfers:
     - text: Find the script or the person that asks for these transfers. Make sure that these requests end.
     - text: "Before the next transfer, check that {peer} is running and has the leader's newest entries."

@@ -203,7 +203,11 @@ damaged-files:
   effect: *start-fails
   steps:
     <<: &fatal-steps
-      first: ["{node} stops with this error: `{error}`.", "{node} stops with this error: `{text}`."]
+      first:
+        - "{?attempt}{?stop}{node} tries to restart, and stops with this error: `{error}`."
+        - "{node} stops with this error: `{error}`."
+        - "{?attempt}{?stop}{node} tries to restart, and stops with this error: `{text}`."
+        - "{node} stops with this error: `{text}`."
       stop: *stops
       last: "{node} logs this error again."
       back: *works
@@ -694,6 +698,7 @@ no-memory:
 memory-fault:
   until: works-again
   headline: "{node} crashed with a memory fault. A damaged database file can cause this."
+  together: "{nodes} crashed with memory faults. Damaged database files can cause this."
   effect: *start-fails
   steps: *fatal-steps
 no-access:

@@ -1,0 +1,56 @@
+"""The answer begins with the trouble that goes on, and gives each repair only once."""
+
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import Diagnosis, as_text
+from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+GAP = "healthy; 10 b stops; 11 c stops; 12 a gives-up 2; 15 bc starts 2; 19 a leads 3; 19 bc follows a 3"
+REJECTS = 'warns rejected connection from "x:1" (error "{}")'.format
+UNKNOWN_CA = REJECTS("x509: certificate signed by unknown authority")
+
+
+def found(folder: Path, *steps: str) -> Diagnosis:
+    in_order = sorted("; ".join(steps).split("; ")[1:], key=lambda it: float(it.split()[0]))
+    write_logs("; ".join(["healthy", *in_order]), folder / "logs")
+    return diagnosed(folder / "logs")
+
+
+@pytest.mark.parametrize(
+    ("line", "start", "kind"),
+    [(UNKNOWN_CA, 30, "connection-rejected"), (UNKNOWN_CA, 3, "majority-lost"), ("rejects x", 30, "majority-lost")],
+)
+def test_only_new_refusals_of_clients_come_before_a_short_gap(line: str, start: int, kind: str, tmp_path: Path) -> None:
+    assert found(tmp_path, GAP, *(f"{it} a {line}" for it in range(start, 70, 5))).findings[0].kind == kind
+
+
+def test_a_change_that_reaches_the_last_node_late_is_named(tmp_path: Path) -> None:
+    errors = (f"{it} {'ab' if it < 40 else 'abc'} {UNKNOWN_CA}" for it in range(30, 70, 5))
+    answer = found(tmp_path, "healthy; 2 abc beats 100ms; 25 a beats 90ms; 27 b beats 90ms; 38 c beats 90ms", *errors)
+
+    assert "a and c got the same change." in as_text(answer, 900)
+
+
+def test_a_finding_for_several_nodes_has_the_time_of_the_last_refusal(tmp_path: Path) -> None:
+    line = REJECTS("transport: certificate serial 12 revoked")
+
+    assert "02:00:40" in found(tmp_path, f"healthy; 20 ab {line}; 40 b {line}").findings[0].effect
+
+
+def test_two_memory_faults_get_one_repair(tmp_path: Path) -> None:
+    text = as_text(found(tmp_path, "healthy; 10 bc stops; 15 bc starts 2; 15.1 bc fails fatal error: fault"), 900)
+
+    assert text.count("etcd FLAGS") == 1
+    assert text.index("b tries to restart") < text.index("complete copy") < text.index("etcd FLAGS")
+
+
+def test_one_removed_voter_is_replaced_only_once(tmp_path: Path) -> None:
+    removal = (
+        "healthy; 10 c stops; 20 ab voters 10 12; 20 ab removes b; 20.1 b is-removed; 21 a gives-up 2; 30 a asks 3"
+    )
+    answer = found(tmp_path, removal, "50 c starts 2; 52 a leads 3; 52 c follows a 3; 52 c voters 10 12")
+
+    assert [it.text.split(".")[0] for it in answer.findings[0].do_first] == ["Add a new node as the third voter"]
