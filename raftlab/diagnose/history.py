@@ -51,7 +51,7 @@ class ClusterHistory:
     def __init__(self, timeline: Timeline, signs: list[Sign], shutdown: Sign | None, *, simulated: bool) -> None:
         self.signs, self.shutdown, self.simulated, self._timeline = signs, shutdown, simulated, timeline
         self.commanded = {at + 1 for at in timeline.postings("CommandGiven")}
-        self.is_etcd = "etcd" in timeline.header.source
+        self.is_etcd = timeline.header.is_etcd
         self.is_own_raft = timeline.header.is_own_raft
         self.peer_urls, self.cluster_tokens = timeline.header.peer_urls, timeline.header.cluster_tokens
         self.end_us = shutdown.at_us if shutdown else timeline.end_us

@@ -605,7 +605,7 @@ def test_the_advice_names_both_nodes_of_two_faults(outage: str, advice: str, tmp
 
     text = as_text(diagnosed(tmp_path / "logs"), 500)
 
-    assert re.search(advice, text if "Also" in advice or "ended" in advice else text.partition("Also found")[0], re.S)
+    assert re.search(advice, text if "Also" in advice or "crashed" in advice else text.partition("Also found")[0], re.S)
 
 
 def test_a_cluster_of_one_node_does_not_wait_for_a_majority(tmp_path: Path) -> None:
