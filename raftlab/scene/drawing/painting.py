@@ -61,7 +61,7 @@ class Painting(Layout):
             found += draw_check(self, picture.check)
         found += _clients(self) + draw_bars(self) + draw_last_terms(self)
         if picture.has_role_diagram:
-            found += draw_roles(self.theme, self.places.log_x + 290, self.places.top + 75)
+            found += draw_roles(self.theme, self.places.log_x + 305, self.places.top + 75)
         if picture.without_terms:  # A node's term is a text on a dot.
             found = [it for it in found if not it.key.endswith((" dot", " term"))]
         return found
