@@ -52,6 +52,7 @@ if TYPE_CHECKING:
 )
 @click.option("--fullscreen", is_flag=True, help=tr("Fill the screen (F5 does the same)."))
 @click.option("--short", is_flag=True, help=tr("Show the short version of a lecture, with fewer scenes."))
+@click.option("--notes", is_flag=True, help=tr("Print the teacher's notes for all scenes, and open no window."))
 @kind_option
 @lessons_option
 def command(
@@ -65,6 +66,7 @@ def command(
     theme: str,
     fullscreen: bool,
     short: bool,
+    notes: bool,
     kind: str | None,
 ) -> None:
     """Show a scenario, a trace, real logs, a lesson or a lecture in a large window for a classroom.
@@ -73,6 +75,11 @@ def command(
     no name, you can choose from a list in the window.
     """
     pixels = _size(size)
+    if notes:
+        if target or handout:
+            raise click.UsageError(tr("--notes doesn't work with --export or --storyboard. Use two commands"))
+        _print_all_notes(find_parts(what, kind, first, last, short=short))
+        return
     if target is None and handout is None:
         with without_garbage_collection():
             from raftlab.window.window import Window, check_display
@@ -121,6 +128,14 @@ def _presenter(what: str | None, kind: str | None, first: str | None, last: str 
     if what is None:
         presenter.press("s")
     return presenter
+
+
+def _print_all_notes(parts: list[Part]) -> None:
+    from raftlab.session.part import all_notes
+
+    if not any(part.notes for part in parts):
+        raise click.UsageError(tr("there are no notes to print. Try `raftlab show lecture --notes`"))
+    say(*all_notes(parts).splitlines())
 
 
 def _print_notes(presenter: Presenter, number: int) -> None:

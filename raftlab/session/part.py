@@ -9,10 +9,11 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from raftlab.language import tr
 from raftlab.session.player import Player
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Sequence
 
     from raftlab.trace import Timeline
 
@@ -62,3 +63,13 @@ class Part(Struct):
         if self.player is None:
             self.player = self.open()
         return self.player
+
+
+def all_notes(parts: Sequence[Part]) -> str:
+    """Return one text with the title, the planned time and the teacher's notes of each part."""
+    notes = []
+    for number, part in enumerate(parts, 1):
+        time = tr("Planned time: {minutes:g} min", minutes=part.minutes) + "\n" if part.minutes else ""
+        title = tr("Extra: {title}", title=part.title) if part.is_extra else part.title
+        notes.append(f"{number}. {title}\n{time}{part.notes}\n")
+    return "\n".join(notes)

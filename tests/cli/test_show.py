@@ -131,3 +131,17 @@ def test_a_scenario_from_the_search_gets_no_notes_of_another_scene(name: str, mo
     result = CliRunner().invoke(main, ["show", name])
 
     assert (result.exit_code, result.output) == (0, "")
+
+
+def test_a_teacher_can_read_the_notes_without_a_window() -> None:
+    result = CliRunner().invoke(main, ["show", "lecture", "--short", "--notes"])
+
+    assert result.output.startswith("1. One seat, two owners\nPlanned time: ")
+    assert (result.exit_code, result.output.count("Planned time: ")) == (0, 6)
+
+
+@pytest.mark.parametrize("arguments", ["leader-crash", "lecture --export a.png"])
+def test_notes_are_refused_for_a_scenario_and_with_an_export(arguments: str) -> None:
+    result = CliRunner().invoke(main, ["show", *arguments.split(), "--notes"])
+
+    assert (result.exit_code, result.stdout) == (2, "")

@@ -19,7 +19,7 @@ from raftlab.scene.scene import LETTERS
 from raftlab.scene.shapes import Text
 from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
 from raftlab.session.opening import scenario_names
-from raftlab.session.part import Part
+from raftlab.session.part import Part, all_notes
 from raftlab.session.parts import lecture_parts, lesson_parts, other_parts, sequel_of, without_rule
 from raftlab.session.presenter import BACK, BLACK, NEXT, Presenter
 from raftlab.web.description import description
@@ -139,12 +139,7 @@ class Lecture(Page):
         self._click()
 
     def _save_notes(self) -> None:
-        notes = []
-        for number, part in enumerate(self._parts, 1):
-            time = tr("Planned time: {minutes:g} min", minutes=part.minutes) + "\n" if part.minutes else ""
-            title = tr("Extra: {title}", title=part.title) if part.is_extra else part.title
-            notes.append(f"{number}. {title}\n{time}{part.notes}\n")
-        self._browser.downloads["raftlab-notes.txt"] = "\n".join(notes)
+        self._browser.downloads["raftlab-notes.txt"] = all_notes(self._parts)
         self._click()
 
     def _open_teacher(self) -> None:
