@@ -214,7 +214,8 @@ def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:
 def with_crash_frame(act: Act) -> Act:
     """Return the animation with a frame around a leader that crashes. A bar or a client takes the label's room."""
     crashed = {it.name for it in act.end.rows if it.status == "crashed"}
-    label = "" if act.end.bars or act.end.clients else tr("The leader has crashed.")
+    is_room_taken = act.end.bars or act.end.client or any(it.node in crashed for it in act.end.waiting)
+    label = "" if is_room_taken else tr("The leader has crashed.")
     frames = tuple((label, (it.name,)) for it in act.start.rows if it.role == "leader" and it.name in crashed)
     return replace(act, end=replace(act.end, frames=frames)) if frames else act
 

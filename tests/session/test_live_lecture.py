@@ -886,7 +886,8 @@ def test_a_caption_says_why_a_buyer_must_ask_again(scene: int, step: int, keys: 
         (it, beat.reason) for at, beat in enumerate(show.beats) for it in show.act(at).end.waiting if it.has_left
     ]
 
-    assert f"{buyer.node} no longer leads, so {buyer.name} must ask again." in reason
+    cause = "no longer leads, so" if keys == "x" else "crashed before it had enough confirmations to commit. So"
+    assert f"{buyer.node} {cause} {buyer.name} must ask again." in reason
 
 
 @pytest.mark.parametrize(
@@ -950,7 +951,7 @@ def test_after_any_action_in_the_live_scene_the_keys_appear_before_the_rule(keys
 @pytest.mark.parametrize(
     ("keys", "message"),
     [
-        ("1r", "n1 hasn't crashed, so you can't restart it."),
+        ("1r", "n1 is already running."),
         ("1z1r", "n1 hasn't crashed, so you can't restart it."),
         ("1c1c", "n1 has already crashed."),
         ("1c1z", "n1 has already crashed."),
@@ -1239,6 +1240,16 @@ def after(scene: int, step: int, keys: str) -> Scene:
     return scene_of(it)
 
 
+def test_the_progress_bar_is_not_full_while_a_live_scene_goes_on() -> None:
+    scene = after(5, 1, "1 c > > >")
+
+    assert scene.progress_place == len(scene.progress_terms) - 2
+
+
+def test_the_frame_of_a_crashed_leader_has_a_label_if_a_buyer_waits_in_another_row() -> None:
+    assert after(6, 5, "4 c").after.frames == (("The leader has crashed.", ("n4",)),)
+
+
 def test_a_slow_message_is_gone_when_its_receiver_has_the_entry() -> None:
     scene = after(5, 1, "1 c > > > w > > / L w > > > > x > > > > >")
 
@@ -1276,7 +1287,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
         (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),
         (3, 4, "1 c > > > >", "learn about the commit"),
         (2, 12, "3 r >", "The vote requests never reached n3."),
-        (6, 5, "4 c > x > > >", "Next, n2 must move to this term"),
+        (6, 5, "4 c > x > > >", "So n2 must become a follower"),
     ],
 )
 def test_a_caption_answers_the_question_that_an_action_raises(scene: int, step: int, keys: str, words: str) -> None:

@@ -83,7 +83,9 @@ class ChosenNode(Layer):
             return
         self.close()
         node, reply = presenter.player.state().nodes[name], presenter.reply
-        if key == "r" and node.status is not CRASHED:
+        if key == "r" and node.status is UP:
+            reply.message = tr("{node} is already running.", node=name)
+        elif key == "r" and node.status is not CRASHED:
             reply.message = tr("{node} hasn't crashed, so you can't restart it.", node=name)
         elif key == "r":
             action.give(Restart(name))

@@ -218,6 +218,8 @@ class Story(Layer):
             hints = offers.hints_without_majority()
         elif offers.has_shown_effects() and not offers.next_question():
             hints = tuple(dict.fromkeys((*hints, *offers.next_action_hints())))
+        if self._is_what_if and self.presenter.part.is_live:  # A question or the rule follows, and gets an empty mark.
+            scene = replace(scene, terms=(*scene.terms, 0))
         heading = tr("What if? (The Home key returns to the story.)") if self._is_what_if else ""
         is_rule = bool(rule) and scene.sentence == rule
         return LectureScreen(scene, heading=heading, keys=hints, message=reply.message, is_rule=is_rule)

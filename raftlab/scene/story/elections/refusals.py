@@ -64,7 +64,7 @@ def why_refused(refusals: list[Refusal], election: Election) -> str:
         case "log" if count == 1 and refusals[0].logs:
             return refusals[0].logs
         case "log" if all(it.is_longer for it in refusals):
-            return tr("The last entries have the same term, but {nodes} have longer logs than {node}.", **facts)
+            return tr("{nodes} have longer logs that end with the same term.", **facts)
         case "log":
             return tr_count(
                 "{nodes} has a newer log than {node}.", "{nodes} have newer logs than {node}.", count, **facts
@@ -78,7 +78,7 @@ def why_refused(refusals: list[Refusal], election: Election) -> str:
             )
         case "term":
             higher = tr_count("{nodes} is in a higher term.", "{nodes} are in a higher term.", count, **facts)
-            return sentences(higher, tr("Next, {node} must move to this term, and become a follower.", **facts))
+            return sentences(higher, tr("So {node} must become a follower.", **facts))
         case "lease":
             return tr("{nodes} heard from the leader a short time ago.", **facts)
         case "leads":

@@ -81,7 +81,10 @@ def _must_ask_again(leader: Node, after: Cluster) -> str:
     committed = [it.log.term_at(index) for it in after.nodes.values() if it.commit_index >= index]
     if leader.log.term_at(index) in committed:
         return tr("{person}'s entry is committed. To get the ticket, {person} must ask again.", person=buyers[index])
-    return tr("{node} no longer leads, so {person} must ask again.", person=listed(buyers.values()), node=leader.name)
+    text = tr("{node} no longer leads, so {person} must ask again.")
+    if after.nodes[leader.name].status is CRASHED and leader.commit_index < index:
+        text = tr("{node} crashed before it had enough confirmations to commit. So {person} must ask again.")
+    return text.format(person=listed(buyers.values()), node=leader.name)
 
 
 def _just_answered(timeline: Timeline, before: int, fault: Fault) -> str:
