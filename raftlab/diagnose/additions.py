@@ -79,7 +79,7 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
         # Hide membership changes after the node's last line. Readers would mistake such a repair for the cause.
         alive = known.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)
         changes = [it for it in changes if not it.is_membership or (alive and it.sign.at_us <= alive.at_us)]
-    if last.has("ends") and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
+    if last.has("exits") and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
         changes = [it for it in changes if it.flag not in _CLEANUP_FLAGS]
     if finding.kind == "wrong-flags" or last.first.name == "down":  # The flag of another node can't stop this one.
         changes = [it for it in changes if not it.is_new_flag or it.node in finding.nodes]

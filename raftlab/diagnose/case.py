@@ -63,7 +63,7 @@ class Case:
         self.general = details.General(can_be_earlier=self.first.unseen)
         self.slowness = details.Slowness(took_us=worst.took_us)
         self.election = details.Election(tries=self.first.tries)
-        self.mark("ends", next((it for it in signs if it.logged.fatal), None))
+        self.mark("exits", next((it for it in signs if it.logged.fatal), None))
         if len(signs) > 1:
             self.marks["last"] = self.last
             self._mark_retry()
@@ -100,7 +100,7 @@ class Case:
     @property
     def stays_down(self) -> bool:
         """Return whether the trouble ends the node's process, and the node doesn't start again."""
-        return self.has("ends") and not self.history.first("started", self.node, self.last.at_us + 1)
+        return self.has("exits") and not self.history.first("started", self.node, self.last.at_us + 1)
 
     @property
     def majority(self) -> float:
@@ -165,7 +165,7 @@ class Case:
     def _mark_retry(self) -> None:
         """If the node stops at the first sign and again at the last one, mark its start in between as "retry"."""
         # etcd 3.4 logs the reason for a panic in a line of its own, just before the panic.
-        ends_at_once = self.has("ends") and self.marks["ends"].at_us == self.first.at_us
+        ends_at_once = self.has("exits") and self.marks["exits"].at_us == self.first.at_us
         if self.first.node == self.last.node and ends_at_once and self.last.logged.fatal:
             between = self.last.node, self.first.at_us + 1, self.last.at_us
             self.mark("retry", self.history.last("started", *between) or self.history.last("flags", *between))

@@ -60,7 +60,7 @@ def _earlier_restarts(cases: list[Case]) -> str:
 
     A start that fails counts only if the kind has a step for this start.
     """
-    ran = (it for it in cases if not it.has("ends") or "start" in kinds()[it.kind].steps)
+    ran = (it for it in cases if not it.has("exits") or "start" in kinds()[it.kind].steps)
     nodes = sorted(it.node for it in ran if it.has("start"))
     return fill(tr("On {nodes}, the files show the trouble soon after a restart."), {"nodes": nodes})
 

@@ -152,7 +152,7 @@ def _stuck(known: Evidence) -> list[str]:
     failing = {it.node for it in history.all("error", start_us=since_us) if "publish" in it.logged.text}
     failing |= {it.peer for it in history.all("snapshot-fails", start_us=since_us)}
     firsts = [it for it in known.outcomes if it.kind == "first-request-fails" and it.node in failing]
-    firsts += (it for it in known.outcomes if it.kind == "already-running" and not it.has("ends"))
+    firsts += (it for it in known.outcomes if it.kind == "already-running" and not it.has("exits"))
     timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
     still_slow = {it.node for it in known.outcomes if it.has("still_slow")}
     behind = {it.node for it in known.outcomes if it.has("snapshot") and it.addresses.is_last_update} & failing

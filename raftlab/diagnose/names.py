@@ -25,7 +25,7 @@ SignName = Literal[
 
 Mark = Literal[
     # These marks show the course of a case: its own signs, a restart before it, a fatal error, and its end ("back").
-    "first", "second", "third", "last", "worst", "stop", "attempt", "start", "ends", "retry", "back",
+    "first", "second", "third", "last", "worst", "stop", "attempt", "start", "exits", "retry", "back",
     # These marks show how another node replaces the leader.
     "election", "new_leader", "step_down",
     # `inference` gives these marks to the periods "search" and "down".

@@ -137,7 +137,7 @@ def _surely_wrong_us(sign: Sign) -> int:
 def _is_removed_later(case: Case) -> bool:
     """Return whether the node failed or didn't answer, and somebody then removed it."""
     history, node = case.history, case.node
-    is_fatal = bool(kinds()[case.kind].until) and case.has("ends")
+    is_fatal = bool(kinds()[case.kind].until) and case.has("exits")
     removal = history.first("removed", node, case.last.at_us if is_fatal else case.start_us)
     return (is_fatal or case.kind in ("unreachable", "connection-broke")) and bool(removal) and node in history.gone()
 

@@ -33,7 +33,7 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
         return _no_end(known, cases) if outcomes[-1].state is State.NO_SIGN_OF_AN_END else ""
     last = max(starts, key=lambda it: it.at_us, default=None)
     nodes = {it.node for it in starts}.union(*(it.nodes for it in outcomes if not it.works_again))
-    if last and all(it.kind == "already-running" and it.is_back and not it.has("ends") for it in cases):
+    if last and all(it.kind == "already-running" and it.is_back and not it.has("exits") for it in cases):
         time = known.time(max(it.marks["back"].at_us for it in cases))
         return fill(tr("By {time}, {nodes} are no longer blocked."), {"time": time, "nodes": sorted(nodes)})
     later = _later_starts(known, last, nodes) if last else ""

@@ -55,7 +55,7 @@ def remove_terms(story: Story, *, explains_ring: bool) -> None:
         beat.sentence = beat.wording.without_term or beat.sentence
         if beat.is_about("elect.start", "elect.two") and beat.reason not in authors_reasons(story):
             beat.reason, ring = ring, ""  # Explain the ring only once.
-        elif re.search(rf"(?<![a-z]){tr('term')}", beat.reason):
+        elif re.search(rf"(?i)(?<![a-z]){tr('term')}s?(?![a-z])", beat.reason):
             beat.reason = ""
         if hint := _about_rivals(beat, story.timeline):
             beat.reason = sentences(beat.reason, hint)

@@ -116,7 +116,7 @@ KINDS: Final = {
     "broken": Kind(general.show_broken, 10),
     "stays": Kind(general.show_stays, ALWAYS),  # the final state
     # Beats that bring their own caption, for example from an author
-    "own": Kind(choosing.show_author),
+    "custom": Kind(choosing.show_author),
     "ask": Kind(choosing.show_author),  # a question
     "message": Kind(general.show_message),
     # Runs that a search has found

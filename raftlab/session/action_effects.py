@@ -112,7 +112,7 @@ class ActionEffects(Struct, frozen=True):
         given = next(at for at in timeline.postings("CommandGiven") if at > self.position)
         asked = next((at for at in timeline.postings("ClientAsked") if at > given), None)
         if asked and (node := timeline.event(asked).node):
-            return Beat("own", given, timeline.time_of(self.position), request_in_words(command, node))
+            return Beat("custom", given, timeline.time_of(self.position), request_in_words(command, node))
         return None
 
     def _explain(self, show: Show) -> None:

@@ -1,4 +1,4 @@
-"""Answers the messages from the browser. An answer has only the parts of the page that have changed."""
+"""Answers the messages from the browser. An answer leaves out each unchanged field, such as the view or the title."""
 
 from __future__ import annotations
 

@@ -413,7 +413,7 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
     [
         ("addstop-35", r"2\. If the cluster has a leader again.*3\. If there is still no leader.*4\. Do this only if"),
         ("forcenew-35", r'3\. If n3 is still running, save its keys.* get "" --prefix.*4\. Choose which cluster'),
-        ("nofile-34", r"\d\. Find the client with the most connections now.*when \w+ has run again for a few minutes"),
+        ("nofile-34", r"\d\. On each running node, find the client.*when \w+ has run again for a few minutes"),
     ],
 )
 def test_an_action_says_when_to_do_it(name: str, pattern: str) -> None:
@@ -534,7 +534,7 @@ def test_a_stop_while_reading_the_old_voters_needs_no_new_cluster(read_so_far: s
 
     text = as_text(diagnosed(tmp_path / "x"), 500)
 
-    assert "a seems to lead a majority" in text
+    assert "a seems to be the leader, with a majority" in text
     assert "Remove b from the cluster, and add it again." in text
     assert not re.search("--force-new-cluster|snapshot restore", text)
 

@@ -487,7 +487,7 @@ def test_a_lost_majority_shows_the_last_stop_and_does_not_ask_about_a_logged_err
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("majority-35", "n1 seems to lead a majority. n3 is down."),
+        ("majority-35", "n1 seems to be the leader, with a majority. n3 is down."),
         ("tls-35", "n3 knows no leader. If one more node fails, nobody can write."),
         ("removed-35", "Only 2 voters remain: n3 and n4."),
         ("nodial-35", "no proof that a majority still follows n3."),

@@ -257,14 +257,14 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
     ("name", "words", "cannot_write"),
     [
         ("switch-35", "The trouble seems to be over. At 11:16:33", False),
-        ("slowfollowers-35", "seems to lead a majority. raftlab can't tell whether writes", False),
+        ("slowfollowers-35", "seems to be the leader, with a majority. raftlab can't tell whether writes", False),
         ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
         ("dead-35", "n3 is down. If one more node fails, nobody can write. raftlab can't tell whether writes", False),
         ("full-35", "An alarm seems to be on. During an alarm, nobody can write.", True),
         ("fullfixed-35", "The trouble seems to be over.", False),
         ("torn-35", "nobody can write: n1 and n2 are down.", True),
         ("cid-35", "separate clusters, each with its own leader.", False),
-        ("tls-35", "n1 seems to lead", False),
+        ("tls-35", "n1 seems to be the leader", False),
     ],
 )
 def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_write: bool) -> None:

@@ -69,8 +69,8 @@ def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
     beats = show("split-vote").beats
 
     assert kinds("split-vote") == [
-        "own", "elect.two", "elect.pair", "message", "message", "ask", "own", "elect.start", "elect.votes", "elect.win",
-        "stays",
+        "custom", "elect.two", "elect.pair", "message", "message", "ask", "custom", "elect.start", "elect.votes",
+        "elect.win", "stays",
     ]  # fmt: skip
     assert beats[7].reason.startswith("Its random timer ran out first, so it starts term 2.")
     rows = show("split-vote").act(6).end.rows
@@ -92,7 +92,7 @@ def test_an_author_can_replace_words_and_add_moments() -> None:
 
     told = tell(timeline, "first steps", "", lines).beats
 
-    assert [beat.sentence for beat in told if beat.kind in ("elect.win", "own")] == [
+    assert [beat.sentence for beat in told if beat.kind in ("elect.win", "custom")] == [
         "We have a leader.",
         "All is quiet.",
     ]
@@ -198,7 +198,7 @@ def test_a_partition_is_told_as_it_is_when_it_begins_and_ends(name: str, sentenc
 
 def test_a_moment_of_an_author_shows_the_votes_of_a_candidate() -> None:
     story = Show(tell(show("vote-arrives-twice").timeline, lines=(StoryLine(at_us=48_000, say="n1 has 2 votes."),)))
-    number = next(number for number, beat in enumerate(story.beats) if beat.kind == "own")
+    number = next(number for number, beat in enumerate(story.beats) if beat.kind == "custom")
 
     assert [(bar.node, bar.counted) for bar in story.act(number).end.bars] == [("n1", ("n1", "n2"))]
 

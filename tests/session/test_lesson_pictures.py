@@ -100,7 +100,7 @@ def test_after_the_repair_of_a_link_partition_lines_separate_only_the_real_sides
     show.do(SetLink(one, other, both=True, cut=False))
     show.finish()
     last = show.players[0].scene().after
-    show.rest()
+    show.show_still()
 
     real = {frozenset(it) for it in sides(show.play.session.state())}
     for drawn in (last.sides(), show.players[0].scene().after.sides()):
@@ -321,7 +321,7 @@ def test_the_check_goes_back_until_an_entry_matches() -> None:
         for player in show.players:
             checks += [player.show.act(it).end.check for it in range(len(player.show.beats))]
         show.play.next()
-        show.rest()
+        show.show_still()
     assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
 
 
@@ -1055,7 +1055,7 @@ def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
     before = show.tables()[0][1].text
     show.play.do(Crash("n2"))
     show.play.do(Restart("n2"))
-    show.rest()
+    show.show_still()
 
     assert (before, show.tables()[0][1].text) == ("term 1, voted for n1", "term 1, no vote")
 

@@ -115,7 +115,7 @@ def test_a_second_command_comes_after_all_that_the_picture_has_shown() -> None:
 def test_when_nothing_happens_time_passes_at_once() -> None:
     show = LessonShow(play(at="stop-it"))
     began_us = show.play.session.now_us
-    show.wait()
+    show.play_on()
 
     assert not show.is_playing
     assert show.play.session.now_us > began_us
@@ -130,7 +130,7 @@ def test_nobody_has_to_be_quick_the_story_stops_before_the_try_is_lost() -> None
     told(show)
     assert (show.stops_early, show.play.verdict) == (True, None)
 
-    show.wait()
+    show.play_on()
     told(show)
     assert show.play.verdict is not None
     assert not show.play.verdict.right
@@ -262,7 +262,7 @@ def test_after_a_stop_the_story_goes_on_with_what_loses_the_try(monkeypatch: pyt
     show.do(Propose("lock=bob"))
     told(show)
 
-    show.wait()
+    show.play_on()
 
     assert told(show)[-1] == "n1 commits `lock=bob`."
     assert show.play.verdict is not None
@@ -294,7 +294,7 @@ def test_a_request_that_loses_the_task_gets_its_verdict(lesson: str, step: str, 
 
 def test_after_a_try_the_solution_is_told_from_its_start() -> None:
     fresh, tried = (LessonShow(play(at="stop-it")) for _ in range(2))
-    tried.wait()
+    tried.play_on()
     fresh.solve()
     tried.solve()
 
@@ -304,7 +304,7 @@ def test_after_a_try_the_solution_is_told_from_its_start() -> None:
 def test_two_leaders_of_one_term_are_both_named() -> None:
     show = course_step("disks", "two-leaders")
     show.solve()
-    show.rest()
+    show.show_still()
 
     assert show.players[0].scene().sentence == "n1 and n3 are leaders in the same term."
 
@@ -442,7 +442,10 @@ def test_a_lesson_does_not_tell_a_commit_or_a_restart_again_in_its_own_words(nam
             for one, other in pairwise(player.show.beats):
                 for verb in ("commits", "restart"):
                     is_twice = verb in one.sentence and verb in other.sentence
-                    assert not (is_twice and (one.kind == "own") != (other.kind == "own")), (step.id, other.sentence)
+                    assert not (is_twice and (one.kind == "custom") != (other.kind == "custom")), (
+                        step.id,
+                        other.sentence,
+                    )
         play.next()
 
 

@@ -208,7 +208,7 @@ def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_ex
 
 
 def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> None:
-    it = at_first("two-leaders", "own")
+    it = at_first("two-leaders", "custom")
     press(it, "x", "pagedown", "pagedown")
     assert scene_of(it).reason == "n4's next entry will replace `y=Bob` on n1 and n2."
     assert ("w", "write") in it.view().keys
@@ -226,7 +226,7 @@ def test_a_client_that_asks_a_follower_is_sent_on_to_the_leader() -> None:
 
 
 def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_question_follows() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *"2c3c4c")
     assert (scene_of(it).sentence, scene_of(it).reason) == (
         "n4 crashes.",
@@ -335,14 +335,14 @@ def test_an_entry_that_has_arrived_does_not_fly_again_after_an_action() -> None:
 
 
 def test_the_live_question_waits_for_a_commit_that_the_third_crash_cannot_stop() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *"2c3cw4c")
     assert [beat.kind for beat in it.player.show.beats[:3]] == ["fault", "entry.commit", "ask"]
 
 
 @pytest.mark.parametrize("keys", ["1c..2c.3c", "2c3c.4c", "2c3c4c", "2c3c..4c", "2c3c.1c"])
 def test_the_live_question_shows_no_earlier_sale_and_no_ticket_follows_it(keys: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *("pagedown" if key == "." else key for key in keys))
     show = it.player.show
     asked = show.act([beat.kind for beat in show.beats].index("ask")).end
@@ -353,7 +353,7 @@ def test_the_live_question_shows_no_earlier_sale_and_no_ticket_follows_it(keys: 
 
 @pytest.mark.parametrize(("keys", "result"), [("1cnnwn/L", "n4 commits Kim's"), ("1cnnwn4c", "n4 commits Kim's")])
 def test_an_action_cannot_take_back_a_majority_that_the_bar_has_shown(keys: str, result: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *keys[:-2])
     assert scene_of(it).after.bars[0].label == "3 of 5 confirmed"
 
@@ -362,7 +362,7 @@ def test_an_action_cannot_take_back_a_majority_that_the_bar_has_shown(keys: str,
 
 
 def test_a_skipped_commit_mentions_the_older_entries_that_it_commits() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *"1cnnw4cnnwn2c")
     assert it.view().message == "Just before that: n2 commits Mia's entry. All entries before it are committed, too."
 
@@ -377,7 +377,7 @@ def test_after_an_action_the_caption_states_the_rule_about_older_terms() -> None
 
 
 def test_the_logs_of_the_live_scene_never_move_back_and_never_jump() -> None:
-    it, firsts = at_first("crash-any-node", "own"), []
+    it, firsts = at_first("crash-any-node", "custom"), []
     for keys in ("1c", "w", "2c", "w", "3c", "w", "1r", "w", "2r", "w"):
         press(it, *keys)
         show = it.player.show
@@ -407,20 +407,20 @@ def test_a_crash_in_the_middle_of_a_step_names_the_rest_of_this_step() -> None:
     ],
 )
 def test_a_key_that_cannot_work_says_why(keys: str, message: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *keys)
     assert it.view().message.startswith(message)
 
 
 @pytest.mark.parametrize(("keys", "leader"), [("1w", "n1"), ("4w", "n4"), ("w", "n4")])
 def test_w_writes_to_the_chosen_node_if_it_leads_and_otherwise_to_the_leader(keys: str, leader: str) -> None:
-    it = at_first("two-leaders", "own")
+    it = at_first("two-leaders", "custom")
     press(it, *keys)
     assert it.player.state().nodes[leader].log.tail(1)[0].text == "a=Kim"
 
 
 def test_the_end_of_the_bet_names_the_entries_that_have_left_the_picture() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     for keys in ("1c", "w", "2c", "w", "3c", "w", "1r", "w"):
         press(it, *keys)
         it.player.go(99)
@@ -447,7 +447,7 @@ def test_two_deleted_entries_stay_crossed_out_beside_their_node() -> None:
 
 @pytest.mark.parametrize("keys", ["w", "1/w", "1c...w", "1c...2/w", "1c...4/w"])
 def test_the_steps_after_w_tell_what_becomes_of_your_entry(keys: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *("pagedown" if key == "." else key for key in keys))
 
     assert it.player.actions[-1][1].text == "Kim"
@@ -455,7 +455,7 @@ def test_the_steps_after_w_tell_what_becomes_of_your_entry(keys: str) -> None:
 
 
 def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
-    it = at_first("ann-buys", "own")
+    it = at_first("ann-buys", "custom")
     it.player.go(1)
     press(it, "1", "c")
     it.player.go(99)
@@ -479,7 +479,7 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
     ],
 )
 def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, keys: str, reason: str) -> None:
-    it = at_first(name, "own")
+    it = at_first(name, "custom")
     press(it, *keys)
     assert reason in scene_of(it).reason
 
@@ -508,7 +508,7 @@ def test_the_live_question_does_not_shrink_the_picture_if_the_leader_is_in_the_m
     roles = ["follower", "follower", "leader", "follower", "follower"]
     rows = tuple(replace(row, role=role) for row, role in zip(scene.after.rows, roles, strict=True))
     scene = replace(scene, after=replace(scene.after, rows=rows, bars=()))
-    question = next(beat.question for beat in at_first("crash-any-node", "own").player.show.beats if beat.question)
+    question = next(beat.question for beat in at_first("crash-any-node", "custom").player.show.beats if beat.question)
 
     frames = [LectureDrawing(DARK).frame(LectureScreen(replace(scene, question=asked))) for asked in (None, question)]
 
@@ -524,7 +524,7 @@ def test_the_progress_bar_continues_after_an_action() -> None:
 
 
 def test_after_the_leaders_crash_the_node_with_the_shortest_timer_starts_the_election() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *"1c")
 
     timers = {row.name: row.timer for row in scene_of(it).after.rows if row.timer}
@@ -550,7 +550,7 @@ def test_the_shortest_arc_never_belongs_to_a_timer_that_restarts_or_runs_out_lat
 
 @pytest.mark.parametrize("keys", ["2c3c4c", "1c...4/w..1r", "1/w....x", "1c..2c..3c.........1r"])
 def test_no_log_of_the_live_scene_has_a_buyer_twice(keys: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *("pagedown" if key == "." else key for key in keys))
 
     for node in it.player.lane.state().nodes.values():
@@ -558,7 +558,7 @@ def test_no_log_of_the_live_scene_has_a_buyer_twice(keys: str) -> None:
 
 
 def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, "w", "1", "c", *["pagedown"] * 2, "4", "/", "w", *["pagedown"] * 2)
 
     assert (scene_of(it).sentence, scene_of(it).reason) == (
@@ -568,20 +568,20 @@ def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> 
 
 
 def test_a_question_mark_starts_no_search_in_the_list_of_scenes() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, "s", "?")
     assert it.view().titles == ("Crash any node you like",)
 
 
 def test_the_caption_says_why_the_entry_of_a_cut_off_node_is_filled() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, "w", "5", "/", "pagedown")
 
     assert scene_of(it).reason.endswith("But n5 can't know about the commit.")
 
 
 def test_the_captions_explain_why_the_old_leader_wins_again() -> None:
-    it = at_first("two-leaders", "own")
+    it = at_first("two-leaders", "custom")
     press(it, "4", "c", "pagedown", "x")
 
     said = " ".join(beat.reason for beat in it.player.show.beats)
@@ -593,7 +593,7 @@ def test_the_captions_explain_why_the_old_leader_wins_again() -> None:
 
 
 def test_no_candidate_appears_in_the_live_scene_without_a_word() -> None:
-    show = at_first("crash-any-node", "own").player.show
+    show = at_first("crash-any-node", "custom").player.show
     for number, beat in enumerate(show.beats):
         assert all(it.name in beat.sentence + beat.reason for it in show.act(number).end.rows if it.role == "candidate")
 
@@ -694,7 +694,7 @@ def test_undo_or_another_action_ends_an_action_that_page_up_has_left(keys: list[
 
 @pytest.mark.parametrize("keys", ["3cw1c...w", "1c..w4/...w"])
 def test_the_caption_says_why_a_buyer_with_a_committed_entry_has_no_ticket(keys: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *("pagedown" if key == "." else key for key in keys))
 
     reasons = [beat.reason for beat in it.player.show.beats]
@@ -784,7 +784,7 @@ def test_a_step_shows_the_entries_that_arrive_after_their_sender_has_stopped(key
 
 
 def test_a_label_names_the_entries_that_have_left_the_picture() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     labels = []
     for _ in range(5):
         labels += [shape.text for shape in LectureDrawing(DARK).frame(it.view()).still if shape.key == "columns"]
@@ -902,7 +902,7 @@ def test_a_committed_entry_without_an_answer_counts_as_an_uncollected_ticket(key
 
 
 def test_after_a_repair_the_rows_return_to_their_places() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     orders = []
     for keys in ("3/n", "x", "2c", "4/"):
         press(it, *keys)
@@ -913,7 +913,7 @@ def test_after_a_repair_the_rows_return_to_their_places() -> None:
 
 @pytest.mark.parametrize("keys", ["2zw", "2c3c4c2rw"])
 def test_the_rule_of_the_live_scene_is_a_step_of_its_own(keys: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *keys)
     it.player.go(99)
     last = it.view()
@@ -926,7 +926,7 @@ def test_the_rule_of_the_live_scene_is_a_step_of_its_own(keys: str) -> None:
 
 
 def test_after_the_last_step_the_teacher_gets_keys_and_the_picture_stays() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *"2c")
     it.player.go(99)
     last = scene_of(it)
@@ -938,7 +938,7 @@ def test_after_the_last_step_the_teacher_gets_keys_and_the_picture_stays() -> No
 
 @pytest.mark.parametrize("keys", ["/Lw", "2zw", "2c3c4c2rw"])
 def test_after_any_action_in_the_live_scene_the_keys_appear_before_the_rule(keys: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *keys)
     it.player.go(99)
 
@@ -958,7 +958,7 @@ def test_after_any_action_in_the_live_scene_the_keys_appear_before_the_rule(keys
     ],
 )
 def test_a_key_that_does_not_fit_the_node_gets_a_whole_sentence(keys: str, message: str) -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *keys)
 
     assert it.view().message == message
@@ -1333,7 +1333,7 @@ def test_a_bar_counts_voters_if_some_nodes_have_no_vote() -> None:
 
 
 def test_the_clicker_alone_reaches_the_question_after_one_crash_of_the_teacher() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, "1", "c")
 
     assert any(press(it, "pagedown") or scene_of(it).question for _ in range(25))
@@ -1483,7 +1483,7 @@ def test_after_an_early_repair_the_captions_explain_the_second_entry_and_the_ele
 
 
 def test_a_dashed_entry_that_the_leader_lacks_gets_no_caption_about_older_entries() -> None:
-    it = at_first("crash-any-node", "own")
+    it = at_first("crash-any-node", "custom")
     press(it, *"2c3cn4cnnnnnnn1c5c2r3r4r")
     it.player.go(99)
 

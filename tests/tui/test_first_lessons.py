@@ -235,7 +235,7 @@ def test_short_logs_of_terms_get_no_long_row_of_indexes(entries: int, columns: i
 def test_the_logs_are_not_the_same_while_a_disk_is_writing() -> None:
     show = screen_at("disks", 6).show
     show.solve()
-    show.rest()
+    show.show_still()
 
     assert show.players[0].scene().sentence == "n1 leads. n3 is still writing entries to its disk."
 

@@ -1512,7 +1512,7 @@ def test_the_card_shows_the_text_of_a_step_instead_of_a_list_of_recorded_values(
     reader = dropped(*sorted((OUTAGES / "emptymajority-35").iterdir()))
 
     assert texts(reader, "sentence") == [
-        "n1 and n2 start without data. The term shows this: an empty etcd node begins in term 0 or 1."
+        "n1 and n2 start without data. The term at this start is only 0 or 1, as on an empty etcd node."
     ]
 
 

@@ -216,7 +216,7 @@ def test_a_task_at_rest_counts_for_the_leader_that_its_sentence_names():
     show.play.do(Partition((("n1", "n2"), ("n3", "n4", "n5"))))
     show.play.do(Crash("n3"))
     show.play.let_pass(2_000_000)
-    show.rest()
+    show.show_still()
     scene = show.players[0].scene()
     assert scene.sentence.startswith("n1 leads.")
     assert [bar.node for bar in scene.after.bars] == ["n1"]

@@ -40,8 +40,8 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
 
 
 def _lasts(case: Case) -> bool:
-    """Return whether the node stays down or stays without a leader. The mark "ends" is the end of its process."""
-    return not case.is_back and (case.first.name in ("down", "search") or case.has("ends"))
+    """Return whether the node stays down or stays without a leader."""
+    return not case.is_back and (case.first.name in ("down", "search") or case.has("exits"))
 
 
 def _is_over(case: Case) -> bool:
@@ -78,7 +78,7 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
 def _has_ended_before(case: Case, other: Case) -> bool:
     """Return whether `other` still lasts, and `case` ended well before it. After two fatal errors, any time will do."""
     was_only_slow = bool(case.logged.took)  # etcd logs how long an operation took, after this operation has ended.
-    are_fatal = case.has("ends") and other.has("ends")
+    are_fatal = case.has("exits") and other.has("exits")
     is_earlier = case.end_us + _WELL_BEFORE < other.start_us
     return _lasts(other) and (case.is_back or was_only_slow) and (is_earlier or are_fatal)
 

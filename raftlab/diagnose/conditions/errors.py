@@ -41,7 +41,7 @@ def add_failed_starts(case: Case) -> None:
 
 def add_end_of_the_wait(case: Case) -> None:
     """Add the event in which a node loads its data, after it has waited for its locked database file."""
-    if not case.has("ends"):
+    if not case.has("exits"):
         case.mark("back", case.history.first("started", case.node, case.last.at_us + 1))
 
 

@@ -54,7 +54,7 @@ LAST_LEADER: Final = (
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
     tr("{?enough}The last known leader is {leader}."),
 )
-LEADS: Final = tr("At {time}, {leader} seems to lead a majority.")
+LEADS: Final = tr("At {time}, {leader} seems to be the leader, with a majority.")
 NO_PROOF: Final = (
     tr("{leader} probably still has a majority: {half_cut} began to follow it, although some connections failed."),
     tr("raftlab found no proof that a majority still follows {leader}."),

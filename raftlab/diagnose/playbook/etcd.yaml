@@ -852,14 +852,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       outlasts_restart: true
       command: grep 'open files' /proc/PID/limits
       reason: If the node is down, check a running node that has the same setup. With systemd, set `LimitNOFILE=65536` in etcd's service, and run `systemctl daemon-reload`. In a shell, run `ulimit -n 65536` before you start etcd. etcd gets the new limit only at its next start.
-    - text: "{?ends}{?!back}If {node} is still down, start it with its old data."
+    - text: "{?exits}{?!back}If {node} is still down, start it with its old data."
     - text: *start-others
     - &count-connections
-      text: "{?!ends}Find the client with the most connections. Do this before you restart {node}, because a restart closes all connections."
+      text: "{?!exits}Find the client with the most connections. Do this before you restart {node}, because a restart closes all connections."
       command: ss -tnp | grep etcd | tr -s ' ' | cut -d ' ' -f 5 | sed 's/:[0-9]*$//' | sort | uniq -c | sort -rn
       reason: Run this command as root on the node's machine. It counts etcd's connections for each address.
     - <<: *count-connections
-      text: "{?ends}Find the client with the most connections now, on each node that is running. One client can use up the open files of several nodes."
+      text: "{?exits}On each running node, find the client that has the most connections. One client can use up the open files of several nodes."
       outlasts_restart: true
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored: [*watchers]
@@ -923,7 +923,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
       text: "{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
       command: etcdctl member update {id} --peer-urls={url}
-      reason: This command needs a majority. Also put this URL into the node's `--initial-advertise-peer-urls`.
+      reason: This command needs a majority. Also put the new peer URL into the changed node's `--initial-advertise-peer-urls`.
     - {<<: *keep-address, text: "{?enough}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL.", is_fallback: true}
     - text: "{?!new_address}Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table

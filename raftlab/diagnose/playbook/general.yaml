@@ -24,7 +24,7 @@ advice:
     - text: "{?size_limit}{?back}{node} restarted at {back.time}. Check that its limit for file sizes is high enough now: `ulimit -f`, or `LimitFSIZE` in systemd."
     - text: "{?size_limit}{?!back}If {node}'s process has a limit for file sizes, raise this limit. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
     - {text: "Check that {node}'s disk has free space and reports no errors.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
-    - text: "{?ends}{?!back}When the disk works and has free space, start {node} with its old data."
+    - text: "{?exits}{?!back}When the disk works and has free space, start {node} with its old data."
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
       command: df -h; dmesg | tail

@@ -113,7 +113,7 @@ empty-majority:
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}.", "From {time} on, the cluster lacked the old keys."]
   steps:
     last_start:
-      - "{?is_etcd}{empty_nodes} <empty_nodes:starts|start> without data. The term shows this: an empty etcd node begins in term 0 or 1."
+      - "{?is_etcd}{empty_nodes} <empty_nodes:starts|start> without data. The term at this start is only 0 or 1, as on an empty etcd node."
       - "{empty_nodes} <empty_nodes:starts|start> without data."
     new_leader:
       - "{new_leader} leads the empty cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
@@ -267,9 +267,9 @@ disk-error:
   headline: ["{?full}{node}'s disk was full.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
   together: "{nodes} could not write or read files."
   effect: &can-be-fatal
-    - &stops-and-restarts "{node} stops at {ends.time}, and restarts at {back.time}."
-    - &stops-at-once "{?ends_at_once}{node} stops at {ends.time}."
-    - &stops-later "{?ends}The files show this at {time}. {node} stops at {ends.time}."
+    - &stops-and-restarts "{node} stops at {exits.time}, and restarts at {back.time}."
+    - &stops-at-once "{?ends_at_once}{node} stops at {exits.time}."
+    - &stops-later "{?exits}The files show this at {time}. {node} stops at {exits.time}."
   steps: {first: &logs-or-stops ["{?retry}{first} stops with this message: `{text}`.", *logs], last: &again-or-stops ["After a restart at {retry.time}, {last} stops again: `{last.text}`.", "{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs the same problem again. The files show it at least {count} times."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
@@ -655,7 +655,7 @@ already-running:
       - *logs
     attempt: "{?stop.seen}{?!start}{node} tries to restart."
     stop: *stops
-    back: ["{?!ends}{node} is no longer blocked, and loads its data.", "{?stop}{node} starts, this time without the error."]
+    back: ["{?!exits}{node} is no longer blocked, and loads its data.", "{?stop}{node} starts, this time without the error."]
     last: *again
 version-too-old:
   until: works-again
@@ -683,8 +683,8 @@ file-limit:
     - "{node} reported a problem with the limit for open files and connections."
   together: ["{?ran_out}{nodes} ran out of open files.", "{nodes} reported a problem with the limit for open files and connections."]
   effect:
-    - "{?ran_out}{node} stops at {ends.time}, and restarts at {back.time}. Perhaps clients couldn't connect to {node} even before this stop."
-    - "{?ran_out}{?ends_at_once}{node} stops at {ends.time}. Perhaps clients couldn't connect to {node} even before this stop."
+    - "{?ran_out}{node} stops at {exits.time}, and restarts at {back.time}. Perhaps clients couldn't connect to {node} even before this stop."
+    - "{?ran_out}{?ends_at_once}{node} stops at {exits.time}. Perhaps clients couldn't connect to {node} even before this stop."
     - *stops-and-restarts
     - *stops-at-once
     - *stops-later
@@ -738,8 +738,8 @@ short-timeout:
     stop: *stops
 rare-heartbeats:
   when: [find_elections_between_heartbeats]
-  headline: "Leader {node} was set to send a heartbeat only every {setting}, and {vote_request} started an election."
-  effect: ["Followers asked for votes at least {rounds} times. The files first show it at {vote_request.time}.", "This election begins at {vote_request.time}."]
+  headline: "Leader {node} was set to send a heartbeat only every {setting}, and {vote_request} asked for votes."
+  effect: ["The files show at least {rounds} such attempts, the first at {vote_request.time}.", "This attempt begins at {vote_request.time}."]
   steps: {vote_request: "{vote_request} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   traits: [data-can-differ]
@@ -836,10 +836,10 @@ all-ended:
     - "{?both}{nodes} both crashed or were killed. raftlab can't tell why."
     - "All {size} nodes crashed or were killed. raftlab can't tell why."
   effect:
-    - "{?unseen}The nodes ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
-    - "{?unseen}The nodes ended between {alive.time} and {time}."
-    - "The nodes ended at {time} or earlier. At {leader_again.time} the cluster had a leader again."
-    - "The nodes ended at {time} or earlier."
+    - "{?unseen}The nodes stopped between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
+    - "{?unseen}The nodes stopped between {alive.time} and {time}."
+    - "The nodes stopped at {time} or earlier. At {leader_again.time} the cluster had a leader again."
+    - "The nodes stopped at {time} or earlier."
   steps:
     first: &seen-to-end "{observer} loses its connection to {node}."
     back: "{node} restarts. Its log file shows no shutdown before this start."
@@ -1200,10 +1200,10 @@ cut:
   add: [add_end_of_cut]
   headline: ["The network was cut between {near} and {far}.", "The network blocked the messages on these links: {links}."]
   effect:
-    - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after the network failed."
-    - "This lasted from {time} to {back.time}."
-    - "This lasts from {time} until the trace ends. {new_leader} became the leader {until_leader} after the network failed."
-    - "This lasts from {time} until the trace ends."
+    - "This began at {time}. The last cut link was repaired at {back.time}. {new_leader} became the leader {until_leader} after the network failed."
+    - "This began at {time}. The last cut link was repaired at {back.time}."
+    - "This began at {time}. At least one link stays cut until the trace ends. {new_leader} became the leader {until_leader} after the network failed."
+    - "This began at {time}. At least one link stays cut until the trace ends."
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 stuck-followers:
   sign: refused-lease

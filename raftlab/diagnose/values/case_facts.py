@@ -100,7 +100,7 @@ class CaseFacts:
     @property
     def ends_at_once(self) -> bool:
         """The process ends at `time`."""
-        return self._case.has("ends") and self._known.time(self._case.marks["ends"].at_us) == self.time
+        return self._case.has("exits") and self._known.time(self._case.marks["exits"].at_us) == self.time
 
     @property
     def is_untimed(self) -> bool:

@@ -96,7 +96,7 @@ def with_given_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
         has_chosen = len(rivals) > 1 and node.name not in rivals and node.voted_for in rivals
         return tr("voted for {node}", node=node.voted_for) if has_chosen else ""
 
-    return _with_remarks(act, timeline, remark) if beat.kind == "own" else act
+    return _with_remarks(act, timeline, remark) if beat.kind == "custom" else act
 
 
 def with_snapshot_terms(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -5,8 +5,10 @@ A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there 
 1. The observer that creates a beat writes its `Beat.draft`. It knows the events, but not which beats the story keeps.
 2. An author can set the sentence or the reason directly (`story.lines`). The draft never overwrites these words.
 3. `write_captions` adapts each draft to the kept beats and to the run, and copies it into the caption.
-4. A lesson, a lecture, the game or a user's action can change the caption later.
-   For examples, see `story.explanations`, `story.after_action`, `audience` and `session.room.problems`.
+4. The story's user can change the caption. The last change wins. To follow the changes, begin at these places:
+   - a lesson: `session.lesson.details.add_details`, and `session.lesson.playlist`
+   - a live action in a lecture or a scenario: `session.action_effects.ActionEffects.show`
+   - the game: `session.room.secret_run.SecretRun`, and `session.room.trial`
 
 Beats without a draft skip the steps 1 and 3. They get their captions when they are created.
 """

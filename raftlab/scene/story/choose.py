@@ -98,6 +98,9 @@ def tell(
 ) -> Story:
     """Return the story of a run, or of a part of it.
 
+    Two kinds of runs have a fixed story, and ignore `topic`, `teaches`, `most` and the flags. These are a whole run
+    from a search (without `lines`), and a recording with a broken rule.
+
     Args:
         topic: Beats about this topic get a higher weight.
         teaches: The last beat shows these two sentences of the scenario.

@@ -108,7 +108,7 @@ def _beat_for(line: StoryLine, previous: Beat | None, automatic: Sequence[Beat],
 
 
 def _still(timeline: Timeline, position: int, look: Look) -> Beat:
-    return Beat("own", position, timeline.time_of(position), look=look)
+    return Beat("custom", position, timeline.time_of(position), look=look)
 
 
 def _with_words(beat: Beat, line: StoryLine) -> Beat:

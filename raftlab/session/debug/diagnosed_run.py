@@ -24,6 +24,7 @@ from raftlab.diagnose.periods import (
     without_untimed_crashes,
 )
 from raftlab.diagnose.playbook import kinds
+from raftlab.scene.words import names_node
 from raftlab.session.clock import short_time
 
 if TYPE_CHECKING:
@@ -127,27 +128,31 @@ class DiagnosedRun:
         return bool(self.opened.files) and (bool(self.diagnosis.missing) or len(self.history.files) == 1)
 
     @cached_property
-    def missing(self) -> tuple[str, ...]:
+    def missing_in_picture(self) -> tuple[str, ...]:
         """The voters that have no log lines. A removed voter counts only if it can have caused the trouble."""
         history, findings = self.history, self.diagnosis.findings
         texts = [it.headline for it in findings]
         texts += [step.text for it in findings if it.kind == "new-voter-missing" for step in it.steps]
-        named = (it for it in sorted(history.gone()) if any(node_words(it) in text for text in texts))
+        named = (it for it in sorted(history.gone()) if any(names_node(text, node_words(it)) for text in texts))
         return *self.diagnosis.missing, *(it for it in named if it not in history.files)
 
     @cached_property
-    def without_file(self) -> Sequence[str]:
+    def missing_on_time_scale(self) -> Sequence[str]:
         """The missing voters. If no file has a list of voters, the known leaders without a file count, too."""
         history = self.history
         leaders = [it.node for it in history.all("new-leader")] if self._has_names and not history.voters() else []
-        return [] if history.simulated else [it for it in (*self.missing, *leaders) if it not in history.files]
+        return (
+            [] if history.simulated else [it for it in (*self.missing_in_picture, *leaders) if it not in history.files]
+        )
 
     @cached_property
-    def without_lines(self) -> Sequence[str]:
-        """The nodes in `without_file`, and the nodes in the headline that have no file either."""
+    def missing_in_notes(self) -> Sequence[str]:
+        """The nodes in `missing_on_time_scale`, and the nodes in the headline that have no file either."""
         peers = {it.peer for it in self.history.signs if it.peer} if self._has_names else set()
-        in_headline = {it for it in peers if node_words(it) in self.diagnosis.headline} - set(self.history.files)
-        return sorted(in_headline.union(self.without_file))
+        in_headline = {
+            it for it in peers.difference(self.history.files) if names_node(self.diagnosis.headline, node_words(it))
+        }
+        return sorted(in_headline.union(self.missing_on_time_scale))
 
     @property
     def _has_names(self) -> bool:

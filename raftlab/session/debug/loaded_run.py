@@ -74,7 +74,7 @@ class LoadedRun:
         later = [it for it in self.nodes if self.has_lines and original_name(it) not in members(cluster)]
         if self.diagnosed.has_two_clusters:  # Each cluster has its own IDs for the same nodes.
             later = [it for it in later if not is_etcd_id(it)]
-        cluster = with_voters(cluster, (*self.diagnosed.missing, *later))
+        cluster = with_voters(cluster, (*self.diagnosed.missing_in_picture, *later))
         if not cluster.nodes and event and event.node:
             return with_nodes(cluster, [event.node])  # A node logs its settings before its state.
         return cluster

@@ -279,7 +279,7 @@ class LessonControls:
         elif self.play.verdict is None and self.play.step.plays_by_itself:
             self.show.watch()
         elif self.play.verdict is None and self.play.step.is_task:
-            self.show.wait()
+            self.show.play_on()
             is_quiet = not self.show.is_playing and self.play.verdict is None
             self.message = tr("Some time passes. Nothing important happens.") if is_quiet else ""
 
@@ -303,7 +303,7 @@ class LessonControls:
             is_solved = self.play.passed and self.play.step.allow
             self.show.show_last_picture(solved if is_solved else tr("This is the last picture of this step."))
         else:
-            self.show.rest()
+            self.show.show_still()
 
     # -- answering and acting -------------------------------------------------------------------------------------
 

@@ -86,7 +86,7 @@ def adapt_beats(play: LessonPlay, show: Show) -> None:
     """Change the captions of the beats, and the moments at which they appear, for the current step."""
     is_open_task = play.allowed and play.verdict is None
     for beat in show.beats:
-        beat.look.is_side_by_side = len(play.session.lanes) > 1 and beat.kind == "own"
+        beat.look.is_side_by_side = len(play.session.lanes) > 1 and beat.kind == "custom"
         if beat.kind == "fault" and play.step.tables:
             # The tables would contradict the caption while people read it.
             beat.wording.is_immediate = beat.wording.reason_waits = True

@@ -46,11 +46,11 @@ class LessonShow:
 
     `_playlist` has the beats to play. Four methods make a new one:
 
-    - `rest` makes an empty playlist. The picture is still.
+    - `show_still` makes an empty playlist. The picture is still.
     - `_animate` shows the past. The clusters have already run, and the playlist says what happened.
     - `_follow` shows the future of a task. The learner can interrupt it, so it comes from copies of the clusters.
       The real clusters catch up after each beat.
-    - `wait` plays the remaining beats, if the animation `stops_early` so that the learner can act.
+    - `play_on` plays the remaining beats, if the animation `stops_early` so that the learner can act.
 
     After the last beat from `_follow`, the task has a verdict, or it is the `learners_turn`.
 
@@ -69,7 +69,7 @@ class LessonShow:
         self._from: list[int] = []  # The animation of each cluster begins after this position.
         self._since_us = 0  # The times of the step's own beats count from here.
         self._tables = StepTables(play)
-        self.rest()
+        self.show_still()
 
     @property
     def is_playing(self) -> bool:
@@ -145,7 +145,7 @@ class LessonShow:
 
     # -- what the learner does ------------------------------------------------------------------------------------
 
-    def rest(self, reason: str = "") -> None:
+    def show_still(self, reason: str = "") -> None:
         """Stop the animation, and show the step's clusters as they are now. `reason` is the caption's second line."""
         self.paused, self._playlist = False, Playlist()
         self.players = [self._still(lane, reason) for lane in self.play.session.lanes]
@@ -205,7 +205,7 @@ class LessonShow:
         elif len(self.play.boards) > seen + 1:
             self._show_board()
         elif self._tables.are_the_answer:
-            self.rest()
+            self.show_still()
 
     def replay(self) -> None:
         """Show again what has happened since the step began. The clusters and the verdict don't change."""
@@ -214,7 +214,7 @@ class LessonShow:
 
     def show_last_picture(self, reason: str) -> None:
         """Show the last picture of a step that has ended. `reason` is the caption's second line."""
-        self.rest(reason)
+        self.show_still(reason)
         if not self.play.allowed:  # The explanation speaks of the last beat, for example of its votes.
             self.replay()
             self.finish()
@@ -225,11 +225,11 @@ class LessonShow:
         """Show the step's solution."""
         if self.play.allowed:  # Remove the learner's own try from the picture.
             self.play.reset()
-            self.rest()
+            self.show_still()
         self.play.show_solution()
         self.play.conclude()
         if self._tables.are_the_answer:
-            self.rest()
+            self.show_still()
         self._animate(0)
 
     def hold(self) -> None:
@@ -263,7 +263,7 @@ class LessonShow:
         self.play.do(command)
         self._follow(word_of(command))
 
-    def wait(self) -> None:
+    def play_on(self) -> None:
         """Let time pass without an action, and animate what happens."""
         if beats := self._playlist.held_back:
             self.paused, self._playlist = False, Playlist(is_ahead=True, coming=beats)
@@ -272,7 +272,7 @@ class LessonShow:
         self._follow()
         if not self.is_playing:
             self.play.let_pass(_AFTER_US)
-            self.rest()
+            self.show_still()
 
     # -- the beats ------------------------------------------------------------------------------------------------
 
@@ -353,7 +353,7 @@ class LessonShow:
         if self.shows_both and playlist.coming and (other := playlist.coming[0]).cluster != self.front:
             # An author's beat for a moment belongs to both clusters. Show it in both, so that their clocks agree.
             beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]
-            if beat.kind == twin.kind == "own" and beat.sentence == twin.sentence:
+            if beat.kind == twin.kind == "custom" and beat.sentence == twin.sentence:
                 self.players[other.cluster].go(playlist.take_next().beat)
 
     def _shown_us(self) -> int:

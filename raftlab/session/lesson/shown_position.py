@@ -17,7 +17,7 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     show, number = player.show, player.beat
     beat = show.beats[number]
     # An author's beat shows its result at once, and so does the picture of a client that has its answer.
-    if beat.kind in ("own", "read.answer", "client.told") or player.at_ms >= show.result_ms(number):
+    if beat.kind in ("custom", "read.answer", "client.told") or player.at_ms >= show.result_ms(number):
         return _result_position(show, number)
     before = _result_position(show, number - 1) if number else first
     if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):

@@ -82,7 +82,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
     if any(isinstance(it, AppendRefused) and it.reason == "log" for it in timeline.events(start, beat.position + 1)):
         beat.look.check = replace(check, matches=False)
     what = tr("the empty entry") if entry.kind == "noop" else f"`{shortened(entry.text)}`"
-    own = partial(Beat, "own", start - 1, beat.at_us)
+    own = partial(Beat, "custom", start - 1, beat.at_us)
     yield own(
         look=Look(waiting_flight=flight),
         sentence=tr("{leader}'s message is on its way to {name}.", leader=event.sender, name=name),
@@ -105,7 +105,7 @@ def _commit_news(timeline: Timeline, start: int) -> Iterator[Beat]:
     if followers and (leader := followers[max(followers)].leader):
         names = listed(sorted({it.name for it in followers.values()}))
         sentence = tr("{leader} tells {names} about the commit.", leader=leader, names=names)
-        yield Beat("own", max(followers), timeline.time_of(max(followers)), sentence)
+        yield Beat("custom", max(followers), timeline.time_of(max(followers)), sentence)
 
 
 def _name_lost_election(beat: Beat, events: list[Event]) -> None:
@@ -136,7 +136,7 @@ def still_beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str
     """Return a beat that shows the cluster as it is now. A client can wait at the node `client_waits_at`."""
     words = tr_as("client", "waits") if client_waits_at else ""
     return Beat(
-        "own", lane.position, lane.now_us, sentence, reason, node=client_waits_at, look=Look(client_words=words)
+        "custom", lane.position, lane.now_us, sentence, reason, node=client_waits_at, look=Look(client_words=words)
     )
 
 

@@ -161,7 +161,7 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     later = (at for at in timeline.postings("BecameCandidate") if at > action and _term_at(timeline, at) > term)
     end = timeline.step_start(next(later, 0)) - 1  # The next term begins after this position. Without one, it is -1.
     sentence = tr("Nobody wins term {term}.", term=term)
-    has_result = any(it.term == term and it.is_about("elect.lost", "elect.split", "own") for it in seen)
+    has_result = any(it.term == term and it.is_about("elect.lost", "elect.split", "custom") for it in seen)
     has_authors_result = any(it.sentence.startswith(sentence) for it in seen)  # An author's beat has no term.
     if term in won_terms(timeline) or has_result or has_authors_result:
         return beats
@@ -178,7 +178,7 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     if not counts:
         return beats
     reason = sentences(*counts, _why_nobody_wins(timeline, term, end))
-    lost = Beat("own", end, timeline.time_of(end), sentence, reason, term=term)
+    lost = Beat("custom", end, timeline.time_of(end), sentence, reason, term=term)
     lost.wording.without_term = tr("Nobody wins this election.")
     return sorted([*beats, lost], key=lambda it: it.position)
 

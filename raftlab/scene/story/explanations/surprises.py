@@ -51,7 +51,7 @@ def _late_entries(timeline: Timeline, start: int, stop: int) -> Iterator[Beat]:
         at, nodes = max(who.values()), list_or_count(sorted(who), _NAMED_NODES)
         sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)
         reason = tr("{node}'s message was already on its way.", node=sender)
-        yield Beat("own", at, timeline.time_of(at), sentence, reason)
+        yield Beat("custom", at, timeline.time_of(at), sentence, reason)
 
 
 def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> None:

@@ -47,7 +47,7 @@ def card(cursor: Cursor, draw: Callable[[Callable[[], Scene]], Element], search_
         _why_down(selection),
         snapshot_note(scene.after),
         draw(lambda: scene),
-        picture_notes(scene.after, cursor.group, run.diagnosed.without_lines, is_own_raft=is_own_raft),
+        picture_notes(scene.after, cursor.group, run.diagnosed.missing_in_notes, is_own_raft=is_own_raft),
         data_reveal=cursor.scroll_request,
     )
 

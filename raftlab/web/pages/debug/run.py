@@ -56,7 +56,7 @@ class RunView:
         found = replace(run.diagnosis, findings=run.shown_findings)
         self.can_use_more_files = run.lacks_files or (bool(self.opened.files) and not history.voters())
         rows = dict.fromkeys(nodes if history.simulated else history.files, True)
-        rows |= dict.fromkeys(run.without_file, False)
+        rows |= dict.fromkeys(run.missing_on_time_scale, False)
         short = _short_names({*rows, *nodes, *(it.peer for it in history.signs)})
         words = found.remarks + "".join(step.text for it in found.findings[:1] for step in it.steps)
         mentioned = dict.fromkeys((*rows, *sorted(it for it in short if it in words)))
