@@ -61,7 +61,7 @@ class LessonList(Pane):
     class Resized(Message):
         """The list has a new size, so it needs new lines."""
 
-    def on_resize(self) -> None:
+    def on_resize(self, event: events.Resize) -> None:
         self.post_message(self.Resized())
 
     def count(self, hidden: list[Line]) -> int:
