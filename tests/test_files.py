@@ -33,10 +33,11 @@ def test_half_a_file_is_never_left(tmp_path: Path) -> None:
     def half() -> None:
         with whole_file(path, None) as file:
             file.write(b"half")
-            raise ZeroDivisionError
+            raise KeyboardInterrupt
 
-    with pytest.raises(ZeroDivisionError):
+    with pytest.raises(KeyboardInterrupt):
         half()
+    assert os.listdir(tmp_path) == [path.name]
     assert path.read_text() == "before"
     with whole_file(path, None) as file:
         file.write(b"whole")
@@ -258,8 +259,9 @@ def test_only_an_abandoned_temporary_folder_is_deleted(tmp_path: Path, monkeypat
 
     with files.temporary_folder("running") as running:
         abandoned = shutil.copytree(running, tmp_path / "raftlab-killed")
+        (foreign := tmp_path / "raftlab-mine").mkdir()
         with files.temporary_folder("second"):
-            assert (running.exists(), abandoned.exists()) == (True, False)
+            assert (running.exists(), abandoned.exists(), foreign.exists()) == (True, False, True)
 
 
 def test_a_long_log_with_normal_compression_is_no_bomb() -> None:

@@ -18,7 +18,7 @@ from raftlab.cli.check_reports import (
 )
 from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
 from raftlab.cli.check_text import offer_debugger, print_answer, print_limits, wrapped
-from raftlab.cli.errors import MISTAKE, TERMINATED, with_verdict
+from raftlab.cli.errors import ENDED_BY_SIGNAL, MISTAKE, with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, say
@@ -248,7 +248,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int, *, of
         print_limits(answers)
     for page in pages:
         print_history(page, shown.answer.files if shown.answer else ())
-    if shown.answer and stop_code != TERMINATED:
+    if shown.answer and stop_code not in ENDED_BY_SIGNAL:
         offer_debugger(shown.answer)
 
 

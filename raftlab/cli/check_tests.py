@@ -12,7 +12,7 @@ from tempfile import mkdtemp
 from typing import Final
 
 from raftlab.cli.check_text import wrapped
-from raftlab.cli.errors import INTERRUPTED, TERMINATED
+from raftlab.cli.errors import ENDED_BY_SIGNAL, INTERRUPTED
 from raftlab.cli.output import say, say_progress
 from raftlab.core.errors import RaftlabError
 from raftlab.files import locked
@@ -81,9 +81,9 @@ def run_command(
                 raise
             stop_code = INTERRUPTED
         except SystemExit as stop:
-            if not runs or stop.code != TERMINATED:
+            if not runs or stop.code not in ENDED_BY_SIGNAL:
                 raise
-            stop_code = TERMINATED
+            stop_code = int(stop.code)
         finally:
             # The lock keeps another `raftlab check` from choosing the same numbered folder.
             with without_signals(), locked(Path()):
@@ -102,8 +102,8 @@ def run_command(
                             scratch=scratch,
                         )
                     ) from None
-        if folder:
-            write_results(runs, folder, was_stopped=bool(stop_code))
+                if folder and runs:
+                    write_results(runs, folder, was_stopped=bool(stop_code or sys.exception()))
     if stop_code:
         say(tr("raftlab stopped after {count} of {total} runs.", count=len(runs), total=total), err=True)
     elif len(runs) < total:
@@ -137,11 +137,11 @@ def print_failure(run: Run) -> None:
 
 @contextmanager
 def _reporting_early_stop(runs: list[Run]) -> Iterator[None]:
-    """Print a message if Ctrl+C or SIGTERM ends the block while `runs` is still empty."""
+    """Print a message if Ctrl+C or another signal ends the block while `runs` is still empty."""
     try:
         yield
     except (KeyboardInterrupt, SystemExit) as stop:
-        if not runs and (isinstance(stop, KeyboardInterrupt) or stop.code == TERMINATED):
+        if not runs and (isinstance(stop, KeyboardInterrupt) or stop.code in ENDED_BY_SIGNAL):
             say(tr("raftlab stopped before the first run ended."), err=True)
         raise
 

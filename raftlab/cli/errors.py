@@ -3,6 +3,8 @@
 After a user's mistake (`RaftlabError`, or a file that can't be opened), the exit code is 2. Ctrl+C gives 130, SIGTERM
 143, SIGHUP 129 and SIGQUIT 131, without a message. A closed pipe, as in `raftlab events ... | head`, is not an error,
 except in `with_verdict`. A bug in raftlab still prints its traceback.
+
+The terminal's screens and the window handle some of these signals themselves, and then end normally.
 """
 
 from __future__ import annotations
@@ -26,7 +28,7 @@ from raftlab.signals import ENDING_SIGNALS
 MISTAKE = 2
 INTERRUPTED = 130
 PIPE_CLOSED = 141
-TERMINATED = 143
+ENDED_BY_SIGNAL = tuple(128 + it for it in ENDING_SIGNALS)
 
 _IN_ASCII = {"→": "->", "←": "<-", "…": "...", "·": "-", "●": "*", "◐": "+", "○": "o", "–": "-", "█": "#"}
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+from contextlib import suppress
 from functools import partial
 from itertools import chain
 from pathlib import Path
@@ -149,7 +150,8 @@ def _print_notes(presenter: Presenter, number: int) -> None:
         elif part.minutes:
             start = sum(it.minutes for it in presenter.parts[:number])
             title = tr("{title} (minute {start:.0f} to {end:.0f})", title=title, start=start, end=start + part.minutes)
-        say("", f"{number + 1}. {title}", *chain.from_iterable(notes))
+        with suppress(OSError):  # The lecture must go on, even if the terminal is closed.
+            say("", f"{number + 1}. {title}", *chain.from_iterable(notes))
 
 
 def find_parts(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> list[Part]:

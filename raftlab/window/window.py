@@ -30,6 +30,7 @@ NAP_S: Final = 0.025
 _DISPLAYS: Final = ("DISPLAY", "WAYLAND_DISPLAY", "SDL_VIDEODRIVER", "SDL_VIDEO_DRIVER")
 _NAMES: Final = {  # not translated
     "page down": "pagedown", "page up": "pageup", "return": "enter", "[enter]": "enter", "[.]": ".",
+    "[2]": "down", "[8]": "up", "[4]": "left", "[6]": "right", "[3]": "pagedown", "[9]": "pageup",
 }  # fmt: skip
 
 
@@ -158,6 +159,7 @@ class Window:
                 self._windowed = self._surface.get_size()
             self._full = not self._full
             self._open_display()
-        elif not name.endswith(("shift", "alt", "ctrl", "lock")):  # These keys only change the next key.
+        elif (name or event.unicode) and not name.endswith(("shift", "alt", "ctrl", "lock")):
+            # Ignore the keys that only change the next key, and those without a name, such as the volume keys.
             typed = event.unicode.casefold()
             self.presenter.press(typed if typed.isprintable() and typed.strip() else _NAMES.get(name, name))

@@ -585,3 +585,13 @@ def test_a_very_deep_folder_is_no_crash(command: str) -> None:
         assert raftlab(f"{command} class").output
     finally:
         subprocess.run(["rm", "-r", "class/eve"], check=True)
+
+
+def test_a_closed_terminal_keeps_the_results_of_the_finished_runs() -> None:
+    Path("test.sh").write_text("if [ -e ran ]; then sleep 2; kill -HUP $RAFTLAB_PID; sleep 45; fi; touch ran")
+    command = f"RAFTLAB_PID=$$ exec {sys.executable} -m raftlab check -j1 -n2 -o out --gradescope g.json -- sh test.sh"
+
+    ran = subprocess.run(command, shell=True, preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL))
+
+    assert ran.returncode == 129
+    assert Path("out/raftlab-results.json").exists()

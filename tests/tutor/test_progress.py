@@ -13,7 +13,7 @@ from raftlab.cli import main
 from raftlab.core.errors import LessonError
 from raftlab.files import state_directory
 from raftlab.tutor import Progress
-from raftlab.tutor.progress import LessonRecord, StepRecord
+from raftlab.tutor.progress import FirstTry, LessonRecord, StepRecord
 
 
 def test_what_is_kept_comes_back(tmp_path: Path) -> None:
@@ -294,3 +294,12 @@ def test_a_failed_save_gives_its_reason(error: OSError, tmp_path: Path) -> None:
     with patch("raftlab.tutor.progress.change_file", side_effect=error):
         progress.finish_lesson("lesson")
     assert progress.notice.endswith("a.json: bad disk")
+
+
+@pytest.mark.parametrize("is_right", [False, True])
+def test_a_merge_keeps_the_worse_first_try(is_right: bool) -> None:
+    record = LessonRecord(first_tries={"lock": FirstTry("1", is_right)})
+
+    record.add(LessonRecord(first_tries={"lock": FirstTry("2", not is_right)}))
+
+    assert not record.first_tries["lock"].right

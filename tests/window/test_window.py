@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from unittest.mock import patch
 
 import pygame
 import pytest
 
+from raftlab.cli.show import _print_notes, find_parts
 from raftlab.core.errors import RaftlabError
 from raftlab.scene.colours import DARK, rgb
 from raftlab.scene.drawing.frames import Frame
@@ -122,3 +124,21 @@ def test_the_shift_key_alone_does_not_close_a_prompt(window: Window) -> None:
     press(window, pygame.K_LSHIFT, mod=pygame.KMOD_LSHIFT)
 
     assert window.presenter.view().keys == prompt
+
+
+def test_the_window_stays_open_if_the_notes_cannot_be_printed() -> None:
+    with patch("raftlab.cli.show.say", side_effect=OSError) as say:
+        _print_notes(Presenter(find_parts("lecture", None, None, None, short=True)), 0)
+
+    assert say.called
+
+
+def test_keys_reach_the_presenter_under_their_plain_names(window: Window) -> None:
+    with patch.object(window.presenter, "press") as pressed:
+        press(window, pygame.K_b, "B", pygame.KMOD_CAPS)
+        press(window, pygame.K_KP2)
+        press(window, 0x40000080)  # This key raises the volume.
+        window.handle(pygame.event.Event(pygame.MOUSEBUTTONDOWN, button=pygame.BUTTON_WHEELUP))
+
+    assert [it.args[0] for it in pressed.call_args_list] == ["b", "down"]
+    assert window.handle(pygame.event.Event(pygame.WINDOWEXPOSED))

@@ -34,6 +34,6 @@ GENERAL_HINTS: Final = (
     ("F5", tr("full screen")),
     ("b", tr("black screen")),
     ("s", tr("scenes")),
-    ("esc", tr("close")),
+    ("esc", tr("hide keys")),
 )
 """The help lists these keys in every picture."""
