@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.recorded.elections import Elections
     from raftlab.core.invariants.recorded.logs import Logs
     from raftlab.core.invariants.recorded.state import State
+    from raftlab.core.log import Entry
 
 KILL_US: Final = 5_000
 """A test first disconnects a node's network and disk. The test kills the node at most this many microseconds later."""
@@ -93,15 +94,23 @@ class Disks:
 
     def _must_survive(self, state: State, restart: State) -> bool:
         """Return whether the change in `state` must survive a crash, even if the crash comes at once."""
-        if state.added:  # A committed entry must survive, and so must a vote for the winner.
-            entry = state.added[0]
-            if entry.index <= self._commits.highest and self._found.is_majority(self._logs.copies(entry, restart)):
-                return True
+        committed = [it for it in state.added if it.index <= self._commits.highest]
+        if any(self._needs_copy(state, it, restart) for it in committed):
+            return True
         leader = self._elections.leaders.get(state.term)
         if state.has_new_vote and leader is not None and leader.node == state.vote:
             return True
         # A node that forgets term 1 restarts with an empty disk. Such a node probably never saves anything.
         return state.term <= 1 and self._is_unanswered_election(state)
+
+    def _needs_copy(self, state: State, entry: Entry, restart: State) -> bool:
+        """Return whether a commit relies on the copy of an entry that a node stores in `state`."""
+        found, copies = self._found, self._logs.copies(entry, restart)
+        if state.role is LEADER:  # A majority of followers is enough, without the leader's disk (dissertation 10.2.1).
+            shows_all_copies = found.assumptions >= {Assumption.NUMBERED, Assumption.EVERY_CHANGE, Assumption.VOTERS}
+            if found.is_majority(copies - 1) or not shows_all_copies:
+                return False
+        return found.is_majority(copies)
 
     def _can_be_unsaved(self, state: State, *, shows_crash: bool) -> bool:
         """Return whether correct code can have the change in `state` only in its memory, even for a long time."""
