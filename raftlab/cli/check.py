@@ -120,9 +120,10 @@ def command(
 ) -> None:
     """Check your own Raft, and show the first broken rule.
 
-    First add a recorder to your code: see `raftlab adapter --help`. Exit code 1 means that a rule is broken or a test
-    has failed. But if no test records anything, the exit code is 2, even after a failed test. Exit code 2 can also mean
-    that raftlab can't start the tests or read a recording.
+    First add a recorder to your code: see `raftlab adapter --help`.
+
+    Exit code 1 means that a rule is broken or a test has failed. Exit code 2 means that raftlab can't do the check.
+    For example, the tests don't start, no test records anything, or raftlab can't read a recording.
     """
     if bool(files) == bool(test_command) or test_command[:1] == [""]:
         raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))

@@ -57,7 +57,7 @@ class Source:
         except READ_ERRORS as error:
             raise TraceError(_why_unreadable(error), file=self.name) from None
         if not self.head:
-            raise TraceError(tr("this file is empty. Use a log file with at least one line"), file=self.name)
+            raise TraceError(tr("this file is empty. Use a file with at least one line"), file=self.name)
 
     @property
     def is_binary(self) -> bool:

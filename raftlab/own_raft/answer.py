@@ -152,7 +152,7 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
-        rule = texts_for(event.invariant, state.term, is_leader=state.role is LEADER)
+        rule = texts_for(event.invariant, state.term, is_leader=state.role is LEADER, log=state.log)
         yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless)
 
 

@@ -37,7 +37,7 @@ class Process:
                 )
             except FileNotFoundError:
                 raise RaftlabError(
-                    tr("raftlab can't find the program `{command}`. Check the command after `--`", command=command[0])
+                    tr("there is no program `{command}`. Check the command after `--`", command=command[0])
                 ) from None
         # After `kill -9`, raftlab can't call `stop`. But this shell notices that raftlab's pipe has closed.
         script = f"read line; kill -9 -{self._process.pid}"  # not translated

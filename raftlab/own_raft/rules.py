@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.language import tr
+from raftlab.language import sentences, tr
+
+if TYPE_CHECKING:
+    from raftlab.core.log import Log
 
 
 class RuleTexts(Struct, frozen=True):
@@ -94,7 +97,7 @@ RULES: Final = {
     ),
     "Leader Creates Entries": RuleTexts(
         "5.3",
-        tr("Only a leader creates new entries."),
+        tr("Only a leader creates new entries, and it gives them its current term."),
         _DIFFERENT,
         tr("Look at the code that adds a new command to the log."),
         tr("This code must first check that the node is still the leader. Otherwise the node must refuse the command."),
@@ -186,7 +189,7 @@ RULES: Final = {
     ),
     "Quorum Commit": RuleTexts(
         "5.3",
-        tr("A leader commits an entry only when a majority has stored it."),
+        tr("A node commits an entry only when a majority has stored it."),
         _LOSS,
         _LEADER_COMMIT,
         checklist=(
@@ -268,8 +271,8 @@ RULES: Final = {
 }
 
 
-def texts_for(invariant: str, term: int, *, is_leader: bool) -> RuleTexts:
-    """Return the texts for a rule that a node breaks in this term. Some advice depends on the term or the role."""
+def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None) -> RuleTexts:
+    """Return the texts for a rule that a node breaks in this term. Some advice depends on the node's state."""
     if is_leader and invariant == "Commit Within Log":
         advice = tr(
             "raftlab counts entries from 1. Leave out `log[0]` only if it is a placeholder. Add 1 to `commit` only if "
@@ -278,6 +281,18 @@ def texts_for(invariant: str, term: int, *, is_leader: bool) -> RuleTexts:
         )
         look_at = tr("Look at the code that records the log and the commit index.")
         return replace(RULES[invariant], look_at=look_at, advice=advice)
+    if is_leader and invariant == "Leader Creates Entries":
+        return replace(RULES[invariant], advice=tr("A new entry must get the leader's current term."))
+    if not is_leader and invariant == "Quorum Commit":
+        advice = tr(
+            "A follower must not raise its commit index above the request's `leaderCommit`. If your code follows this "
+            "rule, check which value the leader sends as `leaderCommit`."
+        )
+        return replace(RULES[invariant], look_at=_FOLLOWER_COMMIT, advice=advice, checklist=())
+    if invariant == "Needless Truncation" and log is not None and 0 < log.snapshot_index == log.last_index:
+        look_at = tr("Look at the code that handles InstallSnapshot and AppendEntries.")
+        advice = tr("If the log has the snapshot's last entry with the same term, keep all entries after it.")
+        return replace(RULES[invariant], look_at=look_at, advice=sentences(advice, RULES[invariant].advice))
     if term != 0 or invariant not in ("Election Quorum", "Election Safety"):
         return RULES[invariant]
     advice = tr(

@@ -94,7 +94,7 @@ def _rows(
 
 
 def _commit_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:
-    """If a leader has committed an entry without a majority, return a bar of the nodes that have this entry."""
+    """If a node has committed an entry without a majority, return a bar of the nodes that have this entry."""
     nodes, voters = timeline.state(position).nodes, timeline.header.nodes
     leader = nodes.get(str(broken.node))
     if broken.invariant != "Quorum Commit" or leader is None or not (entry := leader.log.entry(broken.index)):

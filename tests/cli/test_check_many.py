@@ -72,7 +72,7 @@ def test_only_bad_runs_are_kept_the_shortest_first_and_older_ones_stay() -> None
     [
         ("-n 999999 -- true", "raftlab adapter"),
         ("-n 5 -- true", "after 1 of 5 runs"),
-        ("-- no-such", "can't find the program"),
+        ("-- no-such", "raftlab: there is no program"),
         ("go test -run 3A", "`--`"),
         (".", ".jsonl"),
     ],

@@ -16,6 +16,7 @@ from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, 
 
 RIVAL = f"{ELECTED}; a log=1; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c; c role=leader log=2"
 BEHIND = f"{ELECTED}; a log=1; b term=2 role=candidate vote=b"
+TWO_COMMITTED = f"{ELECTED}; a log=11; b log=11; a commit=2"
 # The rule breaks in the last line before "|". The lines after "|" complete the proof.
 BUGS = [
     ("Vote Once", DOUBLE_VOTE),
@@ -30,6 +31,11 @@ BUGS = [
     ("Leader Creates Entries", f"{ELECTED}; b log=1 | a"),
     ("Leader Creates Entries", f"{ELECTED}; b log=1 | a log=1 command=y"),
     ("Leader Creates Entries", f"{ELECTED}; c term=1 role=candidate vote=c; c log=1 | a"),
+    ("Leader Creates Entries", f"{ELECTED}; a term=2 role=candidate; a log=2"),
+    ("Leader Creates Entries", f"{SECOND}; b log=12; b log=121"),
+    ("Current Leader", f"{SECOND}; a log=11; c log=11"),
+    ("Needless Truncation", f"{TWO_COMMITTED}; b log=1 first=2 before=1 commit=1"),
+    ("Persistent State", f"{STORED}; a commit=1; a boot=1 role=follower log= commit=0"),
     ("Same Index", f"{STORED}; b log=11 | a commit=1"),
     ("Leader Append-Only", f"{STORED}; a log="),
     ("Needless Truncation", f"{STORED}; a commit=1; b commit=1; b log="),
@@ -62,6 +68,15 @@ BUGS = [
     ("Persistent State", f"{STORED}; b boot=1 log="),
 ]
 CORRECT = {
+    "the followers are a majority without the leader's disk": (
+        f"{ELECTED}; a log=1 unsaved=true; b log=1; c term=1 log=1; a commit=1;"
+        "a boot=1 role=follower log= commit=0 unsaved=false"
+    ),
+    "a follower knows that it forms a majority with the leader": f"{ELECTED}; b log=1 commit=1; a log=1",
+    "one line has an old leader's entry and the next term": (
+        f"{ELECTED}; a log=1; b term=2 role=candidate vote=b; a term=2 role=follower vote=none; c term=2 log=1"
+    ),
+    "a snapshot replaces a copy that nobody needs": f"{TWO_COMMITTED}; c term=1 log=11; c log=1 first=2 before=1",
     "a leader sends a repeated command before it writes its line": f"{STORED}; b log=11; a log=11",
     "a leader sends before it writes its line": f"{ELECTED}; b log=1; a log=1",
     "a leader sends, and crashes before it writes": f"{ELECTED}; b log=1; a boot=1 role=follower",
@@ -124,6 +139,17 @@ def test_without_numbers_later_lines_prove_a_minority(tmp_path, rule, changes):
     (tmp_path / "run.jsonl").write_text(recording(f"a n=0; {changes}"))
 
     assert check(tmp_path / "run.jsonl").first.invariant == rule
+
+
+@pytest.mark.parametrize("later", ["a", "a commit=1"])
+def test_a_follower_that_commits_on_a_minority_gets_advice_for_followers(tmp_path, later):
+    changes = f"a term=1 role=candidate vote=a; c term=1 vote=a; {STORED}; b commit=1; {later}"
+    (tmp_path / "run.jsonl").write_text(recording(changes, "abcde"))
+
+    first = check(tmp_path / "run.jsonl").first
+
+    assert first.text == "b commits entry 1, but the entry is on only 2 of 5 nodes."
+    assert "leaderCommit" in first.rule.advice
 
 
 def test_the_docs_explain_each_field():

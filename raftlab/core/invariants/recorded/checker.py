@@ -57,6 +57,7 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
                 logs.check_deleted(state, state.deleted)
             if state.has_new_snapshot:
                 commits.check_snapshot(state)
+                commits.check_after_snapshot(state)
             if state.added:
                 logs.check_added(state)
         if state.commit != old.commit:

@@ -53,6 +53,8 @@ class Commits:
             self._check_majority(state, entry)
         self._check_same_entries(state, min(commit, self.highest))
         if commit > self.highest:
+            if state.role is FOLLOWER and (entry := log.entry(commit)):
+                self._check_early_follower(state, entry)
             for entry in log.between(self.highest + 1, commit):
                 self._by_index[entry.index] = _FirstCommit(entry, state)
             self.highest = commit
@@ -117,29 +119,37 @@ class Commits:
         proofs = stores(leader, entry), Proof(leader, "commit", words)
         self._found.add("Own Term", text, *proofs, needs=(Assumption.VOTERS,), index=index, is_harmless=is_harmless)
 
-    def _check_majority(self, leader: State, entry: Entry) -> None:
-        """Check that a majority has the entry that a leader commits."""
-        found, copies = self._found, self._logs.copies(entry, leader)
-        was_committed = entry.index <= self.highest and not self._differs(leader, entry.index)
+    def _check_majority(self, state: State, entry: Entry) -> None:
+        """Check that a majority has the entry that a node commits."""
+        found, copies = self._found, self._logs.copies(entry, state)
+        was_committed = entry.index <= self.highest and not self._differs(state, entry.index)
         if was_committed or found.is_majority(copies):
             return
-        if not found.proves_minority({it.node for it in found.next_states(leader) if it.lacks(entry)}):
-            found.assumptions.discard(Assumption.MAJORITIES)
+        if not found.proves_minority({it.node for it in found.next_states(state) if it.lacks(entry)}):
+            if state.role is LEADER:
+                found.assumptions.discard(Assumption.MAJORITIES)
             return
         text = stored(
             "{node} commits entry {index}, but the entry is on only {copies} of {size} nodes.",
-            node=leader.node,
+            node=state.node,
             index=entry.index,
             copies=copies,
             size=found.size,
         )
-        stores_and_commits = leader.since(entry) is leader  # Don't quote the same line twice.
-        start = _commit_index(leader.previous) if stores_and_commits else stores(leader, entry)
+        stores_and_commits = state.since(entry) is state  # Don't quote the same line twice.
+        start = _commit_index(state.previous) if stores_and_commits else stores(state, entry)
         others = [_lacking(it, entry) for it in found.latest.values() if it.lacks(entry)]
-        followers = (it for it in found.latest.values() if it.node != leader.node)
-        storing = [stores(it, entry) for it in followers if it.log.entry(entry.index) == entry]
-        proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS]]), commits(leader, entry)
+        rest = (it for it in found.latest.values() if it.node != state.node)
+        storing = [stores(it, entry) for it in rest if it.log.entry(entry.index) == entry]
+        proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS]]), commits(state, entry)
         found.add("Quorum Commit", text, *proofs, needs=(Assumption.EVERY_CHANGE, Assumption.VOTERS), index=entry.index)
+
+    def _check_early_follower(self, state: State, entry: Entry) -> None:
+        """Check a follower that commits an entry before all other nodes. This is safe if a majority has the entry."""
+        leader = self._elections.leaders.get(state.term)
+        # If the leader's line with the entry is late, the number of copies is too low.
+        if leader and not state.restarted and not self._found.latest[leader.node].lacks(entry):
+            self._check_majority(state, entry)
 
     def _check_same_entries(self, state: State, index: int) -> None:
         """Check that a node commits the same entries up to `index` as the nodes that committed them first."""
@@ -195,6 +205,24 @@ class Commits:
         says = stored("{node} says that entry {index} is from term {term}.", node=node, index=index, term=term)
         proofs = commits(first.state, first.entry), Proof(state, "before", says)
         self._found.add("Snapshot Term", text, *proofs, index=index)
+
+    def check_after_snapshot(self, state: State) -> None:
+        """Check that a follower keeps the committed entries after a new snapshot, if the majority needs its copies."""
+        found, old, node = self._found, state.previous, state.node
+        first = self._by_index.get(min(self.highest, old.log.last_index))
+        if first is None or state.restarted or state.role is LEADER:
+            return
+        entry, index = first.entry, first.entry.index
+        if index <= state.log.last_index or old.log.term_at(index) != entry.term:
+            return
+        remaining = sum(not it.lacks(entry) for it in found.latest.values())
+        if found.is_majority(max(remaining, self._logs.copies(entry, state) - 1)):
+            return  # Perhaps the node has never confirmed the entry.
+        text = stored("{node} deletes the committed entry {index}.", node=node, index=index)
+        words = stored("{node} has a new snapshot that ends before this entry. The entry is gone.", node=node)
+        proofs = *in_order([stores(old, entry), commits(first.state, entry)]), Proof(state, "last", words)
+        needs = Assumption.NUMBERED, Assumption.ORDER, Assumption.EVERY_CHANGE, Assumption.VOTERS
+        found.add("Needless Truncation", text, *proofs, needs=needs, index=index)
 
     def check_new_leader(self, leader: State) -> None:
         """Check that a new leader has the entries that were first committed in a lower term."""

@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.invariants.recorded.findings import Assumption, Findings
 from raftlab.core.invariants.recorded.proofs import Proof, by_time, in_term, stores
-from raftlab.core.model import LEADER
+from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -22,6 +22,14 @@ if TYPE_CHECKING:
 
 LONGEST_COMMAND: Final = 60
 """Recorders shorten each command to this number of characters."""
+_ALL_VOTES: Final = (
+    Assumption.NUMBERED,
+    Assumption.ORDER,
+    Assumption.EVERY_CHANGE,
+    Assumption.VOTERS,
+    Assumption.VOTES,
+)
+"""With these assumptions, a term has no leader if no node gets the votes of a majority."""
 
 
 class _FirstCopy(Struct, gc=False):
@@ -142,7 +150,36 @@ class Logs:
                 )
                 proofs = _stores_command(first.state, first.entry), _stores_command(state, entry)
                 self._found.add("Log Matching", text, *proofs, index=entry.index)
+            if entry.term < state.term == state.previous.term and not state.restarted:
+                self._check_older_entry(state, entry, first.state)
             term_before = entry.term
+
+    def _check_older_entry(self, state: State, entry: Entry, creator: State) -> None:
+        """Check a new entry from an older term. The leader of the node's term must have had it since its election."""
+        node, index, term = state.node, entry.index, state.term
+        leader = self._elections.leaders.get(term)
+        if leader is None or not leader.lacks(entry) or self._copies[index, entry.term][node] is not state:
+            return
+        before, now = in_term(state.previous), stores(state, entry)
+        if creator is state and state.stays_leader:
+            text = stored(
+                "{node} leads term {term}, but gives its new entry {index} an older term.",
+                node=node,
+                term=term,
+                index=index,
+            )
+            self._found.add("Leader Creates Entries", text, before, now, needs=(Assumption.EVERY_CHANGE,), index=index)
+        elif creator.term < term and leader.node != node:
+            text = stored(
+                "In term {term}, {node} stores an entry that leader {leader} doesn't have.",
+                term=term, node=node, leader=leader.node,
+            )  # fmt: skip
+            lacks = stored(
+                "{node} leads term {term}, and doesn't have entry {index} from term {entry_term}.",
+                node=leader.node, term=term, index=index, entry_term=entry.term,
+            )  # fmt: skip
+            proofs = *by_time([before, Proof(leader, "role", lacks)]), now
+            self._found.add("Current Leader", text, *proofs, index=index)
 
     def _report_different_starts(self, first: _FirstCopy, state: State, entry: Entry) -> None:
         """Report an entry that follows one entry in its first copy, and a different entry in `state`."""
@@ -183,6 +220,11 @@ class Logs:
         winner = self._elections.winner(term)
         if term != state.term or winner == node:
             return
+        creates = stored("{node} creates entry {index}, but it is not the leader.", node=node, index=index)
+        if winner is None and term not in self._elections.leaders and state.role is old.role is CANDIDATE:
+            self._found.add(
+                "Leader Creates Entries", creates, in_term(old), stores(state, entry), needs=_ALL_VOTES, index=index
+            )
         # The leader may have sent the entry just before it wrote its line. But then its next line has the entry.
         later = next((it for it in self._found.next_states(state) if it.node == winner), None)
         if later is None or later.term > term or later.restarted:
@@ -200,8 +242,7 @@ class Logs:
         )
         proof, needs = Proof(state, "log", text), (Assumption.EVERY_CHANGE, Assumption.VOTERS)
         if original.entry.index == index:
-            text = stored("{node} creates entry {index}, but it is not the leader.", node=node, index=index)
-            self._found.add("Leader Creates Entries", text, in_term(old), proof, needs=needs, index=index)
+            self._found.add("Leader Creates Entries", creates, in_term(old), proof, needs=needs, index=index)
         elif entry.text and original.state.node == winner:
             text = stored(
                 "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
