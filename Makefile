@@ -16,8 +16,9 @@ unexport PYTHONDONTWRITEBYTECODE
 # only one process imports a group's tests and fills their caches. A folder leaves out the groups that are inside it.
 # Tests often wait, so 6 jobs fit on 2 cores.
 JOBS ?= 6
-GROUPS := tests $(addprefix tests/,tui web/test_in_chromium.py session diagnose lab cli importers explore web \
-  session/test_room.py scene tutor core sim engine)
+GROUPS := tests $(addprefix tests/,tui web/test_in_chromium.py session diagnose importers cli explore web \
+  session/test_room.py lab session/test_live_lecture.py scene tui/test_terminal.py tutor core tui/test_debug_screen.py \
+  tui/test_lessons.py sim engine)
 
 .PHONY: run test types $(GROUPS) site soak bench format clean
 .DEFAULT_GOAL := run
