@@ -19,7 +19,7 @@ from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine
-from raftlab.tui.lesson_keys import LESSON_KEYS, comes_too_late, first_keys, is_crowded, is_possible, label_of
+from raftlab.tui.lesson_keys import LESSON_KEYS, first_keys, is_crowded, is_possible, label_of, why_refused
 from raftlab.tui.lesson_pictures import LessonPictures
 from raftlab.tui.lesson_text import LessonText
 from raftlab.tui.modal import is_open
@@ -280,8 +280,8 @@ class LearnScreen(Acting):
         if name is not None and self.is_active:
             event.stop()
             self.action_board(name)
-        elif self.is_active and comes_too_late(self, event.character):
-            self.refused(tr("The simulation has stopped. If you want to try something else, press `t`."))
+        elif self.is_active and (reason := why_refused(self, event.character)):
+            self.refused(reason)
 
     def action_board(self, name: str) -> None:
         """Pass the key `name` to the lesson's board. If the board needs more input, ask the learner first."""

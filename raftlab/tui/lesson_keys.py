@@ -95,10 +95,16 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
     return True
 
 
-def comes_too_late(screen: LearnScreen, key: str | None) -> bool:
-    """Return whether the learner wants to change the cluster of a task, although the try has ended."""
-    has_ended = screen.play.step.is_task and screen.play.verdict is not None and not screen.controls.allowed
-    return has_ended and screen.controls.can_reset and any(it.key == key for it in CLUSTER_KEYS.values())
+def why_refused(screen: LearnScreen, key: str | None) -> str:
+    """Return why a key can't change the cluster of a task now, or ""."""
+    name = next((name for name, it in CLUSTER_KEYS.items() if it.key == key), None)
+    if name is None or not screen.play.step.is_task:
+        return ""
+    if screen.play.verdict is not None:
+        return tr("The simulation has stopped. If you want to try something else, press `t`.")
+    if screen.controls.on_board or is_possible(screen, "open_menu" if CLUSTER_KEYS[name].menu else "ask_for", (name,)):
+        return ""
+    return tr("This task doesn't use `{key}`.", key=key)
 
 
 def label_of(screen: LearnScreen, action: str) -> str | None:

@@ -1470,3 +1470,13 @@ def test_no_later_message_takes_the_place_of_one_that_has_arrived() -> None:
     lesson.finish()
 
     assert not lesson.players[0].show.waiting
+
+
+def test_a_table_says_if_it_is_ahead_of_the_picture() -> None:
+    show = at("partition-recovery", 4)
+    assert "moment later" not in str(show.tables())
+
+    show.do(Restart("n5"))
+    show.finish()
+
+    assert "moment later" in str(show.tables())

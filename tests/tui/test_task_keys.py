@@ -6,6 +6,7 @@ from raftlab.core.commands import Crash, Propose
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.learn import LearnScreen
+from raftlab.tui.lesson_keys import why_refused
 from raftlab.tui.prose import prose
 from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import given, showing, watching, words_in, words_on
@@ -140,3 +141,14 @@ async def test_after_the_end_of_a_try_a_key_says_how_to_act_again() -> None:
         await pilot.press("c", "2", "n", "r")
 
         assert "The simulation has stopped." in words_in(app, "#text")
+
+
+async def test_a_key_that_the_task_does_not_allow_gets_an_answer() -> None:
+    async with showing(lambda: screen_at("partition-recovery", 4)) as (app, pilot):
+        await pilot.press("e")
+
+        assert "This task doesn't use" in words_in(app, "#text")
+
+
+def test_an_allowed_key_is_not_refused() -> None:
+    assert not any(why_refused(screen_at("single-server-changes", 3), key) for key in "/mp")

@@ -51,6 +51,8 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
             earlier_effects, last_effect = found.groups()
             text = ("…" if earlier_effects else "") + last_effect + ("" if is_committed else "?")
+        if " @" in cell.command and not text.endswith("?"):
+            text += "…"  # Otherwise the key would seem to have no lease.
         return replace(cell, text=cut(text, _LONGEST_LABEL))
 
     return _with_labels(act, labelled)

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.documents.commands import word_of
+from raftlab.language import tr
 from raftlab.scene.sheet import Box
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
@@ -107,14 +108,23 @@ class LessonShow:
         """Return the rows of the step's tables for one cluster. The rows show the same state as the picture."""
         if not self.play.step.tables or self._tables.are_hidden:
             return ()
-        return self._tables.rows(cluster, *self._moment_of_tables(cluster), headings=headings)
+        rows = self._tables.rows(cluster, *self._moment_of_tables(cluster), headings=headings)
+        if self.learners_turn and "values" in self._tables.kinds:
+            pictured = self._tables.rows(cluster, *self._moment_of_picture(cluster), headings=headings)
+            if rows != pictured:
+                return (*rows, (Box(tr("The table is a moment later than the picture."), "muted"),))
+        return rows
 
     def _moment_of_tables(self, cluster: int) -> tuple[Timeline, int]:
         """Return the run and the position that a cluster's tables show: the picture's moment, or else the present."""
+        if self._tables_follow_picture(has_timers="timers" in self._tables.kinds):
+            return self._moment_of_picture(cluster)
+        lane = self.play.session.lanes[cluster]
+        return lane.timeline, lane.position
+
+    def _moment_of_picture(self, cluster: int) -> tuple[Timeline, int]:
         lane, player = self.play.session.lanes[cluster], self.players[cluster]
         has_timers = "timers" in self._tables.kinds
-        if not self._tables_follow_picture(has_timers=has_timers):
-            return lane.timeline, lane.position
         position = position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
         return player.show.timeline, position if self._playlist.is_ahead else min(position, lane.position)
 
