@@ -264,6 +264,6 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
         print_answer(shown.answer, with_facts=shown.failed or is_only_recording, offers_page=offers_page)
     files = shown.answer.files if shown.answer else ()
     if files and shown.went_wrong and not shown.first:
-        say(tr("To see it: {command}", command=shlex.join(["raftlab", "debug", *files])))
+        say(tr("To step through the run: {command}", command=shlex.join(["raftlab", "debug", *files])))
     if shown.stem and os.path.isfile(page := shown.stem + PORCUPINE):
         say(tr("To see what the test did: {command}", command=shlex.join(["raftlab", "check", *files, page])))

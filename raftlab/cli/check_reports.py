@@ -122,7 +122,8 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
             *(("p", f"• {it}") for it in rule.checklist),
         ]
     if run.answer:
-        parts += [("p", it) for it in (run.answer.facts if run.failed else "", *run.answer.notes)]
+        facts = (run.answer.advice, run.answer.facts) if run.failed else ()
+        parts += [("p", it) for it in (*facts, *run.answer.notes)]
     if run.result == "timeout":
         parts.append(("p", tr("The test didn't end in time, so raftlab stopped it.")))
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]

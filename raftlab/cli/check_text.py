@@ -51,7 +51,8 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True) -> 
             for number, line in enumerate(wrapped(item, 4)):
                 say(("    " if number else "  - ") + line)
         say()
-    for note in filter(None, (answer.facts if with_facts else "", *answer.notes)):
+    facts = (answer.advice, answer.facts) if with_facts else ()
+    for note in filter(None, (*facts, *answer.notes)):
         _paragraph(note)
         say()
     if with_facts and not first:

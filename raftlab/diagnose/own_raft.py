@@ -64,7 +64,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}
     summary = facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
-    return Diagnosis(True, sentences(tr("raftlab finds no broken rule in this recording."), summary))
+    return Diagnosis(True, sentences(tr("raftlab finds no broken rule in this recording."), *summary))
 
 
 def _sentence(text: str) -> str:

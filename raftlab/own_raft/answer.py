@@ -60,6 +60,7 @@ class Answer(Struct, frozen=True):
     notes: tuple[str, ...]
     clusters: int = 1
     facts: str = ""
+    advice: str = ""  # This says what to check if the test has failed, although no rule is broken.
     has_hint: bool = False
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
@@ -96,7 +97,8 @@ def check(*paths: Path | str) -> Answer:
     unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
     hints = list(election_hints(recording))
     states, start_us = recording.states, recording.states[0].at_us
-    summary = "" if broken else facts(trace.events, {it.node: it.log for it in states}, recording.has_clock)
+    logs = {it.node: it.log for it in states}
+    advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
     if recording.clusters > 1 and not broken:
         scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.")
         summary = sentences(scope, summary)
@@ -110,6 +112,7 @@ def check(*paths: Path | str) -> Answer:
         notes=tuple(notes_on(recording, trace, unrest, hints)),
         clusters=recording.clusters,
         facts=summary,
+        advice=advice,
         has_hint=bool(unrest or hints),
         is_undecided=false_assumption(recording) is Assumption.MAJORITIES,
         start_us=start_us if has_date(start_us) else None,

@@ -21,11 +21,11 @@ _IN_A_ROW: Final = 8
 """With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
 
 
-def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> str:
-    """Return sentences about the leaders, the commits and each node's last log. Return "" if there is no leader."""
+def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> tuple[str, str]:
+    """Return a hint or "", and sentences about the leaders, commits and last logs. Without a leader, both are ""."""
     wins = [it for it in events if type(it) is e.BecameLeader]
     if not wins:
-        return ""
+        return "", ""
     commit = max((it.index for it in events if isinstance(it, _COMMITS)), default=0)
     ends = (
         tr("entry {index} on {node}", index=logs[it].last_index, node=it)
@@ -33,7 +33,7 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
         else tr("no entry on {node}", node=it)
         for it in sorted(logs)
     )
-    return sentences(
+    numbers = sentences(
         tr_count(
             "raftlab sees {count} election with a winner. The winner is {node}, in term {term}.",
             "raftlab sees {count} elections with a winner. The last winner is {node}, in term {term}.",
@@ -44,8 +44,9 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
         _last_terms(events, max(it.term for it in wins) + 1, len(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
         tr("The logs end with these entries: {entries}.", entries=listed(ends)),
-        _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1]),
     )
+    hint = _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
+    return hint, numbers
 
 
 def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
@@ -63,10 +64,11 @@ def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win
 
 
 def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
-    """Return a hint if the last leader stores entries, and a node in its term gets none of them."""
+    """Return a hint if the last leader stores entries, and a running node in its term gets none of them."""
     commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
     terms = {it.node: it.term for it in events if type(it) is e.TermAdvanced}
-    ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term}
+    is_down = {it.node: type(it) is e.NodeCrashed for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
+    ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term and not is_down.get(name)}
     behind = sorted(name for name, term in ends.items() if term is not UNKNOWN and term < win.term)
     log = logs[str(win.node)]
     has_committed = log.term_at(commit) == win.term
@@ -79,12 +81,11 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
         return ""
     return tr_count(
         "{leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
-        " has no entry from this term. Perhaps {node} has crashed or is cut off, or the test has ended "
-        "too early. Otherwise check how the leader lowers `nextIndex` and tries again after a follower "
-        "refuses entries.",
+        " has no entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower "
+        "refuses entries. But perhaps the leader just can't reach {node}, or the test has ended too early.",
         "{leader} stores an entry from term {term}. {node} also reach this term. But at the end, they have no entry "
-        "from this term. Perhaps they have crashed or are cut off, or the test has ended too early. Otherwise check "
-        "how the leader lowers `nextIndex` and tries again after a follower refuses entries.",
+        "from this term. Check how the leader lowers `nextIndex` and tries again after a follower refuses entries. "
+        "But perhaps the leader just can't reach them, or the test has ended too early.",
         len(behind),
         leader=win.node,
         node=listed(behind),

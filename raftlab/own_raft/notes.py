@@ -29,7 +29,7 @@ _UNCHECKED: Final = {
         "Perhaps the recording doesn't show every change, so raftlab can't check the rules about majorities. This "
         "happens if a timer writes the lines, or if the recording begins after a commit. It also happens if the start "
         "of an election has no line. Start the recorder when the node starts, and record each change before the node "
-        "sends a message."
+        "sends a message. If you already do this, check that a node refuses a RequestVote from a lower term."
     ),
     Assumption.VOTERS: tr(
         "The recording doesn't show which nodes are voters. So raftlab can't check the rules about "
@@ -226,13 +226,25 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
         yield (
             state,
             tr(
-                "{node} has a vote for {vote} in term {old_term}, and also in term {term}. But the recording doesn't "
-                "show {vote} as a candidate in term {term}. Check that a node resets its vote when it sees a higher "
-                "term.",
+                "{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}. But the recording "
+                "doesn't show {vote} as a candidate in term {term}. Check that a node resets its vote when it sees a "
+                "higher term.",
                 node=state.node,
                 term=state.term,
                 vote=state.vote,
                 old_term=state.previous.term,
+            ),
+        )
+    for state in recording.late_votes[:1]:
+        yield (
+            state,
+            tr(
+                "{node} votes for {vote} in term {term}, but the recording doesn't show {vote} as a candidate in this "
+                "term. Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower "
+                "terms.",
+                node=state.node,
+                term=state.term,
+                vote=state.vote,
             ),
         )
     broken = {it.invariant for it in recording.violations}

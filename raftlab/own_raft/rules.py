@@ -82,7 +82,7 @@ RULES: Final = {
         _COUNTING,
         tr(
             "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
-            "changed since the request. Count each voter only once."
+            "changed since the request. Count each voter only once. Reset the count at the start of each election."
         ),
     ),
     "Election Safety": RuleTexts(
@@ -289,9 +289,13 @@ def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None) ->
             "rule, check which value the leader sends as `leaderCommit`."
         )
         return replace(RULES[invariant], look_at=_FOLLOWER_COMMIT, advice=advice, checklist=())
-    if invariant == "Needless Truncation" and log is not None and 0 < log.snapshot_index == log.last_index:
+    is_all_snapshot = log is not None and 0 < log.snapshot_index == log.last_index
+    if invariant in ("Needless Truncation", "Commit Is Final") and is_all_snapshot:
         look_at = tr("Look at the code that handles InstallSnapshot and AppendEntries.")
-        advice = tr("If the log has the snapshot's last entry with the same term, keep all entries after it.")
+        advice = tr(
+            "If a snapshot ends at or before the node's commit index, ignore this snapshot. "
+            "If the log has the snapshot's last entry with the same term, keep all entries after it."
+        )
         return replace(RULES[invariant], look_at=look_at, advice=sentences(advice, RULES[invariant].advice))
     if term != 0 or invariant not in ("Election Quorum", "Election Safety"):
         return RULES[invariant]

@@ -310,7 +310,7 @@ def test_a_step_has_the_role_of_its_line(path):
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",
-            "b has a vote for a in term 1, and also in term 2.",
+            "b votes for a in term 1, and keeps this vote in term 2.",
         ),
         ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
@@ -396,7 +396,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
         (f"{ELECTED}; c term=3 role=candidate vote=c", ["the start of an election", "Start the recorder"], "Look at"),
         (f"{ELECTED}; c term=1 vote=a unsaved=true", ["marks this state of c as not saved"], "AppendEntries|yet"),
         (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", ["Without its unsaved copy"], "counts"),
-        (f"{ELECTED}; b log=1; a", ["the next line of a doesn't have this entry"], "has sent"),
+        (f"{ELECTED}; b log=1; a", ["when a next records its state, its log doesn't have"], "has sent"),
     ],
 )
 def test_the_answer_says_only_what_the_recording_shows(path, changes, parts, wrong):
@@ -742,6 +742,8 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can have a lower", "placeholder"),
         (f"{STORED}; a commit=1; b term=2 role=candidate vote=b", "no winner", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1", "b and c also reach", "leaderCommit"),
+        (f"{ELECTED}; a log=111; c term=1; b down=true", "c also reaches", "b and c also"),
+        (f"{ELECTED}; a log=11; b log=11; b commit=2; b log=1 first=2", "ignore this snapshot", "answers Append"),
         (f"{STORED}; b log=11; a commit=1", "answers AppendEntries", "creates entry"),
         (f"{SECOND}; a log=11; b log=12; b role=follower log=11", "b itself was the leader", "doesn't have"),
     ],
@@ -750,6 +752,33 @@ def test_the_explanation_fits_the_mistake(path, changes, right, wrong):
     for text in (said(path, changes), " ".join(run("diagnose", path).stdout.split())):
         assert right in text
         assert wrong not in text
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "is_proven"),
+    [
+        ("a term=2 role=follower vote=b", "b", True),
+        ("a term=2 role=follower vote=none", "a term=3", True),
+        ("b", "a log=11", True),
+        ("b", "a term=2 role=follower vote=none", True),
+        ("b", "a term=3 role=follower vote=none", False),
+        ("b", "a boot=1 role=follower", False),
+        ("b", "b", False),
+        ("b n=0", "a log=11", False),
+    ],
+)
+def test_a_vote_for_a_node_that_is_certainly_no_candidate_is_not_a_missing_line(path, before, after, is_proven):
+    start = f"{ELECTED}; a log=1; a commit=1; b term=2 role=candidate vote=b"
+
+    text = said(path, f"{start}; {before}; c term=2 vote=a; {after}")
+
+    assert ("Quorum Commit" in text) == ("c votes for a in term 2" in text) == is_proven
+
+
+def test_the_hint_for_a_failed_test_is_the_first_paragraph(path):
+    said(path, f"{ELECTED}; a log=111")
+
+    assert "early.\n\nraftlab sees" in run("check", path).stdout
 
 
 def test_a_test_command_needs_two_dashes():

@@ -41,6 +41,7 @@ BUGS = [
     ("Needless Truncation", f"{STORED}; a commit=1; b commit=1; b log="),
     ("Current Leader", f"{RIVAL}; b log=2; b log=1"),
     ("Commit Is Final", f"{STORED}; b commit=1; b term=2 vote=none log=2"),
+    ("Commit Is Final", f"{TWO_COMMITTED}; c term=1 log=11; b commit=2; b first=3 before=1; b log=1 first=2"),
     ("Log Matching", f"{RIVAL}; c log=22; a term=2 role=follower vote=none log=12"),
     ("Log Matching", f"{STORED}; c term=1 log=1 command=y"),
     ("Leader Completeness", "a term=1 role=leader log=1; b term=1 log=1; a commit=1; c term=2 role=leader"),

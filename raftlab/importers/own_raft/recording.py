@@ -37,6 +37,7 @@ class Recording(Struct):
     violations: list[Violation]
     assumptions: set[Assumption]
     forgiven: list[State]
+    late_votes: list[State]
     files: list[FileReport]
     texts: dict[str, list[bytes]]  # the raw lines of each file
     has_clock: bool

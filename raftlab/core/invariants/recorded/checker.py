@@ -23,6 +23,7 @@ class Verdict(NamedTuple):
     violations: list[Violation]  # the first violation of each rule, in the order of the states
     assumptions: set[Assumption]  # the assumptions that no state contradicts
     forgiven: list[State]  # the restarts that lose a change, which is allowed only because the crash came so soon
+    late_votes: list[State]  # the votes that seem to answer a request from an older term
 
 
 def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdict:
@@ -58,9 +59,10 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
             if state.has_new_snapshot:
                 commits.check_snapshot(state)
                 commits.check_after_snapshot(state)
+                logs.check_older_snapshot(state)
             if state.added:
                 logs.check_added(state)
         if state.commit != old.commit:
             commits.check_commit_index(state)
             disks.check_commit(state)
-    return Verdict(found.proven(), found.assumptions, disks.forgiven)
+    return Verdict(found.proven(), found.assumptions, disks.forgiven, elections.late_votes)

@@ -33,8 +33,10 @@ class Elections:
         self.votes: dict[tuple[int, str], State] = {}  # the first vote for each (term, voter)
         # The votes for each (term, candidate), by voter. They come from all lines, so a check also sees later votes.
         self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)
+        self.late_votes: list[State] = []  # These votes seem to answer a request from an older term.
         self._found = found
         self._candidates = {(it.term, it.node) for it in states if it.role is CANDIDATE or it.vote == it.node}
+        self._followers = {(it.term, it.node) for it in states if it.role is FOLLOWER}
         for state in states:  # A process can still answer while the test is killing it, so include its votes.
             if state.vote is not None and state.has_new_vote:
                 self.voters[state.term, state.vote].setdefault(state.node, state)
@@ -63,7 +65,9 @@ class Elections:
     def _check_vote(self, state: State) -> None:
         node, term, vote = state.node, state.term, str(state.vote)
         leader = self.leaders.get(term)
-        if self._lacks_line_of_candidate(state, vote):
+        if self._answers_old_request(state, vote):
+            self.late_votes.append(state)
+        elif self._lacks_line_of_candidate(state, vote):
             self._found.assumptions.discard(Assumption.EVERY_CHANGE)
         if _stores_leader_as_vote(state, leader):
             self._found.assumptions.discard(Assumption.ONLY_VOTES)
@@ -77,6 +81,20 @@ class Elections:
             self._check_up_to_date(state, vote, needs)
         elif state.role is CANDIDATE and first is state and not state.added:
             self._check_new_term(state)
+
+    def _answers_old_request(self, state: State, vote: str) -> bool:
+        """Return whether a node votes for an earlier candidate that certainly hasn't started this term's election.
+
+        The numbers of the lines are not enough. The recorder also numbers its lines if the code calls it too rarely.
+        """
+        found, term = self._found, state.term
+        if vote == state.previous.vote or (term, vote) in self._candidates or state.restarted:
+            return False
+        if not found.assumptions >= {Assumption.NUMBERED, Assumption.ORDER, Assumption.EVERY_CHANGE}:
+            return False
+        later = (it for it in found.next_states(state) if it.node == vote and not it.restarted)
+        is_no_candidate = (term, vote) in self._followers or any(it.term < term for it in later)
+        return is_no_candidate and any(node == vote and older < term for older, node in self._candidates)
 
     def _lacks_line_of_candidate(self, state: State, vote: str) -> bool:
         """Return whether a new vote shows that the start of an election has no line."""

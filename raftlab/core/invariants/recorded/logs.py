@@ -88,10 +88,21 @@ class Logs:
             self._found.add("Leader Append-Only", text, _has(old, entry), _deletes(state, entry), index=index)
         elif is_really_gone and self.leader_has(state.term, entry):
             self._report_deleted_leader_entry(state, entry)
+        self._check_not_committed(index, _deletes(state, entry))
+
+    def check_older_snapshot(self, state: State) -> None:
+        """Check that a running node still has the committed entries of its previous snapshot."""
+        index = state.log.last_index + 1
+        if index <= state.previous.log.snapshot_index and not state.restarted:
+            text = stored("{node} no longer has this entry.", node=state.node)
+            self._check_not_committed(index, Proof(state, "last", text))
+
+    def _check_not_committed(self, index: int, deletion: Proof) -> None:
+        old, node = deletion.state.previous, deletion.state.node
         if index <= old.commit:
             text = stored("{node} deletes the committed entry {index}.", node=node, index=index)
             committed = stored("{node} has committed entry {index}.", node=node, index=index)
-            proofs = Proof(old.since_commit(index), "commit", committed), _deletes(state, entry)
+            proofs = Proof(old.since_commit(index), "commit", committed), deletion
             self._found.add("Commit Is Final", text, *proofs, index=index)
 
     def _report_deleted_leader_entry(self, state: State, entry: Entry) -> None:
@@ -233,8 +244,8 @@ class Logs:
         if not later.lacks(entry) and (copy is None or not commands_differ(copy.text, entry.text)):
             return
         text = stored(
-            "{node} stores entry {index} from term {term}. {winner} wins this term, but the next line of {winner} "
-            "doesn't have this entry.",
+            "{node} stores entry {index} from term {term}. Only {winner}, the winner of this term, can create such an "
+            "entry. But when {winner} next records its state, its log doesn't have this entry at index {index}.",
             winner=winner,
             node=node,
             index=index,
