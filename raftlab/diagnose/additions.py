@@ -55,8 +55,12 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     shown_us = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
     new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in shown_us)]
     # The first change is more important than the finding's own steps. A repeated error is the least important step.
-    kept = sorted([*new[:1], *finding.steps, *new[1:]], key=lambda it: it.event in known.repeats)[:MOST_STEPS]
-    return finding.with_steps(it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1]))
+    first_change, other_changes = new[:1], new[1:]
+    ranked = [*first_change, *finding.steps, *other_changes]
+    ranked.sort(key=lambda it: it.event in known.repeats)  # The other steps keep their order.
+    return finding.with_steps(
+        it for it in ranked[:MOST_STEPS] if it.event == finding.main or not _repeats_start(it, changes, first_change)
+    )
 
 
 def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, last: Case) -> list[Change]:

@@ -147,8 +147,8 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     endangers_data = known.ending.is_split or known.lacks_old_data() or known.lacks_old_majority(findings)
     can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
     ending = sentences(state, other_trouble(known, findings))
-    is_verdict = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
-    ending = sentences(writes, ending) if is_verdict else sentences(ending, writes)
+    writes_come_first = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
+    ending = sentences(writes, ending) if writes_come_first else sentences(ending, writes)
     seems_over = is_over(known) and not (endangers_data or may_be_planned(findings))
     urls = ClientUrls(known.timeline.header.client_urls, known.members(), known.nodes_to_ask(main), findings)
     return Diagnosis(

@@ -1,4 +1,4 @@
-"""Read and write the user's files safely. Always write a file with `whole_file`."""
+"""Read and write the user's files safely. `whole_file` writes a file completely or not at all."""
 
 from __future__ import annotations
 

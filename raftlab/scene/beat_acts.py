@@ -50,8 +50,8 @@ class BeatActs:
     ) -> None:
         self._timeline, self._beats, self._hidden, self._cuts = story.timeline, story.beats, hidden, cuts
         # A story that shows only a later part of a run doesn't explain the order from an old partition.
-        rows_return = story.start > 0 or (len(story.beats) == 1 and not is_lecture)
-        stage = Stage(story.timeline, story.commits, is_steady=is_lecture, rows_return=rows_return)
+        restores_row_order = story.start > 0 or (len(story.beats) == 1 and not is_lecture)
+        stage = Stage(story.timeline, story.commits, is_steady=is_lecture, restores_row_order=restores_row_order)
         self.director = Director(stage)
         self._lecture = LectureActs(story, shows_groups=not hidden) if is_lecture else None
         self._order: ActOrder | None = None  # Only a simulation records every state, which `ActOrder` needs.

@@ -41,7 +41,7 @@ class Stage:
     """Keeps what all pictures of one run share: the order of the rows, the number of columns, and the commits.
 
     With `is_steady`, the logs move sideways only if the picture can't show the important entry otherwise.
-    With `rows_return`, the rows return to their normal order when the last partition is repaired.
+    With `restores_row_order`, the rows return to their normal order when the last partition is repaired.
     """
 
     def __init__(
@@ -51,7 +51,7 @@ class Stage:
         order: Sequence[str] = (),
         *,
         is_steady: bool = False,
-        rows_return: bool = False,
+        restores_row_order: bool = False,
     ) -> None:
         self.timeline = timeline
         self._is_steady = is_steady
@@ -59,9 +59,9 @@ class Stage:
         # People compare the picture with the lines that their Raft wrote. So each node shows its own commit index.
         self.is_own_raft = timeline.header.is_own_raft
         self._end = timeline.state(len(timeline) - 1)
-        partitions = partitions_in(timeline, forgets_repaired=rows_return)
+        partitions = partitions_in(timeline, forgets_repaired=restores_row_order)
         self.order = order or side_by_side(list(self._end.nodes), list(partitions.values()))
-        self._rows_return_after = max(partitions, default=0) if rows_return else inf
+        self._restores_row_order_after = max(partitions, default=0) if restores_row_order else inf
         self._commands = Commands(timeline)
         self._rows: dict[tuple[int, tuple[int, ...]], tuple[Row, ...]] = {}
         self.longest = self._longest_command()
@@ -122,7 +122,7 @@ class Stage:
         leader_term = max(led_term, self._last_won_term(position))
         election_term = _highest_term(it for it in nodes if it.role is CANDIDATE and it.status is UP)
         names = order_in(cluster, self.order)
-        if position > self._rows_return_after and len(sides(cluster)) == 1:
+        if position > self._restores_row_order_after and len(sides(cluster)) == 1:
             names = [name for name in self._end.nodes if name in names]
         rows = []
         for node in (cluster.nodes[name] for name in names):

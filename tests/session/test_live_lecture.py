@@ -901,7 +901,7 @@ def test_a_committed_entry_without_an_answer_counts_as_an_uncollected_ticket(key
     assert labels == [f"{name} (no answer)" for name in uncollected]
 
 
-def test_after_a_repair_the_rows_return_to_their_places() -> None:
+def test_after_a_repair_the_restores_row_order_to_their_places() -> None:
     it = at_first("crash-any-node", "custom")
     orders = []
     for keys in ("3/n", "x", "2c", "4/"):

@@ -24,13 +24,13 @@ class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defa
     """The base of all events.
 
     Each subclass can set four class variables. `weight` is the importance, from NOISE to ALARM. `section` is the
-    section in the paper. `follows` names a rule that explains this kind of event in general. If `node` can be None,
+    section in the paper. `default_rule` names the rule that explains this kind of event. If `node` can be None,
     set `needs_node` to False. Otherwise raftlab refuses a trace file with such an event.
     """
 
     weight: ClassVar[int] = DETAIL
     section: ClassVar[str] = ""
-    follows: ClassVar[str] = ""
+    default_rule: ClassVar[str] = ""
     needs_node: ClassVar[bool] = True
 
     at_us: int
@@ -52,7 +52,7 @@ class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defa
 
     def rule_id(self) -> str:
         """Return the name of the rule that caused this event, or "" if no rule is known."""
-        return self.rule or self.follows
+        return self.rule or self.default_rule
 
 
 def name_of(event: Event) -> str:

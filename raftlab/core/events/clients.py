@@ -306,7 +306,7 @@ class WatchNotified(Event, frozen=True, gc=False):
     """A node tells a client that a watched key has changed. If `value` is None, the key was deleted."""
 
     section = "etcd"
-    follows = "notify_watches"
+    default_rule = "notify_watches"
 
     watch: str
     client: str

@@ -17,7 +17,7 @@ class FsyncStarted(Event, frozen=True, gc=False):
     """
 
     weight = NOISE
-    follows = "persist"
+    default_rule = "persist"
 
     due_us: int
     up_to: int
@@ -36,7 +36,7 @@ class FsyncDone(Event, frozen=True, gc=False):
     """An fsync ends. All data that the node wrote before the fsync began is on disk now."""
 
     weight = NOISE
-    follows = "persist"
+    default_rule = "persist"
 
     up_to: int
     term: int = UNKNOWN
@@ -69,7 +69,7 @@ class MessageHeld(Event, frozen=True, gc=False):
     """
 
     weight = NOISE
-    follows = "persist"
+    default_rule = "persist"
 
     to: str
     message: AnyMessage
@@ -84,7 +84,7 @@ class HeldReleased(Event, frozen=True, gc=False):
     """A node sends the messages that waited for the finished fsync. Other messages wait for the next fsync."""
 
     weight = NOISE
-    follows = "persist"
+    default_rule = "persist"
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

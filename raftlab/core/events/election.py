@@ -50,7 +50,7 @@ class BecamePreCandidate(Event, frozen=True, gc=False):
 
     weight = STEP
     section = "dissertation 9.6"
-    follows = "ask_first"
+    default_rule = "ask_first"
 
     term: int = UNKNOWN
 
@@ -66,7 +66,7 @@ class BecameCandidate(Event, frozen=True, gc=False):
 
     weight = TURN
     section = "5.2"
-    follows = "start_election"
+    default_rule = "start_election"
 
     term: int = UNKNOWN
 
@@ -82,7 +82,7 @@ class BecameLeader(Event, frozen=True, gc=False):
 
     weight = TURN
     section = "5.2"
-    follows = "become_leader"
+    default_rule = "become_leader"
 
     term: int = UNKNOWN
 

@@ -20,7 +20,7 @@ class ConfigChanged(Event, frozen=True, gc=False):
 
     weight = STEP
     section = "6"
-    follows = "see_config"
+    default_rule = "see_config"
 
     config: Config
     index: int = 0
@@ -73,7 +73,7 @@ class CatchUpStarted(Event, frozen=True, gc=False):
 
     weight = STEP
     section = "dissertation 4.2.1"
-    follows = "catch_up"
+    default_rule = "catch_up"
 
     target: Config
     new_nodes: tuple[str, ...] = field(name="servers")  # Old traces call this field `servers`.
@@ -92,7 +92,7 @@ class CatchUpRound(Event, frozen=True, gc=False):
 
     weight = STEP
     section = "dissertation 4.2.1"
-    follows = "catch_up"
+    default_rule = "catch_up"
 
     new_node: str = field(name="server")
     round: int
@@ -114,7 +114,7 @@ class CatchUpEnded(Event, frozen=True, gc=False):
 
     weight = TURN
     section = "dissertation 4.2.1"
-    follows = "catch_up"
+    default_rule = "catch_up"
 
     outcome: str
     new_node: str | None = field(name="server", default=None)

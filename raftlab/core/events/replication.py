@@ -25,7 +25,7 @@ class LogTruncated(Event, frozen=True, gc=False):
 
     weight = TURN
     section = "5.3"
-    follows = "append_entries"
+    default_rule = "append_entries"
 
     from_index: int
     last_index: int = UNKNOWN
@@ -92,7 +92,7 @@ class EntryApplied(Event, frozen=True, gc=False):
     """A node applies a committed entry to its state machine (5.3). For a log file, `result` can be UNKNOWN."""
 
     section = "5.3"
-    follows = "apply_committed"
+    default_rule = "apply_committed"
 
     index: int
     result: Result = UNKNOWN
@@ -108,7 +108,7 @@ class EntriesApplied(Event, frozen=True, gc=False):
     """A node applies several committed entries, starting at index `first`. `results` has their results (5.3)."""
 
     section = "5.3"
-    follows = "apply_committed"
+    default_rule = "apply_committed"
 
     first: int
     results: tuple[Result, ...]
@@ -162,7 +162,7 @@ class LeadConfirmed(Event, frozen=True, gc=False):
 
     weight = NOISE
     section = "dissertation 6.4"
-    follows = "confirm_lead"
+    default_rule = "confirm_lead"
 
     peer: str
     sent_us: int

@@ -16,7 +16,7 @@ class SnapshotTaken(Event, frozen=True, gc=False):
 
     weight = STEP
     section = "7"
-    follows = "take_snapshot"
+    default_rule = "take_snapshot"
 
     index: int
     term: int = UNKNOWN
@@ -41,7 +41,7 @@ class SnapshotChunkStored(Event, frozen=True, gc=False):
     """
 
     section = "7"
-    follows = "install_snapshot"
+    default_rule = "install_snapshot"
 
     index: int
     term: int
@@ -65,7 +65,7 @@ class SnapshotInstalled(Event, frozen=True, gc=False):
 
     weight = TURN
     section = "7"
-    follows = "install_snapshot"
+    default_rule = "install_snapshot"
 
     index: int
     term: int = UNKNOWN

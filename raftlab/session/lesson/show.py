@@ -53,7 +53,8 @@ class LessonShow:
       The real clusters catch up after each beat.
     - `play_on` plays the remaining beats, if the animation `stops_early` so that the learner can act.
 
-    After the last beat from `_follow`, the task has a verdict, or it is the `learners_turn`.
+    The states of a story or a prediction:  still → `is_playing` → verdict
+    The states of a task:                   still → `is_playing` ⇄ `learners_turn`, and `is_playing` → verdict
 
     `paused` only stops the clock of the animation, whatever the playlist is.
     """
