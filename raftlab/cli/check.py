@@ -126,7 +126,7 @@ def command(
     For example, the tests don't start, no test records anything, or raftlab can't read a recording.
     """
     if bool(files) == bool(test_command) or test_command[:1] == [""]:
-        raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))
+        raise click.UsageError(tr("Give a recording's path, or a command after `--`: raftlab check -n 20 -- go test"))
     if files and (times or names or output):
         raise click.UsageError(
             tr(

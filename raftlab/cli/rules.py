@@ -23,7 +23,7 @@ def command(form: str) -> None:
     """List the rules of Raft, and ways to break them.
 
     You see the source of each rule, such as section 5.2 of the Raft paper. The words in [brackets] name the guarantee
-    that the rule protects. Below some rules, you see ways to break the rule. Each way has a command that you can try.
+    that the rule protects. For some rules, you also see ways to break them. Each way has a command that you can try.
     """
     from raftlab.view.describe import mark_section
 

@@ -195,7 +195,7 @@ def test_a_log_file_cannot_put_code_into_a_command(tmp_path: Path) -> None:
         ("leadership-transfer", "Nothing went wrong. n3 leads term 2."),
         ("removed-leader", "Nothing went wrong. n3 leads term 2. Somebody removed n1."),
         ("leader-crash", "Leader n4 crashed, and n5 replaced it."),
-        ("symmetric-partition", "The network was cut between n1+n2 and n3+n4+n5."),
+        ("symmetric-partition", "The links between n1+n2 and n3+n4+n5 were cut."),
         (
             "disruptive-server",
             "n5 lost contact with the leader and started elections. Then n5 returned and made the leader step down.",

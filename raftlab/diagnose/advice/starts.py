@@ -21,7 +21,7 @@ _START: Final = tr(
     "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
 )
 _STOPS_WRITES: Final = (
-    tr("Risk: if you do this before {away} <away:works|work> again, nobody can write during this step."),
+    tr("Risk: until {away} <away:works|work> again, nobody can write while any other voter is stopped."),
     tr("Risk: the majority needs every voter. While a voter is down, nobody can write."),
 )
 _START_NOW: Final = tr("Start {nodes} with <nodes:its|their> old data.")

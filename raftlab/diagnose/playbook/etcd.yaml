@@ -789,7 +789,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
-    - text: "{?address}{?!back}If that process is a working copy of {node}, keep it. Stop the service or the script that starts {node} a second time."
+    - text: "{?address}{?!back}If that process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
     - text: "{?address}{?is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
     - text: "{?is_raft_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."

@@ -76,7 +76,7 @@ advice:
     - text: "Check that {nodes} are running. Look for restarts in their log files."
     - text: If these nodes have restarted, find out what ended the processes. Otherwise test the network between the nodes.
       command: *killed
-      reason: &leader-memory A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
+      reason: &leader-memory Perhaps the memory ran out. A leader often needs more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   leaders-killed:
     - text: "On the machines of {nodes}, find out what ended the processes."
       command: *killed

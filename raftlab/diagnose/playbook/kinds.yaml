@@ -394,7 +394,7 @@ certificate-expired:
   effect: &refuse
     - "{?is_shut_out}{node} is cut off from the other nodes."
     - "{?start}A node logs the error at {time}."
-    - "This problem affects new connections."
+    - "The error occurs when a connection begins. Connections that are already open can still work."
   steps: &tls-steps
     first:
       - "{?earlier}{first} refuses {peer}'s certificate for a new reason: `{error}`."
@@ -1198,7 +1198,7 @@ cut:
   about: cluster
   each: at_us
   add: [add_end_of_cut]
-  headline: ["The network was cut between {near} and {far}.", "The network blocked the messages on these links: {links}."]
+  headline: ["The links between {near} and {far} were cut.", "The network blocked the messages on these links: {links}."]
   effect:
     - "This began at {time}. The last cut link was repaired at {back.time}. {new_leader} became the leader {until_leader} after the network failed."
     - "This began at {time}. The last cut link was repaired at {back.time}."
