@@ -23,6 +23,7 @@ class Fact(Struct, eq=False):
     position: int | None = None  # the position of the fact's event, if later events need it as their cause
     payload: Any = None  # a captured message, a WAL record or a poll
     uncertainty_us: int = 0  # If the stamp has only whole seconds, the real time can be this much after `at_us`.
+    is_untimed: bool = False  # The line has no time, so `stamp` comes from an earlier line.
 
     @property
     def receiver(self) -> str:

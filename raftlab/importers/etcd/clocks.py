@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
+import re
+from itertools import groupby, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.clock_jumps import JUMP_US, Corrections, Link, Log, undo_jumps
@@ -18,6 +19,8 @@ if TYPE_CHECKING:
     ByKey = dict[Key, list[Fact]]
 
 _REACHES: Final = frozenset({"became_follower", "became_candidate", "became_leader"})
+_CONNECTION: Final = re.compile(r"peer became (?:in)?active|failed to read \w+ on stream")
+_BROKEN: Final = re.compile("unexpected EOF|connection reset")
 
 
 def correct_times(streams: Sequence[Stream]) -> Corrections:
@@ -35,7 +38,24 @@ def correct_times(streams: Sequence[Stream]) -> Corrections:
         if offset := corrections.offsets.get(stream.clock or "", 0):
             for fact in stream.facts:
                 fact.at_us -= offset
+    for stream in (it for it in streams if it.node and any(fact.is_untimed for fact in it.facts)):
+        _time_crashes(stream, streams)
     return corrections
+
+
+def _time_crashes(own: Stream, streams: Sequence[Stream]) -> None:
+    """Move each crash whose line has no time to the moment in which another node loses its connection to the node."""
+    notes = (fact for it in streams if it.node != own.node for fact in it.facts if fact.form == "note")
+    names_node = re.compile(rf"\b{re.escape(own.node)}\b").search
+    changes = sorted((it.at_us, it.text) for it in notes if _CONNECTION.search(it.text) and names_node(it.text))
+    groups = [list(facts) for _, facts in groupby(own.facts, lambda it: it.is_untimed)]
+    for crash, following in pairwise([*groups, []]):
+        # Only the next change of a connection counts. A later one can belong to another process.
+        at_us, text = next((it for it in changes if it[0] >= crash[-1].at_us), (0, ""))
+        if crash[0].is_untimed and _BROKEN.search(text) and not (following and following[0].at_us <= at_us):
+            for fact in crash:
+                fact.at_us = at_us
+            own.end_us = max(own.end_us, at_us)
 
 
 def _links(streams: Sequence[Stream]) -> Iterator[Link]:

@@ -44,6 +44,8 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
     if _GO_STOPS.match(line):
         text = line.decode("utf-8", "replace").strip()
         reason = facts.add(number, wrapping, _borrowed_stamp(facts, wrapping), "fatal", (text,))
+        if not (reason or wrapping.stamp):
+            facts.lines[-1].fact.is_untimed = True
         return NOTHING_NEW if reason and _repeats_a_panic(facts, text) else reason
     found = BARE_MATTERS.match(line) if wrapping.stamp else None
     if found is None:
