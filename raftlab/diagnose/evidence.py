@@ -232,6 +232,17 @@ class Evidence:
 
     # Steps and times as text
 
+    def is_untimed(self, sign: Sign) -> bool:
+        """Return whether an error can be later than it seems. Only a broken connection shows when Go has crashed."""
+        if not (self.history.is_etcd and sign.logged.text.startswith("fatal error: ")):  # not translated
+            return bool(UNTIMED.search(sign.logged.error))
+        lines = (
+            it
+            for node in self.history.files
+            for it in self.history.all("line", node, sign.at_us - SECOND, sign.at_us + SECOND)
+        )
+        return not any(it.name == "connection-broke" and it.peer == sign.node for it in lines)
+
     def step(self, text: str, sign: Sign, at_us: int) -> ProofStep:
         """Return a step with this text, and with the file and line that prove the event `sign`."""
         proof = sign.position if sign.proof is None else sign.proof
@@ -240,7 +251,7 @@ class Evidence:
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
         # The steps of a finding have their own numbers, so a second "step 8" would confuse the reader.
         when = "" if self.timeline.header.unit == "step" else self.time(at_us)
-        if UNTIMED.search(sign.logged.error):
+        if self.is_untimed(sign):
             when = tr("{time} or later", time=when)
         return ProofStep(text, proof if origin else sign.position, at_us, when, file, line)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 from enum import Enum, auto
 from typing import Final
 
@@ -15,7 +16,7 @@ from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import System, kinds
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import REPORT_DELAY, START_TIME
+from raftlab.diagnose.windows import REPORT_DELAY, SLACK, START_TIME
 
 REPEATS_OLD_ERRORS: Final = re.compile("prober detected|health check for peer")
 """Matches the lines in which etcd reports its last error for a peer, although this error can be over."""
@@ -118,6 +119,8 @@ def _repair(case: Case) -> CaseOutcome | None:
     nodes = tuple(history.newest_name(it) for it in ([case.node] if case.node else case.nodes))
     after_us = max(_shown_us(case), _last_trouble_us(case))
     signs = [sign for node in nodes if (sign := comeback(history, node, after_us))]
+    if case.kind == "swapped" and len(signs) < len(nodes):
+        signs = reconnections(history, nodes)
     if not signs or len(signs) < len(nodes):
         return None
     return CaseOutcome(State.WORKS_AGAIN, max(signs, key=lambda it: it.at_us), nodes)
@@ -183,6 +186,23 @@ def comeback(history: ClusterHistory, node: str, after_us: int) -> Sign | None:
     signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
     leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 else None
     return next((it for it in signs if node in (it.node, it.peer)), leads)
+
+
+def reconnections(history: ClusterHistory, nodes: Collection[str]) -> list[Sign]:
+    """Return an event for each node if these swapped nodes connect to each other again, and stay connected.
+
+    The repair of a port forward or a DNS name needs no restart. While an ID is wrong, etcd logs it many times a second.
+    """
+    wrong = history.last("wrong-id")
+    if not wrong or history.end_us < wrong.at_us + REPORT_DELAY:
+        return []
+    found = []
+    for node in nodes:
+        sign = next((it for it in history.all("connected", node, wrong.at_us) if it.peer in nodes), None)
+        if not sign or history.final_stop(node) or history.about("disconnected", node, sign.at_us + SLACK):
+            return []
+        found.append(sign)
+    return found
 
 
 def not_back_after(history: ClusterHistory, names: tuple[SignName, ...]) -> set[str]:

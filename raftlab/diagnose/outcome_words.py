@@ -36,7 +36,11 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
     if last and all(it.kind == "already-running" and it.is_back and not it.has("exits") for it in cases):
         time = known.time(max(it.marks["back"].at_us for it in cases))
         return fill(tr("By {time}, {nodes} are no longer blocked."), {"time": time, "nodes": sorted(nodes)})
-    later = _later_starts(known, last, nodes) if last else ""
+    # `undone_flags` already reports these starts. A process logs its flags a little before its start.
+    undone = (it for case in cases for it in undoing(case))
+    reported = {known.history.first("started", it.node, it.sign.at_us) for it in undone}
+    is_reported = reported.issuperset(starts) and nodes <= {it.node for it in reported if it}
+    later = _later_starts(known, last, nodes) if last and not is_reported else ""
     if outcomes[-1].works_again:
         return sentences(later, _proven_end(known, cases))
     doubt = "" if known.each_case_has_ended() else tr("raftlab can't tell whether that ended the trouble.")

@@ -84,7 +84,7 @@ def test_after_a_swap_the_answer_names_the_third_node_that_is_down(tmp_path: Pat
     found = diagnosed(tmp_path / "x")
 
     assert found.ending.endswith("no leader has a majority. a is down.")
-    assert [it.text[:12] for it in found.findings[0].do_first[::2]] == ["Don't delete", "Stop b and c", "Start a with"]
+    assert [it.text[:12] for it in found.findings[0].do_first[3::2]] == ["Do this step", "Start a with"]
 
 
 def test_a_cluster_that_has_a_leader_again_needs_no_forced_start() -> None:

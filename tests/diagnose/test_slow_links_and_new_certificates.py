@@ -51,7 +51,7 @@ def test_after_a_swap_the_answer_names_the_last_leader_and_the_risk_of_the_repai
     found = diagnosed(tmp_path / "logs")
 
     assert "The last known leader is a. Some node IDs were mixed up" in as_text(found, 500)
-    assert "there is no majority" in found.findings[0].do_first[2].risk
+    assert "there is no majority" in found.findings[0].do_first[3].risk
     assert "member list" in found.findings[0].do_first[1].command
 
 

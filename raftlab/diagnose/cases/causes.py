@@ -45,6 +45,8 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
         return False
     if cause.is_minor and not (is_about or kind.minor):
         return False
+    if cause.is_small_delay and sign.name == "slow-requests" and sign.took_us > cause.slowness.took_us + SECOND:
+        return False  # The request has waited much longer than any heartbeat.
     if effect.is_stop and not (is_named or "stop" in kinds()[cause.kind].steps):
         return False  # The finding of the cause wouldn't mention this stop.
     is_its_election = sign is cause.marks.get("new_leader") and cause.kind in kinds_with("explains-earlier-election")

@@ -2,7 +2,7 @@
 
 The cases arrive in the order of kinds.yaml, so causes come before their effects. We change this order in three ways:
 
-1. Minor trouble comes last.
+1. Minor trouble comes last. There, requests that wait long come before heartbeats that are a little late.
 2. A case moves behind a more urgent case. The functions in `_REASONS_TO_WAIT` say when.
 3. If a node has had different errors, its last error comes first, because the user must repair this one now.
 """
@@ -13,7 +13,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.playbook import kinds, kinds_with
-from raftlab.diagnose.windows import JUST_BEFORE, REPORT_DELAY, SAME_TROUBLE
+from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, REPORT_DELAY, SAME_TROUBLE
 
 _WELL_BEFORE: Final = 2 * REPORT_DELAY
 """Two cases that are further apart than this can't be late reports of the same trouble."""
@@ -30,11 +30,13 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
     # A long log file has thousands of cases, so compare only with the newest case of each kind.
     newest = {it.kind: it for it in sorted(serious, key=lambda it: (_lasts(it), it.end_us))}.values()
     places = {case: at for at, case in enumerate(cases)}
+    long_waits = (it for it in cases if it.kind == "slow-requests" and it.slowness.took_us >= ELECTION_TIMEOUT)
+    last_wait = max((places[it] for it in long_waits), default=-1)
 
     def place(case: Case) -> tuple[bool, float]:
         # The half puts the case between the case that it waits for and the next one.
         behind = (places[it] + 0.5 for it in newest if any(waits(case, it) for waits in _REASONS_TO_WAIT))
-        return case.is_minor, max([places[case], *behind])
+        return case.is_minor, max([places[case], *behind, last_wait + 0.5 if case.is_small_delay else 0])
 
     return sorted(cases, key=place)
 

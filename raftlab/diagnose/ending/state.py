@@ -11,7 +11,7 @@ from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending.splits import has_rival, no_longer_leads
 from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
 from raftlab.diagnose.history import ClusterHistory, is_majority
-from raftlab.diagnose.outcome import comeback
+from raftlab.diagnose.outcome import comeback, reconnections
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
 
@@ -143,6 +143,8 @@ def _mix_up(history: ClusterHistory, nodes: list[str]) -> _MixUp:
     writers = frozenset(it.node for it in wrong_ids)
     mixed_up = writers.union(it.peer for it in wrong_ids)
     if writers.isdisjoint(nodes) or all(comeback(history, it, wrong_ids[-1].at_us) for it in mixed_up):
+        return _MixUp()
+    if reconnections(history, mixed_up):
         return _MixUp()
     shares_lines = any(it.node == it.logged.owner for it in wrong_ids)
     return _MixUp(mixed_up, shares_lines, has_several_ids=len(writers) > 1)

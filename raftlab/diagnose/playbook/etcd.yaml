@@ -195,9 +195,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl --endpoints=EACH_NODE endpoint status -w table
         etcdctl --endpoints=EACH_NODE member list -w table
       reason: The first table shows the ID that each running process has read from its data directory. Find this ID in the second table. The column `PEER ADDRS` shows the owner's address. Ignore the names and client URLs there, because they can be swapped too.
-    - text: "{?are_needed}Stop {nodes}, and make a copy of each data directory. If the directories are swapped, move them back, or correct `--data-dir`. Then start each node with its own data and its own address."
+    - text: If each node has its own data, correct the addresses. Check port forwards, proxies, DNS names and `--listen-peer-urls`.
+    - text: "{?are_needed}Do this step only if the directories are swapped: stop {nodes}, and copy each data directory. Move the directories back, or correct `--data-dir`. Then start each node with its own data and its own address."
       risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."
-    - text: "{?!are_needed}Stop {nodes}, and make a copy of each data directory. If the directories are swapped, move them back, or correct `--data-dir`. Then start each node with its own data and its own address."
+    - text: "{?!are_needed}Do this step only if the directories are swapped: stop {nodes}, and copy each data directory. Move the directories back, or correct `--data-dir`. Then start each node with its own data and its own address."
       risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
     - text: Print both tables again. For each ID, compare `ENDPOINT` in the first table with `PEER ADDRS` in the second table. Both addresses must belong to the same node.
       reason: It is normal that the two addresses differ. `ENDPOINT` is the node's address for clients, and `PEER ADDRS` is its `--initial-advertise-peer-urls`.
@@ -295,7 +296,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
         reason: "Remove `--force-new-cluster` before you start this node again."
-        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. The node keeps an entry only if it knows that the entry is committed."
+        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. You can even lose writes that etcd has confirmed to clients."
       - <<: *one-survivor
         text: "{?cannot_commit}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         is_fallback: false
@@ -353,6 +354,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If {node} can start then, skip the next steps."
       stops: [node]
       reason: You can overwrite the empty `db` that etcd has made in its place.
+    - text: "{?!behind}{?!bad_sum}{?!bad_length}{?!database}Check whether somebody has moved or deleted files from {node}'s folders `member/snap` and `member/wal`. If you find these files, put them back and start {node}."
+      reason: Don't replace a file with an older copy. If all nodes work again, skip the next steps.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
   spare-file-gone:
@@ -814,6 +817,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check {node}'s free memory and its memory limits."
       command: free -m; cat /sys/fs/cgroup/memory.max
       reason: The file `memory.max` shows the limit of a container. If this file is missing, look for a limit in the settings of etcd's service or container. Don't delete any data.
+    - text: "{?exits}{?!back}If {node} is still down, start it with its old data."
   new-voter-missing:
     - text: "The cluster got a leader again at {back.time}. Run the command below, and check that each listed voter is running."
       command: etcdctl member list -w table
@@ -885,7 +889,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
     - text: "Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
     - *own-fsync
-    - text: If the disks are fast, measure the bandwidth between the nodes.
+    - text: If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU).
   slow-writes:
     - {text: "Measure the network delay between the nodes.", command: ping ADDRESS, reason: *ping}
     - {<<: *fsync, text: "Measure the speed of each node's disk."}

@@ -141,8 +141,8 @@ empty-disk:
   effect: &start-fails
     - "{node} fails to start at {as_new.time}, and again at {first.time}. At {back.time}, it starts without these errors."
     - "{node} fails to start at {as_new.time}, and again at {first.time}."
-    - "{?is_untimed}{node} logs an error at {first.time} or later. At {back.time}, it starts without this error."
-    - "{?is_untimed}{node} logs an error at {first.time} or later: etcd writes this line without a time."
+    - &untimed-and-back "{?is_untimed}{node} logs an error at {first.time} or later. At {back.time}, it starts without this error."
+    - &untimed "{?is_untimed}{node} logs an error at {first.time} or later: etcd writes this line without a time."
     - "{node} logs an error at {first.time}. At {back.time}, it starts without this error."
     - "{node} logs an error at {first.time}."
   steps:
@@ -267,6 +267,8 @@ disk-error:
   headline: ["{?full}{node}'s disk was full.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
   together: "{nodes} could not write or read files."
   effect: &can-be-fatal
+    - *untimed-and-back
+    - *untimed
     - &stops-and-restarts "{node} stops at {exits.time}, and restarts at {back.time}."
     - &stops-at-once "{?ends_at_once}{node} stops at {exits.time}."
     - &stops-later "{?exits}The files show this at {time}. {node} stops at {exits.time}."
@@ -482,7 +484,7 @@ own-certificate:
   symptom: true
   unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed]
   headline: "{others} refused TLS connections from {node}."
-  together: "Other nodes refused TLS connections from {nodes}."
+  together: "{nodes} tried to open TLS connections, but the receiving nodes refused them."
   effect: "The files show this at {time}. Look for the reason in the log file of {peer}."
   steps: {first: "{node} connects to {peer}, and gets `{error}`.", start: *restarts, stop: *stops}
 expects-tls:

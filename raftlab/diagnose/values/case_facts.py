@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import is_added_again
-from raftlab.diagnose.evidence import UNTIMED, Evidence, has_whole_seconds
+from raftlab.diagnose.evidence import Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.windows import REPORT_DELAY, SECOND, SLACK
@@ -105,7 +105,7 @@ class CaseFacts:
     @property
     def is_untimed(self) -> bool:
         """The error has no time stamp of its own."""
-        return bool(UNTIMED.search(self._case.logged.error))
+        return self._known.is_untimed(self._case.first)
 
     # How often
 

@@ -13,6 +13,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP
 from raftlab.language import tr
 from raftlab.view.describe import describe
+from raftlab.view.message_words import message_parts
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -76,7 +77,7 @@ class DebugView(Struct, frozen=True):
 
     def words_at(self, position: int) -> str:
         """Return the sentence for an event."""
-        return words_of(corrected_event(self.timeline, position, self.corrections))
+        return words_of_event(self.timeline, position, self.corrections)
 
     @property
     def listed(self) -> Sequence[int]:
@@ -119,6 +120,16 @@ class DebugView(Struct, frozen=True):
 def words_of(event: Event) -> str:
     """Return the sentence that describes an event, without backticks."""
     return describe(event).replace("`", "")
+
+
+def words_of_event(timeline: Timeline, position: int, corrections: Corrections) -> str:
+    """Return the sentence for the event at `position`. For an "unseen" message, name the message."""
+    event = corrected_event(timeline, position, corrections)
+    if isinstance(event, MessageDropped) and event.reason == "unseen" and event.cause is not None:
+        message, _ = message_parts(getattr(timeline.event(event.cause), "message", None))
+        text = tr("No log line shows whether {node} got {message} from {sender}.")
+        return text.format(node=event.node, message=message, sender=event.sender)
+    return words_of(event)
 
 
 def corrected_event(timeline: Timeline, position: int, corrections: Corrections) -> Event:

@@ -17,7 +17,7 @@ from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
 from raftlab.session.debug.source_lines import line_of
-from raftlab.session.debug.view import words_of
+from raftlab.session.debug.view import words_of_event
 from raftlab.tui.debug.breaks import break_lines
 from raftlab.tui.debug.notes import note_lines
 from raftlab.tui.debug.watches import watch_lines
@@ -82,7 +82,7 @@ def diagnosis(view: DebugView) -> list[Line]:
         ),
         tr("The first broken rule can cause the later ones, so begin there:"),
     )
-    return [*_muted(note), *lines, (), *_bold(words_of(view.timeline.event(view.position))), *why(view)]
+    return [*_muted(note), *lines, (), *_bold(words_of_event(view.timeline, view.position, ())), *why(view)]
 
 
 def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
@@ -164,7 +164,8 @@ def _proof(timeline: Timeline, position: int, text: str) -> Line:
 def _event(timeline: Timeline, position: int, words: str = "", *, is_here: bool = False) -> Line:
     event = timeline.event(position)
     when = Piece(f"{row_time(event.at_us, timeline.header.unit):>9}  ", "muted")
-    return when, Piece(words_of(event), "ink", BOLD if is_here else 0), Piece(f"  ({words})" if words else "", "muted")
+    sentence = words_of_event(timeline, position, ())
+    return when, Piece(sentence, "ink", BOLD if is_here else 0), Piece(f"  ({words})" if words else "", "muted")
 
 
 # -- a node -------------------------------------------------------------------------------------------------------

@@ -18,7 +18,7 @@ from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.session.clock import row_time
-from raftlab.session.debug.view import FILTERS, words_of
+from raftlab.session.debug.view import FILTERS, words_of_event
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
 
@@ -146,7 +146,7 @@ class EventList(Cells):
             event = view.timeline.event(position)
         except TraceError as error:
             return None, (fit(str(error), self.size.width - 1),)
-        return event, _wrapped(words_of(event), self.size.width - self._left, self.rows)
+        return event, _wrapped(words_of_event(view.timeline, position, ()), self.size.width - self._left, self.rows)
 
     def _row(
         self, canvas: Canvas, y: int, view: DebugView, position: int, event: Event, lines: tuple[str, ...], before: str
