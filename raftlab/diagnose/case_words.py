@@ -178,7 +178,7 @@ def _how_often(known: Evidence, cases: list[Case], named_times: tuple[str, ...])
         return ""
     is_late = kinds()[cases[0].kind].sign in ("higher-term", "new-leader")
     time = known.time(min(it.first.at_us if is_late else it.start_us for it in cases))
-    first = tr("The files first show it at {time}.", time=time)
+    first = tr("The earliest known case was at {time}.", time=time)
     if cases[0].first.unseen:  # Only a later line, such as the restart, shows that the process has ended.
         first = tr("The first time was before {time}.", time=time)
     if cases[0].kind == "leader-lost":  # The trouble began at an unknown time before the election.

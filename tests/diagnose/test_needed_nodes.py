@@ -43,7 +43,7 @@ def test_a_node_that_is_down_starts_before_the_leader_restarts() -> None:
 
     assert main.do_first[0].starts == ("n1",)
     assert "restart n3" in main.do_first[1].text
-    assert "before n1 works again, nobody can write" in main.do_first[1].risk
+    assert "until n1 works again, nobody can write" in main.do_first[1].risk
     assert "n3 opened a connection itself" in main.effect
 
 
