@@ -302,3 +302,13 @@ def test_a_free_name_is_neither_a_file_nor_a_broken_link(tmp_path: Path) -> None
 )
 def test_a_problem_always_has_a_reason(error: OSError, text: str) -> None:
     assert files.problem_text(error) == text
+
+
+def test_a_file_that_only_quotes_a_mark_is_not_replaced(tmp_path: Path) -> None:
+    own = '{\n "extra_data": {\n  "generator": "raftlab"\n },'
+    (path := tmp_path / "results.json").write_text(own)
+    files.Mark.GRADESCOPE.check(path)
+
+    path.write_text(f"My notes:\n{own}")
+    with pytest.raises(RaftlabError):
+        files.Mark.GRADESCOPE.check(path)

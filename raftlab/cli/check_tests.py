@@ -102,7 +102,7 @@ def run_command(
                             scratch=scratch,
                         )
                     ) from None
-                if folder and runs:
+                if folder and (runs or not sys.exception()):
                     write_results(runs, folder, was_stopped=bool(stop_code or sys.exception()))
     if stop_code:
         say(tr("raftlab stopped after {count} of {total} runs.", count=len(runs), total=total), err=True)

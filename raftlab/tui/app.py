@@ -6,8 +6,9 @@ import asyncio
 import gc
 import os
 import signal
+import termios
 from collections import deque
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
 from textual import events
@@ -124,6 +125,8 @@ class RaftlabApp(App[None]):
                 loop.add_signal_handler(number, self._hang_up if number == signal.SIGHUP else self.exit)
             except (NotImplementedError, RuntimeError, ValueError):
                 return  # This system has no such signals, or this is not the main thread.
+        loop.add_signal_handler(signal.SIGTSTP, self.action_pause)
+        loop.add_signal_handler(signal.SIGCONT, self._give_up_terminal)  # A shell can have changed the terminal.
 
     def _hang_up(self) -> None:
         self._leave_if_closed()
@@ -131,8 +134,6 @@ class RaftlabApp(App[None]):
 
     def _leave_if_closed(self) -> None:
         """If the terminal is closed, save the user's work and end the process at once."""
-        import termios
-
         try:
             termios.tcgetattr(0)
         except termios.error:
@@ -147,7 +148,23 @@ class RaftlabApp(App[None]):
         if os.getpgrp() == os.getsid(0):
             self.bell()
         else:
-            os.kill(0, signal.SIGTSTP)  # Suspend the whole process group, such as `make` and raftlab.
+            self._give_up_terminal(must_stop=True)
+
+    def _give_up_terminal(self, *, must_stop: bool = False) -> None:
+        """Restore the terminal, and take it again when raftlab is in the foreground.
+
+        Restore it before the process group stops. As soon as a parent such as `make` stops, the shell has the terminal.
+        """
+        self._leave_if_closed()
+        handlers = {it: signal.signal(it, signal.SIG_DFL) for it in (signal.SIGTSTP, signal.SIGCONT)}
+        with self.suspend():
+            if must_stop:
+                os.kill(0, signal.SIGTSTP)
+            with suppress(termios.error):
+                termios.tcdrain(0)  # After `bg`, this stops the process again, until `fg`.
+            self._leave_if_closed()
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
 
     def _handle_exception(self, error: Exception) -> None:
         """Exit after an exception. A user's mistake or a problem with a file goes to `failure`, without a traceback."""

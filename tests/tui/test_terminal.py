@@ -153,16 +153,36 @@ def test_a_terminal_that_hangs_up_ends_it(trace: Path, how: str) -> None:
     assert terminal.process.wait(10) == 129
 
 
-def test_ctrl_z_goes_back_to_the_shell_and_fg_returns(trace: Path) -> None:
-    shell = Terminal(
-        ["-c", "set -m; $0 -m raftlab debug $1; echo stopped; fg", sys.executable, str(trace)], 100, 30, ["bash"]
-    )
+def test_a_lone_sigcont_does_not_leave_the_terminal_raw(trace: Path) -> None:
+    script = "exec 3<&0; $0 -m raftlab debug $1 <&3 & trap 'kill -CONT $!' USR1; wait; wait; stty -a; echo finished"
+    shell = Terminal(["-c", script, sys.executable, str(trace)], 100, 30, ["bash"])
+    assert shell.read_until(b"A cluster of")
+    shell.output = b""
+
+    shell.process.send_signal(signal.SIGUSR1)
+    assert shell.read_until(ALTERNATE)
+    shell.read_for(1)
+    shell.type(b"q")
+
+    assert shell.read_until(b"finished")
+    assert b" icanon" in shell.output
+    shell.close()
+
+
+@pytest.mark.parametrize(
+    "start", ["$0 -m raftlab debug $1", "($0 -m raftlab debug $1; exit)"], ids=["alone", "in make"]
+)
+def test_ctrl_z_goes_back_to_the_shell_and_fg_returns(trace: Path, start: str) -> None:
+    script = f"set -m; {start}; echo stopped; read; fg"
+    shell = Terminal(["-c", script, sys.executable, str(trace)], 100, 30, ["bash"])
     assert shell.read_until(b"A cluster of"), shell.output[-2000:]
 
     shell.type(b"\x1a")
     assert shell.read_until(MAIN)
     assert shell.read_until(b"stopped")
+    assert MAIN in shell.output.partition(b"stopped")[0]
     shell.output = b""
+    shell.type(b"\n")
 
     assert shell.read_until(b"A cluster of"), "everything is drawn again"
     shell.type(b"q")
