@@ -12,15 +12,13 @@ INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 # The tests start Python many times. Without bytecode files, each start compiles raftlab again.
 unexport PYTHONDONTWRITEBYTECODE
 
-# Each group of tests gets its own process, and the longest groups start first. This is faster than `pytest -n`, because
-# only one process imports a group's tests and fills their caches. A folder leaves out the groups that are inside it.
-# Tests often wait, so 6 jobs fit on 2 cores.
-JOBS ?= 6
-GROUPS := tests $(addprefix tests/,tui web/test_in_chromium.py session diagnose importers cli explore web \
-  session/test_room.py lab session/test_live_lecture.py scene tui/test_terminal.py tutor core tui/test_debug_screen.py \
-  tui/test_lessons.py sim engine)
+# Each of these folders gets its own process, and the longest ones start first. This is faster than `pytest -n`,
+# because only one process imports a folder's tests and fills their caches. Tests often wait, so 4 jobs fit on 2 cores.
+JOBS ?= 4
+FOLDERS := $(addprefix tests/,tui session web lab diagnose cli importers explore scene)
+pytest = report=$$($(BIN)/pytest --timeout 300 $(1) 2>&1); status=$$?; printf '%s\n' "$@:" "$$report"; exit $$status
 
-.PHONY: run test types $(GROUPS) site soak bench format clean
+.PHONY: run test types $(FOLDERS) other-tests site soak bench format clean
 .DEFAULT_GOAL := run
 
 run: $(VENV)/.installed
@@ -30,15 +28,17 @@ test: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
-	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) types $(GROUPS)
+	@$(MAKE) --no-print-directory --keep-going --jobs $(JOBS) types other-tests $(FOLDERS)
 	@echo 'All checks have passed.'
 
 types: $(VENV)/.installed-dev
 	$(BIN)/mypy --strict raftlab
 
-$(GROUPS): $(VENV)/.installed-dev
-	@report=$$($(BIN)/pytest --timeout 300 $@ $(addprefix --ignore=,$(filter $@/%,$(GROUPS))) 2>&1); \
-	status=$$?; printf '%s\n' "$@:" "$$report"; exit $$status
+$(FOLDERS): $(VENV)/.installed-dev
+	@$(call pytest,$@)
+
+other-tests: $(VENV)/.installed-dev
+	@$(call pytest,$(addprefix --ignore=,$(FOLDERS)))
 
 site: $(VENV)/.installed
 	@$(BIN)/python -c 'import playwright' 2>/dev/null || $(INSTALL) --editable '.[site]'
