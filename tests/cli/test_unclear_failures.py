@@ -16,7 +16,7 @@ from raftlab.cli import main
     [
         ("check -o silent -- true", "needs a folder"),
         ("soak --runs 1 --save silent", "needs a folder"),
-        ("check -- ''", "write your command"),
+        ("check -- ''", "a command after"),
         ("etcd compare --etcd ./silent", "exit code 3"),
     ],
 )

@@ -10,7 +10,7 @@ import pytest
 from textual.events import Key
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced, Event
+from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced
 from raftlab.session import open_traces
 from raftlab.session.debug.view import words_of
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
@@ -331,13 +331,13 @@ async def test_it_fits_every_size(size: tuple[int, int]) -> None:
 async def test_a_million_rows_cost_only_those_that_are_seen(monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[int] = []
 
-    def sentence(event: Event) -> str:
-        asked.append(event.at_us)
+    def sentence(timeline: object, position: int, corrections: object) -> str:
+        asked.append(position)
         return "x"
 
     async with showing(debugger) as (app, _):
         listed = app.screen.query_one(EventList)
-        monkeypatch.setattr("raftlab.tui.debug.event_list.words_of", sentence)
+        monkeypatch.setattr("raftlab.tui.debug.event_list.words_of_event", sentence)
         listed.redraw()
 
         assert len(asked) == listed.rows < 45

@@ -34,6 +34,6 @@ GENERAL_HINTS: Final = (
     ("F5", tr("full screen")),
     ("b", tr("black screen")),
     ("s", tr("scenes")),
-    ("esc", tr("hide keys")),
+    ("esc", tr("hide")),
 )
 """The help lists these keys in every picture."""
