@@ -49,7 +49,8 @@ def _title(layout: Layout) -> list[Shape]:
     """Write "entry" before the indices. If the first entries don't fit, say so, or they would look deleted."""
     places, hidden = layout.places, layout.columns[0] - 1 if layout.columns else 0
     x, y = places.log_x - 14, places.top - 14
-    if not (hidden and any(row.log and not row.snapshot for row in layout.picture.rows)):
+    has_room = places.width == WIDE.width or len(layout.picture.bars) < 2  # On a phone, the bars are above the logs.
+    if not (hidden and has_room and any(row.log and not row.snapshot for row in layout.picture.rows)):
         return [Text("columns", 1, x, y, tr("entry"), 34, layout.theme.muted, "end")]
     note, room = off_screen(hidden), x - places.leader_x - 50  # A crown can be at the left.
     lines = [note] if size_to_fit(note, 34, room) >= 30 else two_lines(note)
