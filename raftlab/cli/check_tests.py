@@ -102,8 +102,9 @@ def run_command(
                             scratch=scratch,
                         )
                     ) from None
-                if folder and (runs or not sys.exception()):
-                    write_results(runs, folder, was_stopped=bool(stop_code or sys.exception()))
+                was_stopped = bool(stop_code or sys.exception())
+                if folder and (runs or not was_stopped):  # After a stop without runs, the folder can be used again.
+                    write_results(runs, folder, was_stopped=was_stopped)
     if stop_code:
         say(tr("raftlab stopped after {count} of {total} runs.", count=len(runs), total=total), err=True)
     elif len(runs) < total:

@@ -135,7 +135,7 @@ class Evidence:
         return not self.history.simulated and main.kind != "many-groups"
 
     def shows_majority(self) -> bool:
-        """Return whether the ending says that a leader seems to be the leader, with a majority."""
+        """Return whether the ending says that a node seems to be the leader, with a majority."""
         return bool(self.ending.support.has_majority or self.ending.support.just_cut) and not self.ending.replaced
 
     def lacks_leader(self) -> bool:

@@ -1474,9 +1474,9 @@ def test_no_later_message_takes_the_place_of_one_that_has_arrived() -> None:
 
 def test_a_table_says_if_it_is_ahead_of_the_picture() -> None:
     show = at("partition-recovery", 4)
-    assert "moment later" not in str(show.tables())
+    assert "later moment" not in str(show.tables())
 
     show.do(Restart("n5"))
     show.finish()
 
-    assert "moment later" in str(show.tables())
+    assert "later moment" in str(show.tables())
