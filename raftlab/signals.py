@@ -1,13 +1,15 @@
-"""Handle the signals that end raftlab. Before it ends, raftlab stops its processes and cleans up."""
+"""Handle the signals that end or suspend raftlab. Before it ends, raftlab stops its processes and cleans up."""
 
 from __future__ import annotations
 
 import os
 import signal
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from threading import Thread
-from typing import Final
+from threading import Thread, current_thread, main_thread
+from typing import Final, TypeVar
+
+T = TypeVar("T")
 
 ENDING_SIGNALS: Final = (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
 """These signals come from `kill`, a closed terminal and Ctrl+\\. Commands handle Ctrl+C separately."""
@@ -34,6 +36,22 @@ def without_signals() -> Iterator[None]:
         yield
     if received:
         signal.raise_signal(received[0])
+
+
+def repeat_if_suspended(measure: Callable[[], T]) -> T:
+    """Return the result of `measure`. If Ctrl+Z has paused it, call it again, because its times include the pause."""
+    if current_thread() is not main_thread():  # Only the main thread gets signals. So a demo can't notice a pause.
+        return measure()
+    pauses: list[int] = []
+    before = signal.signal(signal.SIGCONT, lambda number, _: pauses.append(number))
+    try:
+        result = measure()
+    except Exception:
+        if not pauses:  # A long pause makes requests time out. Any other error will come again.
+            raise
+    finally:
+        signal.signal(signal.SIGCONT, before)
+    return repeat_if_suspended(measure) if pauses else result
 
 
 def end_with_parent() -> None:

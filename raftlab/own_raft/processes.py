@@ -6,6 +6,7 @@ import os
 import re
 import signal
 import subprocess
+import sys
 import time
 from contextlib import suppress
 from pathlib import Path
@@ -15,6 +16,8 @@ from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 
 _MOST_OUTPUT_BYTES: Final = 1 << 30
+_GUARD: Final = "import os, select; select.select([0], [], [], {timeout_s}); os.killpg({group}, 9)"  # not translated
+"""After `kill -9` or Ctrl+Z, raftlab can't stop a command. This program stops it at the timeout, or if raftlab ends."""
 
 
 class Process:
@@ -39,13 +42,15 @@ class Process:
                 raise RaftlabError(
                     tr("there is no program `{command}`. Check the command after `--`", command=command[0])
                 ) from None
-        # After `kill -9`, raftlab can't call `stop`. But this shell notices that raftlab's pipe has closed.
-        script = f"read line; kill -9 -{self._process.pid}"  # not translated
-        self._guard = subprocess.Popen(["/bin/sh", "-c", script], stdin=subprocess.PIPE, start_new_session=True)
+        guard = [sys.executable, "-ISc", _GUARD.format(timeout_s=timeout_s, group=self._process.pid)]
+        self._guard = subprocess.Popen(guard, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL, start_new_session=True)
 
     def result(self) -> str | None:
         """Return "passed", "failed" or "timeout", or None while the command still has time."""
-        if (code := self._process.poll()) is not None:
+        code, is_late = self._process.poll(), time.monotonic() > self._deadline
+        if is_late and code in (None, -signal.SIGKILL):
+            return "timeout"
+        if code is not None:
             return "failed" if code else "passed"
         with suppress(OSError):
             if self._output.stat().st_size > _MOST_OUTPUT_BYTES:  # An endless loop could fill the disk.
@@ -53,7 +58,7 @@ class Process:
                 with self._output.open("a", encoding="utf-8") as file:
                     file.write("\n" + tr("raftlab stopped this command, because it printed more than 1 GB.") + "\n")
                 return "failed"
-        return "timeout" if time.monotonic() > self._deadline else None
+        return None
 
     def stop(self) -> None:
         """End all processes of the group. A test's nodes can still be running after the test has ended."""

@@ -137,11 +137,15 @@ class RaftlabApp(App[None]):
         try:
             termios.tcgetattr(0)
         except termios.error:
-            try:
-                for work in self.at_hang_up:
-                    work()
-            finally:
-                os._exit(_HUNG_UP)
+            self._save_and_end(_HUNG_UP)
+
+    def _save_and_end(self, exit_code: int) -> None:
+        """Save the user's work, and end the process without using the terminal."""
+        try:
+            for work in self.at_hang_up:
+                work()
+        finally:
+            os._exit(exit_code)
 
     def action_pause(self) -> None:
         """Suspend raftlab until the user types `fg` in the shell. If there is no shell, only beep."""
@@ -158,6 +162,8 @@ class RaftlabApp(App[None]):
         self._leave_if_closed()
         handlers = {it: signal.signal(it, signal.SIG_DFL) for it in (signal.SIGTSTP, signal.SIGCONT)}
         with self.suspend():
+            # After `kill %1`, raftlab never gets the terminal again.
+            handlers[signal.SIGTERM] = signal.signal(signal.SIGTERM, lambda number, _: self._save_and_end(128 + number))
             if must_stop:
                 os.kill(0, signal.SIGTSTP)
             with suppress(termios.error):

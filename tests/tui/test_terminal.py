@@ -190,6 +190,17 @@ def test_ctrl_z_goes_back_to_the_shell_and_fg_returns(trace: Path, start: str) -
     assert shell.close() == 0, shell.output[-3000:]
 
 
+def test_kill_ends_a_suspended_raftlab(trace: Path) -> None:
+    script = "set -m; $0 -m raftlab debug $1; kill %1; wait -f %1; echo ended"
+    shell = Terminal(["-c", script, sys.executable, str(trace)], 100, 30, ["bash"])
+    assert shell.read_until(b"A cluster of"), shell.output[-2000:]
+
+    shell.type(b"\x1a")
+
+    assert shell.read_until(b"ended"), shell.output[-2000:]
+    assert shell.close() == 0
+
+
 def test_the_debugger_stays_and_says_so_if_somebody_changes_its_trace(trace: Path) -> None:
     terminal = Terminal(["debug", str(trace)], 100, 30)
     assert terminal.read_until(b"A cluster of"), terminal.output[-2000:]

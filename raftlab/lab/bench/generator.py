@@ -20,6 +20,7 @@ from raftlab.lab.bench.rows import PUT, SERIALIZABLE, Load, Row, Speed
 from raftlab.lab.endpoint import Endpoint, EtcdError, encode
 from raftlab.lab.wire import encode_field
 from raftlab.language import tr
+from raftlab.signals import repeat_if_suspended
 
 TIMEOUT_S = 60
 # The first option gives each channel its own connection. Otherwise all channels to one node would share one.
@@ -46,6 +47,9 @@ class LoadGenerator:
 
     def measure(self, load: Load, seconds: float) -> Row:
         """Send `load.total` requests, or stop after `seconds`. The result says how many requests were really sent."""
+        return repeat_if_suspended(lambda: self._measure(load, seconds))
+
+    def _measure(self, load: Load, seconds: float) -> Row:
         leaders = [it for it in self.endpoints if (it.status(10) or {}).get("raftState") == "StateLeader"]
         if load.target_leader and not leaders:
             raise EtcdError(

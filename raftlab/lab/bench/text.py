@@ -42,6 +42,7 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
         yield from (*columns([head, *reads]), "")
     yield tr("Sizes are in bytes. The latency is an average. RSS is the memory that a node uses.")
     yield tr("The simulation bases its predictions only on the measurements with 1 client.")
+    yield tr("A percentage says how much faster (+) or slower (-) the simulation is than etcd.")
     limited = [row for row in rows if row.limited_by_generator]
     if limited:
         yield tr("* In this row, the clients sent the requests too slowly. etcd itself can be faster.")
