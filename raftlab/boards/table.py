@@ -57,9 +57,13 @@ class WordTable(Board, frozen=True):
 def _box(reader: Reader) -> Box:
     if not reader.is_mapping:
         return Box(tr(reader.text()))
-    fields = reader.fields((), (*_LOOKS, "term", "colour"))
+    fields = reader.fields((), (*_LOOKS, "term", "colour", "bar", "from", "to"))
     if "term" in fields:
         term = fields["term"].integer(1, 99)
         return Box(tr("term {term}", term=term), "dashed", term)
     colour = fields["colour"].integer(1, 6) if "colour" in fields else 1
+    if "bar" in fields:
+        start = fields["from"].integer(0, 99) if "from" in fields else 0
+        end = fields["to"].integer(start + 1, 100) if "to" in fields else 100
+        return Box(tr(fields["bar"].text()), "bar", colour, (end - start) / 100, start / 100)
     return next((Box(tr(fields[look].text()), look, colour) for look in _LOOKS if look in fields), Box())

@@ -37,10 +37,10 @@ if TYPE_CHECKING:
 def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     """Read the logs of a cluster, and say what went wrong.
 
-    raftlab names the problem, explains how it happened, and quotes log lines as proof. Then raftlab says what to do
+    raftlab names the problem, explains how it happened, and names log lines as proof. Then raftlab says what to do
     first. raftlab also tells you if nothing went wrong, or if the files don't show the cause.
 
-    You can also give a trace. Then the diagnosis names lines of the trace. The first line of this file is a header,
+    You can also give a trace. Then the line numbers refer to the trace file. The first line of this file is a header,
     so event 0 is on line 2.
 
     Exit code 1 means that a rule of Raft is broken. If no rule is broken, the exit code is 0, even if the cluster has

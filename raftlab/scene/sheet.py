@@ -29,12 +29,14 @@ class Box(Struct, frozen=True):
     With the look "filled" or "dashed", the cell looks like a log entry of the term `colour`.
     With the look "node", the cell is round, like a node.
     With the look "bar", it shows a bar and then its text. `part` is the bar's length, from 0 to 1.
+    `start` is the length of the gap before the bar.
     """
 
     text: str = ""
     look: Look = "plain"
     colour: int = 0
     part: float = 0.0
+    start: float = 0.0
 
 
 Rows = tuple[tuple[Box, ...], ...]

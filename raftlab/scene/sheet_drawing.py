@@ -62,6 +62,7 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
             x += (widths[column] - length) / 2 + 16
         elif box.look == "bar" and box.part > 0:
             bar = max(8.0, min(1.0, box.part) * (bar_end - x))
+            x += box.start * (bar_end - x)
             found.append(Box(key, 1, x, top, bar, step * 0.84, 4, fill))
             x += bar + 16
         on_fill = text_on_term(box.colour)

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 from textual.content import Content
 
 from raftlab.language import tr
+from raftlab.scene.cells.places import roomiest_height
 from raftlab.scene.sheet import Sheet
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
@@ -87,8 +88,12 @@ class LessonPictures:
         screen = self._screen
         players, board = screen.show.players, screen.show.board
         screen.query_one("#tables", SheetView).show(self.tables())
+        # In a high window, the tables must stay near the nodes. The nodes must not jump when the next step has none.
+        has_tables = any(it.tables for it in screen.play.lesson.steps)
         if board is not None:
             screen.query_one("#board", SheetView).show(board.sheet, board.scene())
         for number, view in enumerate(screen.query(SceneView)):
             if view.display:
-                view.show(players[min(number, len(players) - 1)].scene())
+                scene = players[min(number, len(players) - 1)].scene()
+                view.styles.max_height = roomiest_height(scene.after) if has_tables else None
+                view.show(scene)

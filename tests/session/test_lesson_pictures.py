@@ -1080,7 +1080,7 @@ def test_joint_consensus_labels_the_voters_of_each_list() -> None:
     assert [labels[it] for it in ("n1", "n3", "n5")] == ["old voter", "old and new", "new voter"]
 
 
-@pytest.mark.parametrize(("step", "label"), [(7, "lease: 244 ms left"), (8, "lease: 36 ms left")])
+@pytest.mark.parametrize(("step", "label"), [(7, "lease: 250 ms left"), (9, "lease: 36 ms left")])
 def test_a_leader_shows_the_rest_of_its_lease(step: int, label: str) -> None:
     assert [it.remark for it in at("reads", step).players[0].scene().after.rows] == [label, "", ""]
 
@@ -1412,7 +1412,7 @@ def test_a_pre_vote_does_not_look_like_a_vote() -> None:
     assert [it.text for it in act.flights] == [it.label for it in act.end.arrows()] == ["pre-vote?"]
 
 
-@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 7, "244 ms left")])
+@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 7, "250 ms left")])
 def test_a_small_terminal_keeps_the_label_of_a_leader(name: str, step: int, label: str) -> None:
     assert label in small_picture(at(name, step).players[0].scene())
 

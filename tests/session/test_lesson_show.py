@@ -326,7 +326,7 @@ def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: st
 def test_a_follower_with_a_longer_log_is_not_called_behind() -> None:
     show = course_step("partition-recovery", "exam-repair")
 
-    assert status(show.play.session.state()) == "n2 leads, but the logs have different entries."
+    assert status(show.play.session.state()) == "n2 leads, but has fewer entries than n3."
 
 
 def test_after_a_return_a_wrong_answer_is_not_shown_as_a_right_one() -> None:
@@ -826,3 +826,17 @@ def test_at_the_learners_turn_the_progress_bar_promises_no_more_pictures() -> No
     assert show.learners_turn
     assert len(scene.terms) > scene.beat + 1
     assert scene.progress_terms[scene.progress_place + 1 :] == ()
+
+
+def test_after_a_lost_election_the_winner_first_asks_for_votes() -> None:
+    show = course_step("commit", "is-it-lost")
+    show.answer(show.play.step.answer)
+
+    assert told(show)[1:3] == ["n2 and n3 do not vote for n4.", "n2 asks the others for their votes."]
+
+
+def test_the_bars_show_that_a_wrong_clock_lets_a_node_vote_during_the_lease() -> None:
+    for step, is_safe in (("lease-rule", True), ("wrong-clocks", False)):
+        lease, _, voting = (row[-1] for row in course_step("reads", step).board.sheet.rows)
+
+        assert (lease.start + lease.part < voting.start) == is_safe

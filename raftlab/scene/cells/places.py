@@ -168,6 +168,11 @@ def _log_end_width(picture: Picture) -> int:
     return 1 + max(cells(tr("last {last}", last=it)) for it in ends)
 
 
+def roomiest_height(picture: Picture) -> int:
+    """Return the height above which more lines only make the picture's margins wider."""
+    return 5 * max(4, len(picture.rows)) + 10
+
+
 def _row_range(picture: Picture, height: int) -> tuple[int, int]:
     """Return the first and the last line on which a high row can have its middle."""
     if height >= ROOMY:

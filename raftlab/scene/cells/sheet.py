@@ -81,7 +81,8 @@ class _Table:
             for line, edge in enumerate(edges, y - len(edges) // 2):
                 canvas.text(x, line, edge, palette.lines[colour])
         elif box.look == "bar" and box.part > 0:
-            length = max(1, round(min(1.0, box.part) * (room - self.bar_words - 2)))
+            start, end = (round(min(1.0, it) * (room - self.bar_words - 2)) for it in (box.start, box.start + box.part))
+            x, length = x + start, max(1, end - start)
             if lines == 1:
                 canvas.text(x, y, "━" * length, palette.lines[colour])
             else:

@@ -17,7 +17,7 @@ from raftlab.scene.reach import has_majority
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.beat_families import Commit
 from raftlab.scene.story.captions import write_captions
-from raftlab.scene.story.elections.selection import with_whole_elections, without_repeated_elections
+from raftlab.scene.story.elections.selection import with_rivals_starts, with_whole_elections, without_repeated_elections
 from raftlab.scene.story.ending import damage_in, last_beat
 from raftlab.scene.story.explanations.lessons import explain_terms
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
@@ -134,6 +134,8 @@ def tell(
         return story
     if is_complete or is_lecture:
         beats = with_whole_elections(possible, [it for it in possible if it in beats or it.is_about("entry.more")])
+    elif len(longer := with_rivals_starts(possible, beats)) <= most + 1:
+        beats = longer
     if is_lecture and not has_majority(observed.cluster):
         beats = without_repeated_elections(beats)
     story = _story_of(beats, observed, timeline, start, lines)

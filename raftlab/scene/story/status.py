@@ -71,9 +71,10 @@ def _missing_voters(cluster: Cluster, leader: str, voters: tuple[str, ...]) -> s
 def _different_logs(cluster: Cluster, leader: Node, voters: tuple[str, ...]) -> str:
     """Return the summary for voters whose logs or data differ from the leader's. If there are none, return ""."""
     nodes, end = [cluster.nodes[name] for name in voters], (leader.log.last_index, leader.log.last_term)
-    different = tr("{leader} leads, but the logs have different entries.", leader=leader.name)
-    if any(it.log.last_index > leader.log.last_index for it in nodes):
-        return different
+    if longer := [it.name for it in nodes if it.log.last_index > leader.log.last_index]:
+        return tr(
+            "{leader} leads, but has fewer entries than {nodes}.", leader=leader.name, nodes=list_or_count(longer)
+        )
     if behind := [it.name for it in nodes if (it.log.last_index, it.log.last_term) != end]:
         return tr_count(
             "{leader} leads. {nodes} does not have the leader's log yet.",
@@ -85,7 +86,7 @@ def _different_logs(cluster: Cluster, leader: Node, voters: tuple[str, ...]) -> 
     if not cluster.off or not leader.log.last_index:
         return ""  # If no rule is off, two logs with the same last entry are equal (5.3).
     if any(leader.log.entry(entry.index) not in (None, entry) for it in nodes for entry in it.log):
-        return different
+        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
     if any(it.last_applied == leader.last_applied and it.machine.items() != leader.machine.items() for it in nodes):
         return tr("{leader} leads. The logs are the same, but the nodes have different data.", leader=leader.name)
     return ""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections import defaultdict
-from itertools import dropwhile, takewhile
+from itertools import dropwhile, pairwise, takewhile
 from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
@@ -69,6 +69,16 @@ def with_whole_elections(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
             behind = {}
     tries = {(it.node, it.term) for it in shown if not it.is_alone}
     return [it for it in possible if it in kept or (it.is_about(*_PARTS) and (it.node, it.term) in tries)]
+
+
+def with_rivals_starts(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
+    """Return `kept`. If a win directly follows another candidate's failure, add the start of the winner's election."""
+    wins = {
+        (win.node, win.term)
+        for failure, win in pairwise(kept)
+        if failure.is_about("elect.no", *_FAILURES) and win.is_about("elect.win") and win.node != failure.node
+    }
+    return [it for it in possible if it in kept or (it.is_about("elect.start") and (it.node, it.term) in wins)]
 
 
 def without_repeated_elections(beats: list[Beat]) -> list[Beat]:
