@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import doctest
+import gzip
 import pkgutil
 import re
 import subprocess
@@ -160,14 +161,18 @@ def tracked_files() -> list[Path]:
     return [path for path in ROOT.rglob("*") if path.is_file() and made.isdisjoint(path.relative_to(ROOT).parts)]
 
 
+def unpacked(path: Path) -> bytes:
+    return gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()
+
+
 def test_no_file_names_a_place_on_somebodys_machine() -> None:
     # Spelt apart, so that this file may stand among those it reads.
-    place = re.compile(rb"(?<![\w.~-])/(?:wor" rb"k|roo" rb"t|Use" rb"rs|home/\w+)/")
+    place = re.compile(rb"/(?<![\w.~-]/)(?:wor" rb"k|roo" rb"t|Use" rb"rs|home/\w+)/")
 
     found = [
         f"{relative(path)}:{number}: {line.decode(errors='replace')[:120]}"
         for path in tracked_files()
-        if b"\0" not in (content := path.read_bytes())
+        if b"\0" not in (content := unpacked(path)) and place.search(content)
         for number, line in enumerate(content.splitlines(), 1)
         if place.search(line)
     ]
