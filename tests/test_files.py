@@ -312,3 +312,9 @@ def test_a_file_that_only_quotes_a_mark_is_not_replaced(tmp_path: Path) -> None:
     path.write_text(f"My notes:\n{own}")
     with pytest.raises(RaftlabError):
         files.Mark.GRADESCOPE.check(path)
+
+
+def test_a_text_of_the_largest_size_is_read_without_its_byte_order_mark(tmp_path: Path) -> None:
+    (path := tmp_path / "a.yaml").write_text("a" * (MOST_TEXT_BYTES - 3), encoding="utf-8-sig")
+
+    assert read_text_file(path, ScenarioError)[0] == "a"

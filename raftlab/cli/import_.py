@@ -16,7 +16,7 @@ from raftlab.cli.output import beside_trace, print_json, progress_bar, say_note
 from raftlab.cli.summary import Summary, print_summary
 from raftlab.core.errors import TraceError
 from raftlab.exports.json_ import broken_documents
-from raftlab.files import free_name, is_stream, refuse_input
+from raftlab.files import free_name, is_stream, refuse_input, whole_file
 from raftlab.language import sentences, shown, tr
 from raftlab.session import open_traces
 from raftlab.trace import Timeline, TraceLoader
@@ -90,18 +90,27 @@ def _writers(timeline: Timeline) -> set[str | None]:
     return set(first_nodes.values())
 
 
-def keep_other_recording(path: Path, new: Timeline) -> None:
-    """Copy the trace at `path` if it seems to come from other log files. These files might no longer exist."""
-    if is_stream(str(path)) or not path.exists():
-        return
+def _can_replace(path: Path, new: Timeline) -> bool:
+    """Return whether the trace at `path` is a simulation, or seems to have only events that `new` also has."""
     try:
         old = TraceLoader(path).timeline
-    except TraceError:
-        return
+    except TraceError:  # A newer raftlab can have written this trace.
+        return not path.stat().st_size
     if old.header.is_simulation or not len(old):
+        return True
+    return (
+        len(new) >= (old.header.events or len(old))
+        and new.time_of(0) <= old.time_of(0) <= new.time_of(len(new) - 1)
+        and _writers(old) <= _writers(new)
+        and {*old.header.peer_urls.values()} <= {*new.header.peer_urls.values()}
+    )
+
+
+def keep_other_recording(path: Path, new: Timeline) -> None:
+    """Copy the trace at `path` if it seems to come from other log files. These files might no longer exist."""
+    if is_stream(str(path)) or not path.exists() or _can_replace(path, new):
         return
-    begins_inside = len(new) > 0 and new.time_of(0) <= old.time_of(0) <= new.time_of(len(new) - 1)
-    if not begins_inside or len(new) < (old.header.events or len(old)) or _writers(old) - _writers(new):
-        copy = shutil.copy2(path, free_name(path, "old"))
-        text = tr("{path} had other events of a real cluster. raftlab keeps them in {copy}", path=path, copy=copy)
-        say_note(text)
+    with path.open("rb") as old, whole_file(copy := free_name(path, "old")) as file:
+        shutil.copyfileobj(old, file)
+    shutil.copystat(path, copy)
+    say_note(tr("{path} seems to have other events. raftlab keeps them in {copy}", path=path, copy=copy))

@@ -213,7 +213,7 @@ class Reader:
         found = self.pairs(known)
         for name in list(found):
             if name not in known:
-                close = get_close_matches(name, known, 1)
+                close = get_close_matches(name, known, 1, cutoff=0.72)  # A bad guess would hide the list of keys.
                 (found[name].key or found[name]).wrong(
                     tr("unknown key {name!r}. Did you mean {close!r}?", name=name, close=close[0])
                     if close

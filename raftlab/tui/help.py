@@ -39,6 +39,8 @@ class KeyHelp(Modal[None]):
         hidden("up", "scroll(-1)", tr_as("key", "up")),
         hidden("pagedown", "scroll(10)", tr_as("key", "down")),
         hidden("pageup", "scroll(-10)", tr_as("key", "up")),
+        hidden("end", "scroll(1000)", tr_as("key", "down")),
+        hidden("home", "scroll(-1000)", tr_as("key", "up")),
     ]
 
     def __init__(self, owners: Iterable[DOMNode]) -> None:

@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, ClassVar
 
 from textual.app import ComposeResult
+from textual.await_complete import AwaitComplete
 from textual.binding import BindingType
 from textual.containers import Horizontal, Vertical
 from textual.events import Key
@@ -35,6 +36,8 @@ class Prompt(Window[str]):
         following: This maps a word to the suggestions for the next word. The key "" is for the first word.
         empty: If true, an empty field gives the result "" instead of None.
         select: If true, `value` is selected, so typing replaces it.
+
+    `unfinished` has the typed text, until the user presses enter or escape.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [hidden("tab", "complete", tr("use the first suggested word"))]
@@ -47,6 +50,7 @@ class Prompt(Window[str]):
         super().__init__()
         self._label, self._value, self._hint, self._check = label, value, hint, check
         self._following, self._empty, self._select = following or {}, empty, select
+        self.unfinished = ""
         self._words = Label(hint, id="prompt-hint", markup=False)
 
     def compose(self) -> ComposeResult:
@@ -66,10 +70,15 @@ class Prompt(Window[str]):
 
     def on_input_changed(self, event: Input.Changed) -> None:
         """Show suggestions for the next word."""
+        self.unfinished = event.value.strip() if self.is_active else ""
         offered = offers(event.value, self._following) if event.value.strip() else []
         self._words.remove_class("bad")
         words = "  ".join(offered[:12]) + "  …" * (len(offered) > 12)
         self._words.update("tab: " + words if offered else self._hint)
+
+    def dismiss(self, result: str | None = None) -> AwaitComplete:
+        self.unfinished = ""
+        return super().dismiss(result)
 
     def action_complete(self) -> None:
         field = self._field

@@ -42,7 +42,7 @@ def debug_screen(opened: Opened, paths: Sequence[str], following: Following | No
     names = [Path(path).name for path in paths]
     title = ", ".join(names) if len(names) <= 5 else tr("{name} and {count} more", name=names[0], count=len(names) - 1)
     session = Session([Lane(opened.timeline, title=title)], speed=1.0)
-    notes = Notes(None) if "-" in paths else open_notes(paths)
+    notes = Notes(None) if "-" in paths else open_notes([*paths, *(it.file for it in opened.files)])
     return DebugScreen(session, opened, title, notes, following)
 
 

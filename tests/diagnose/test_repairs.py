@@ -57,7 +57,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("update-35", "its own address is http://127.0.0.1:28263", "To find the right port"),
         ("corruptfixed-35", "Do this first: Check whether somebody has already repaired", "nodes have different"),
         ("fullfixed-35", "Nobody could write from", "etcdctl compact"),
-        ("forcegrown-35", "with other nodes again", "nobody can write|is down|are down|empty dir"),
+        ("forcegrown-35", "with other nodes again", "nobody can write|is down|are down|empty dir|Remove `--force"),
         (
             "emptyrestored-35",
             "Do this first: n. started from a restored snapshot .* before you restore again",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Callable
 from operator import attrgetter
 from pathlib import Path
@@ -335,3 +336,12 @@ async def test_a_typed_joiner_stays_in_the_note(noted: Callable[[], DebugScreen]
         await pilot.press("y", "enter")
 
     assert [it.text for it in notes_in(tmp_path)] == ["x\u200cy"]
+
+
+def test_a_folder_opens_with_the_notes_of_its_log_file(tmp_path: Path) -> None:
+    log = shutil.copy(Path(__file__).parents[1] / "data/etcd/part_leader3-zap/n1.log", tmp_path)
+    Notes(Path(log)).put(0, 0, "Why?")
+
+    screen = debug_screen(open_traces([str(tmp_path)]), [str(tmp_path)])
+
+    assert [it.text for it in screen.workbench.notes] == ["Why?"]

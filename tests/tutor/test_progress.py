@@ -303,3 +303,10 @@ def test_a_merge_keeps_the_worse_first_try(is_right: bool) -> None:
     record.add(LessonRecord(first_tries={"lock": FirstTry("2", not is_right)}))
 
     assert not record.first_tries["lock"].right
+
+
+@pytest.mark.parametrize("hinted", [set(), {"door"}])
+def test_only_a_new_hint_makes_an_exam_result_worse(hinted: set[str]) -> None:
+    own = LessonRecord(first_tries={"door": FirstTry("a", right=True)}, hinted=hinted)
+
+    assert own.loses_by(LessonRecord(hinted={"door"})) == (not hinted)

@@ -139,7 +139,8 @@ def add_leaders_after_the_forced_start(case: Case) -> None:
     history = case.history
     case.clusters.only_one = len({it.node for it in history.all("forced-new-cluster")}) == 1
     forced = history.last("forced-new-cluster", case.node) or case.last
-    case.clusters.no_later_start = not history.first("started", case.node, forced.at_us + START_TIME)
+    starts = history.all("started", case.node, forced.at_us)  # etcd logs the forced start itself after the flag.
+    case.clusters.no_later_start = len(starts) < 2 and all(it.at_us < forced.at_us + START_TIME for it in starts)
     elected = history.first("new-leader", case.node, case.first.at_us)
     if elected and history.voters(case.node, elected.at_us) == [case.node]:
         case.mark("elected", elected)

@@ -623,7 +623,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *start-one
       risk: *start-one-risk
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
-      reason: For some time, the nodes were in two separate clusters. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory.
+      reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
   certificate-expired:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import RaftlabError
@@ -27,6 +28,17 @@ class NoteKeys:
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen
+        self._new: tuple[Note, Prompt] | None = None
+
+    def save(self) -> list[str]:
+        """Save all notes, also a new one that the user is still typing. If that fails, return lines that show them."""
+        notes = self.screen.workbench.notes
+        if self._new:
+            note, prompt = self._new
+            if prompt.unfinished:
+                with suppress(RaftlabError):  # `save_again` reports the error.
+                    notes.put(note.position, note.at_us, prompt.unfinished, note.what, note.stamp)
+        return notes.save_again()
 
     def ask(self, position: int | None = None) -> None:
         """Let the user edit the note at `position`. By default, write or edit the note of the current event."""
@@ -39,6 +51,7 @@ class NoteKeys:
         note = old or note_for(self.screen.session.timeline, position)
         hint = tr("Type a note for event {position:,}. An empty note is a bookmark.", position=position)
         prompt = Prompt(tr_as("key", "note"), value=note.text, hint=hint, empty=True, select=False)
+        self._new = None if note.text else (note, prompt)  # A half-edited text must not replace a finished one.
         prompt.ask(self.screen, lambda text: self._put(note, text))
 
     def _go_to_an_event(self) -> bool:
@@ -119,8 +132,9 @@ class NoteKeys:
             RowAction("d,delete", tr_as("key", "delete"), lambda value: self._remove(int(value)), stays=True),
             RowAction("a", tr("add a note"), lambda _: self.ask(), adds=True),
         )
-        title, empty = tr_as("tab", "notes"), tr("There is no note.")
-        dialog = EditableList(title, lambda: note_options(self.screen.view), actions, empty)
+        file = self.screen.workbench.notes.where
+        empty = tr("There is no note in {name}.", name=file.name) if file else tr("There is no note.")
+        dialog = EditableList(tr_as("tab", "notes"), lambda: note_options(self.screen.view), actions, empty)
         dialog.ask(self.screen, lambda value: self._go_to(int(value)))
 
 

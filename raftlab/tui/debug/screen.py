@@ -113,7 +113,7 @@ class DebugScreen(Screen[None]):
 
     def on_mount(self) -> None:
         if isinstance(self.app, RaftlabApp):
-            self.app.at_hang_up.insert(0, self.workbench.notes.save_again)
+            self.app.at_hang_up.insert(0, self.notes.save)
             if self._following is not None:
                 self.app.at_hang_up.append(self._following.close)
         self.set_timer(LOAD_AFTER_S, self._load)
@@ -121,7 +121,7 @@ class DebugScreen(Screen[None]):
             self.set_interval(LOOK_EVERY_S, self._follow.look)
 
     def on_unmount(self) -> None:
-        lines = self.workbench.notes.save_again()
+        lines = self.notes.save()
         if isinstance(self.app, RaftlabApp):
             self.app.unsaved += lines
 
