@@ -21,7 +21,7 @@ from raftlab.files import Mark, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
-from raftlab.own_raft.runs import Run, by_test
+from raftlab.own_raft.runs import RUNNING, Run, by_test
 
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
@@ -34,8 +34,8 @@ _GREY_CROWN: Final = tr("A grey crown with a dotted ring marks an old leader. An
 
 def _test_words(runs: list[Run]) -> str:
     """Return the result of a test's runs, such as "passed". Return "" for recordings without a test result."""
-    if any(it.is_placeholder for it in runs):
-        return tr("results are missing")
+    if unknown := next((it.test for it in runs if it.is_placeholder), ""):
+        return tr("the check has not finished") if unknown.endswith(RUNNING) else tr("can't read the test results")
     failed, skipped, total = sum(it.failed for it in runs), sum(it.result == "skipped" for it in runs), len(runs)
     if failed and total > 1:
         return tr("failed in {failed} of {total} runs", failed=failed, total=total)
@@ -45,16 +45,19 @@ def _test_words(runs: list[Run]) -> str:
         return tr_as("test", "skipped")
     if skipped:
         return tr("skipped in {skipped} of {total} runs", skipped=skipped, total=total)
+    if any(it.first and it.result for it in runs):
+        return tr("passed, but breaks a rule")
     return tr_as("test", "passed") if runs[0].result else ""
 
 
 def _broken_rules(runs: list[Run]) -> list[str]:
     """Return a text for each rule that breaks first in some run. Different first rules can mean different bugs."""
     runs = [it for it in runs if not it.is_placeholder]
-    counts = Counter(it.invariant for run in runs if run.answer for it in run.answer.broken)
+    counts = Counter(it.first.invariant for it in sorted(runs, key=Run.rank) if it.first)
     text = tr("{rule} broken in {count} of {total} runs") if len(runs) > 1 else tr("{rule} broken")
-    rules = sorted({it.first.invariant for it in runs if it.first})
-    return [text.format(rule=shown(it), count=counts[it], total=len(runs)) for it in rules]
+    if len(counts) > 1:
+        text = tr("{rule} broken first in {count} of {total} runs")
+    return [text.format(rule=shown(rule), count=count, total=len(runs)) for rule, count in counts.items()]
 
 
 def _rule_words(runs: list[Run]) -> str:
@@ -105,7 +108,7 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
             examples.setdefault(run.first.invariant, run.answer)
     for rule, answer in list(examples.items())[1:]:
         command = shlex.join(["raftlab", "check", *answer.files])
-        say(tr("To see a run that breaks {rule}: {command}", rule=shown(rule), command=command))
+        say(tr("To see a run that breaks {rule} first: {command}", rule=shown(rule), command=command))
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:

@@ -43,7 +43,7 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True) -> 
                 say_styled(start.rstrip())
                 _paragraph(step.text, indent=4, bold=True)
         say()
-        is_low = sys.stdout.isatty() and shutil.get_terminal_size().lines < 32  # The headline must stay on the screen.
+        is_low = sys.stdout.isatty() and shutil.get_terminal_size().lines < 32  # The proof should stay on the screen.
         if first.votes and len(answer.nodes) <= 7 and not is_low:
             _print_votes(first, len(answer.nodes))
         _paragraph(sentences(rule.look_at, rule.advice))
@@ -89,13 +89,19 @@ def step_cells(step: ProofLine) -> tuple[str, str, str, str]:
 
 def offer_debugger(answer: Answer) -> None:
     """In a terminal, wait for one key. Enter opens the debugger at the first broken rule."""
-    if answer.first and sys.stdin.isatty() and sys.stdout.isatty():
+    if (first := answer.first) and sys.stdin.isatty() and sys.stdout.isatty():
+        say()  # The top of a long answer has left the screen, so repeat the result.
+        _paragraph(
+            tr("{rule} broken: {quotation}", rule=shown(first.invariant), quotation=shown(first.text)),
+            fg=RED,
+            bold=True,
+        )
         _paragraph(tr("Press Enter to open the debugger there. Any other key quits."), dim=True)
         try:
             key = click.getchar()
         except (EOFError, KeyboardInterrupt):
             return
-        if key in ("\r", "\n", "d"):
+        if key in ("\r", "\n"):
             from raftlab.cli.debug import command
 
             click.get_current_context().invoke(command, traces=answer.files)

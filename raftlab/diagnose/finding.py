@@ -99,6 +99,8 @@ class Diagnosis(Struct, frozen=True):
     """At the end, nodes find no leader, and no file shows that a majority still works."""
     is_over: bool = False
     """The files show the end of each trouble, and no node fails at the end."""
+    hint: str = ""
+    """This part of `headline` names a possible bug at the end of a recording."""
 
     @property
     def is_urgent(self) -> bool:

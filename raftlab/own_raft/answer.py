@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
-from raftlab.core.model import LEADER
+from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.core.times import has_date
 from raftlab.importers.imported import without_collector
 from raftlab.importers.own_raft.events import trace_of
@@ -155,7 +155,10 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
-        rule = texts_for(event.invariant, state.term, is_leader=state.role is LEADER, log=state.log)
+        lacks_vote = state.previous.role is CANDIDATE and state.vote not in (None, state.node)
+        rule = texts_for(
+            event.invariant, state.term, is_leader=state.role is LEADER, log=state.log, lacks_own_vote=lacks_vote
+        )
         yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless)
 
 

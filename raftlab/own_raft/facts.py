@@ -80,12 +80,12 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
     if not behind:
         return ""
     return tr_count(
-        "{leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
+        "Leader {leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
         " has no entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower "
         "refuses entries. But perhaps the leader just can't reach {node}, or the test has ended too early.",
-        "{leader} stores an entry from term {term}. {node} also reach this term. But at the end, they have no entry "
-        "from this term. Check how the leader lowers `nextIndex` and tries again after a follower refuses entries. "
-        "But perhaps the leader just can't reach them, or the test has ended too early.",
+        "Leader {leader} stores an entry from term {term}. {node} also reach this term. But at the end, they have no "
+        "entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower refuses "
+        "entries. But perhaps the leader just can't reach them, or the test has ended too early.",
         len(behind),
         leader=win.node,
         node=listed(behind),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 from collections.abc import Callable, Sequence
 from concurrent import futures
@@ -46,7 +47,8 @@ def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
     """Return the runs of each student. Each path is one student's work. A single folder can also be a whole class."""
     places = {it: Path(it) for it in paths}
     if len(paths) == 1 and not any(Path(paths[0], it).exists() for it in _OWN_FILES):
-        inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))
+        paths_inside = sorted(Path(paths[0]).glob("[!.]*"), key=_by_number)
+        inside = (it for it in paths_inside if it.is_dir() or it.name.endswith(_ENDINGS))
         places = {it.name: it for it in inside if it.is_dir() or it.is_file()}  # A pipe would block.
     files = {name: _recordings(place) for name, place in places.items()}
     if not any(files.values()) and not any(it.name in _OWN_FILES for at in places.values() for it in paths_below(at)):
@@ -61,7 +63,13 @@ def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
 def _recordings(place: Path) -> list[str]:
     if not place.is_dir():
         return [str(place)]
-    return sorted(str(it) for it in paths_below(place) if it.name.endswith(_ENDINGS) and os.path.isfile(it))
+    paths = sorted(paths_below(place), key=_by_number)
+    return [str(it) for it in paths if it.name.endswith(_ENDINGS) and os.path.isfile(it)]
+
+
+def _by_number(path: Path) -> tuple[str, Path]:
+    """Return a key that sorts "run2" before "run10"."""
+    return re.sub(r"\d+", lambda it: it[0].zfill(20), str(path)), path
 
 
 def _read(file: str) -> Run:

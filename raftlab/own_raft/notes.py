@@ -212,7 +212,8 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
     if recording.clusters > 1 or len(recording.nodes) == 1:
         return
     states = recording.states
-    if state := _candidate_without_own_vote(states):
+    in_broken_term = [it for first in recording.violations[:1] for it in states if it.term == first.state.term]
+    if state := _candidate_without_own_vote(in_broken_term) or _candidate_without_own_vote(states):
         yield (
             state,
             tr(

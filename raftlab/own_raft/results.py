@@ -25,7 +25,7 @@ def write_results(runs: list[Run], folder: Path, *, was_stopped: bool = False) -
         replace(it, answer=None, stem=Path(it.stem).name) if it.went_wrong else replace(it, stem="") for it in runs
     ]
     if was_stopped:
-        listed.append(Run(RESULTS, error=tr("This check was stopped early. Run the tests again.")))
+        listed.append(Run(RUNNING, error=tr("This check was stopped early. Run the tests again.")))
     with whole_file(folder / RESULTS, check=None) as file:
         file.write(json.dumps(msgspec.to_builtins(listed), ensure_ascii=False).encode(errors="replace"))
 

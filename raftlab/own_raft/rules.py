@@ -271,7 +271,7 @@ RULES: Final = {
 }
 
 
-def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None) -> RuleTexts:
+def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None, lacks_own_vote: bool) -> RuleTexts:
     """Return the texts for a rule that a node breaks in this term. Some advice depends on the node's state."""
     if is_leader and invariant == "Commit Within Log":
         advice = tr(
@@ -281,6 +281,12 @@ def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None) ->
         )
         look_at = tr("Look at the code that records the log and the commit index.")
         return replace(RULES[invariant], look_at=look_at, advice=advice)
+    if lacks_own_vote and term and invariant in ("Election Quorum", "Election Safety"):
+        advice = tr(
+            "This leader was a candidate, but its vote is for another node. A node must vote for itself when it "
+            "starts an election. Then it must refuse all other candidates of this term."
+        )
+        return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice)
     if is_leader and invariant == "Leader Creates Entries":
         return replace(RULES[invariant], advice=tr("A new entry must get the leader's current term."))
     if not is_leader and invariant == "Quorum Commit":

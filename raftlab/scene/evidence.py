@@ -49,6 +49,8 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     columns = stage.columns(cluster, lit)
     rows = _rows(stage, broken, position, columns, bars)
     bars = bars or _one_vote(timeline, broken, position)
+    if bars and broken.invariant == "Persistent State" and position >= broken.proofs[-1][0]:
+        rows = tuple(replace(it, group=tr("forgot its vote")) if it.name == broken.node else it for it in rows)
     if is_about_votes:
         return Picture(tuple(replace(row, log=(), snapshot=0, last=None) for row in rows), bars)
     deleted = _just_deleted(stage, position, columns)
@@ -196,7 +198,8 @@ def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> t
         return ()
     bar = given_votes(candidate, voters, yes, last.current_term)
     if forgets and position >= last_proof:
-        bar = replace(bar, counted=tuple(it for it in yes if it != node), label=tr("{node} forgot its vote", node=node))
+        label = tr("votes for {node} in term {term}", node=candidate, term=last.current_term)
+        bar = replace(bar, counted=tuple(it for it in yes if it != node), label=label)
     return (bar,)
 
 

@@ -93,6 +93,8 @@ class Moments:
             picture = self._picture_from_log_files(cluster, position, event)
         else:
             picture = self._picture(cluster, event, self._rows(cluster, position, event))
+        if self._stage.is_own_raft and any(it.term > 9 for row in picture.rows for it in row.log):
+            picture = replace(picture, has_long_terms=True)
         about = {name for bar in picture.bars for name in (bar.node, *bar.counted)} | _parties(event)
         if about and not self._stage.is_own_raft:
             picture = picture.with_each_row(lambda row: replace(row, is_dim=row.name not in about))

@@ -318,6 +318,7 @@ class Picture(Struct, frozen=True):
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     has_role_diagram: bool = False
     only_ends: bool = False
+    has_long_terms: bool = False  # If true, a terminal shows fewer entries, so that "t62 x=67" fits into one.
     has_rows_only: bool = False  # If true, no bar or client will appear, so the logs can use their room.
     refused: tuple[str, ...] = ()
     late_voters: tuple[str, ...] = ()

@@ -14,6 +14,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.core.errors import RaftlabError
 from raftlab.own_raft.folders import on_all_cores
+from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import Run, _finish
 from raftlab.own_raft.suites import find_tests, why_not_together
 from tests.cli.test_adapter import PROGRAMS
@@ -51,7 +52,7 @@ def test_the_example_breaks_a_rule_until_it_has_the_repair_from_the_docs() -> No
 
     ran = raftlab("check --test bug --test good --", sys.executable, "{}.py")
 
-    assert "bug    passed   Vote Once broken\n  good   passed   no rule broken" in ran.stdout
+    assert "bug passed, but breaks a rule Vote Once broken good passed no rule broken" in " ".join(ran.stdout.split())
 
 
 def test_only_bad_runs_are_kept_the_shortest_first_and_older_ones_stay() -> None:
@@ -201,8 +202,8 @@ def test_a_class_shows_whose_tests_passed_also_after_its_folder_has_moved() -> N
     words = " ".join(raftlab("check class -j 1").stdout.split())
 
     assert (
-        "ada passed no rule broken in 2 runs bob passed Vote Once broken in 1 of 2 runs eve failed no recording bob:"
-        in words
+        "ada passed no rule broken in 2 runs bob passed, but breaks a rule Vote Once broken in 1 of 2 runs "
+        "eve failed no recording bob:" in words
     )
     assert raftlab("check class/ada").exit_code == 0
     Path("class/ada/raftlab-results.json").write_text("[1")
@@ -343,13 +344,13 @@ def test_a_failed_test_is_explained_although_another_test_breaks_a_rule() -> Non
     assert 0 < ran.stdout.find("output of fails") < ran.stdout.find("S3 votes twice")
 
 
-def test_a_rule_counts_also_in_a_run_in_which_it_breaks_later() -> None:
+def test_a_run_counts_only_for_its_first_broken_rule() -> None:
     Path("one").write_text(recording(f"{STORED}; b log="))
     Path("two").write_text(recording(f"{STORED}; b vote=c; b log="))
 
     ran = raftlab("check -n 2 -j 1 -- sh -c", 'cp one "$RAFTLAB"; cp two one')
 
-    assert "Needless Truncation broken in 2 of 2 runs" in ran.stdout
+    assert "Needless Truncation broken first in 1 of 2 runs" in ran.stdout
     assert "This doesn't prove" not in ran.stdout
 
 
@@ -360,9 +361,9 @@ def test_the_summary_names_each_rule_that_breaks_first_in_a_run() -> None:
     ran = raftlab("check -n 2 -j 1 --html page.html -- sh -c", 'cp one "$RAFTLAB"; cp two one')
 
     for text in (ran.stdout, Path("page.html").read_text()):
-        assert "Needless Truncation broken in 1 of 2 runs" in text
-        assert "Vote Once broken in 1 of 2 runs" in text
-    assert "To see a run that breaks Needless Truncation: raftlab check raftlab-runs" in ran.stdout
+        assert "Needless Truncation broken first in 1 of 2 runs" in text
+        assert "Vote Once broken first in 1 of 2 runs" in text
+    assert "To see a run that breaks Needless Truncation first: raftlab check raftlab-runs" in ran.stdout
     assert "A node with a border but no crown is a candidate" in text
     assert "A grey crown" in text
 
@@ -595,3 +596,17 @@ def test_a_closed_terminal_keeps_the_results_of_the_finished_runs() -> None:
 
     assert ran.returncode == 129
     assert Path("out/raftlab-results.json").exists()
+
+
+def test_folders_are_sorted_by_their_numbers() -> None:
+    for name in ("1", "10", "2"):
+        record(f"runs/{name}/a.jsonl", "S1")
+
+    assert [it.split()[0] for it in raftlab("check runs -j 1").stdout.splitlines()[1:4]] == ["1", "2", "10"]
+
+
+def test_a_stopped_check_differs_from_unreadable_results() -> None:
+    write_results([Run("a", result="passed")], Path(), was_stopped=True)
+    assert "the check has not finished" in raftlab("check .").stdout
+    Path("raftlab-results.json").write_text("?")
+    assert "can't read the test results" in raftlab("check .").stdout

@@ -9,7 +9,7 @@ from click.testing import CliRunner
 from msgspec.structs import replace
 
 from raftlab.cli import main
-from raftlab.cli.check_text import print_answer
+from raftlab.cli.check_text import offer_debugger, print_answer
 from raftlab.core.errors import TraceError
 from raftlab.diagnose import diagnose
 from raftlab.own_raft.answer import check, limits
@@ -362,7 +362,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
 
     text = said(path, changes)
 
-    assert check(path).first.invariant == "Election Safety"
+    assert [it.invariant for it in check(path).broken] == ["Election Quorum", "Election Safety"]
     assert "a is a candidate in term 1, but the recording doesn't show its vote for itself" in text
     assert "every change" not in text
 
@@ -783,3 +783,32 @@ def test_the_hint_for_a_failed_test_is_the_first_paragraph(path):
 
 def test_a_test_command_needs_two_dashes():
     assert "Write `--` before" in " ".join(run("check", "-n", 2, "pytest").output.split())
+
+
+@pytest.mark.parametrize("changes", ["a term=3; a log=112 commit=2", "a term=3 log=112 commit=2", "c log=122"])
+def test_an_older_entry_at_a_wrong_index_is_the_first_broken_rule(path, changes):
+    third = "b log=12; c log=12; b commit=2; b term=3 role=candidate; c term=3; b role=leader"
+    path.write_text(recording(f"{SECOND}; a log=11; a term=2 role=follower vote=none; {third}; {changes}"))
+
+    assert check(path).first.text.endswith("stores a command at index 3, but leader b has it at index 2.")
+
+
+@pytest.mark.parametrize(("role", "code"), [("candidate", "starts an election"), ("follower", "counts the votes")])
+def test_a_leader_cannot_count_a_vote_that_it_gave_away(path, role, code):
+    votes = f"a term=1 role=candidate; b term=1 role=candidate; a vote=b role={role}; c term=1 vote=a"
+    path.write_text(recording(f"{votes}; a role=leader"))
+
+    for command in ("check", "diagnose"):
+        text = run(command, path).stdout
+        assert "a votes for b." in text
+        assert f"Look at the code that {code}." in text
+
+
+def test_the_prompt_repeats_the_result_and_only_enter_opens_the_debugger(path, monkeypatch, capsys):
+    path.write_text(recording(DOUBLE_VOTE))
+    for name in ("sys.stdin.isatty", "sys.stdout.isatty", "click.getchar"):
+        monkeypatch.setattr(name, lambda: "d")
+
+    offer_debugger(check(path))
+
+    assert "Vote Once broken: a votes twice in term 1." in capsys.readouterr().out

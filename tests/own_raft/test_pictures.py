@@ -335,3 +335,16 @@ def test_the_python_recorder_asks_for_a_function(monkeypatch):
     recorder = runpy.run_path(str(data_path("assets", "recorders", "raftlab_recorder.py")))
     with pytest.raises(TypeError, match="without"):
         recorder["Record"]({"node": "a"})
+
+
+def test_a_small_picture_tells_long_terms_from_indices(tmp_path):
+    log = [[it, 62, "x=67"] for it in range(1, 29)]
+    timeline = opened(tmp_path, {"node": "b", "term": 62, "log": log[:17]}, {"term": 62, "log": log})
+    text = "".join(CellDrawing(79, 8, DARK).draw(Moments(timeline).scene(len(timeline) - 1, "")).lines())
+    assert "t62 x=67" in text
+    assert "last 17 (term 62)" in text
+
+
+def test_a_forgotten_vote_names_its_election(tmp_path):
+    picture = last_picture(opened(tmp_path, {"boot": 1}, {"boot": 2, "vote": None, "t": 1798189720}), "InvariantBroken")
+    assert (picture.bars[0].label, picture.rows[0].group) == ("votes for a in term 1", "forgot its vote")

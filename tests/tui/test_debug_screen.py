@@ -420,6 +420,14 @@ async def test_the_title_calls_the_other_lines_of_a_recording_print_lines(tmp_pa
         assert "1 line of other output" in words_in(app, "#title")
 
 
+async def test_a_recording_opens_at_its_end_if_the_hint_is_about_the_end(tmp_path) -> None:
+    (tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; a log=111"))
+    opened = open_traces([str(tmp_path / "run.jsonl")])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, _):
+        assert app.screen.view.position == len(opened.timeline) - 1
+        assert DETAILS["diagnosis"](app.screen.view)[1][0].text.startswith("Leader a stores")
+
+
 async def test_a_recording_explains_its_own_signs_and_each_broken_rule(tmp_path) -> None:
     (tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; a log=1; b log=1; b log=; a log=11 ms=900; a commit=2"))
     opened = open_traces([str(tmp_path / "run.jsonl")])

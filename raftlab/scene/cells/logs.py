@@ -164,7 +164,9 @@ def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> No
             words = tr("last {last}", last=end)
     lines = [words] if end.is_entry else wrap(words, max(2, room))
     if end.is_entry and end.term is not UNKNOWN and cells(words) > room:
-        lines = [tr("last entry {last}", last="").strip(), str(end)] if painting.places.high else [str(end)]
+        short = tr("ends at {index}, t{term}", index=end.index, term=end.term)
+        short = short if cells(short) <= room else str(end)
+        lines = [tr("last entry {last}", last="").strip(), str(end)] if painting.places.high else [short]
     if len(lines) <= (2 if painting.places.high else 1):  # Half of a label would only confuse the reader.
         for down, line in enumerate(lines):
             painting.canvas.text(x, y + down, line, palette.muted)

@@ -138,6 +138,8 @@ def _usual_entry_width(picture: Picture, for_entries: int, *, is_narrow: bool) -
     if len(picture.columns) > COLUMNS:
         return 4  # So many entries show only their terms.
     width, least_count = (7, 2) if is_narrow else (8, 3)
+    if picture.has_long_terms:
+        width = 9
     if picture.longest <= 5:
         return width
     # We show fewer entries, so that long commands stay readable.

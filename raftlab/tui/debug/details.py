@@ -90,6 +90,9 @@ def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
     from raftlab.diagnose.answer import id_warning  # The first screen of a large trace doesn't wait for this import.
     from raftlab.diagnose.rendering import labelled, next_step, numbered
 
+    if found.hint:
+        verdict, hint, numbers = found.headline.partition(found.hint)
+        return [*_bold(verdict.strip()), (Piece(hint, "ink"),), *_muted(numbers.strip())]
     lines = _bold(id_warning(found.findings[:1]) or found.headline)
     if not found.findings:
         return lines

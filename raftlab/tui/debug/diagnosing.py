@@ -65,3 +65,5 @@ class Diagnosing:
             screen.add_class("-picture")
             if run.diagnosis.findings:
                 screen.session.seek(run.diagnosis.findings[0].main)
+            elif run.diagnosis.hint:
+                screen.session.seek(len(opened.timeline) - 1)

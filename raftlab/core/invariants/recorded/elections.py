@@ -174,7 +174,11 @@ class Elections:
         """Check that a majority has voted for a leader in its term."""
         found, node, term, old = self._found, leader.node, leader.term, leader.previous
         voters = found.nodes_until(leader, self.voters[term, node])
-        if Assumption.VOTES not in found.assumptions or found.is_majority(len(voters | {node})):
+        # Some code never records a candidate's own vote. That vote counts, unless the candidate has given it away.
+        vote = old.since_vote()
+        is_given_away = vote.term == term and vote.vote not in (None, node) and vote.vote != vote.previous.vote
+        counted = voters if is_given_away else voters | {node}
+        if Assumption.VOTES not in found.assumptions or found.is_majority(len(counted)):
             return
         needs = (Assumption.EVERY_CHANGE, Assumption.VOTERS, Assumption.VOTES)
         if not found.proves_minority(self._against(leader)):
@@ -191,7 +195,7 @@ class Elections:
                 votes=len(voters),
                 size=found.size,
             )
-            start = _vote(old.since_vote()) if (old.term, old.vote) == (term, node) else in_term(old)
+            start = _vote(vote) if is_given_away or (old.term, old.vote) == (term, node) else in_term(old)
             before = in_order([*self._old_votes(leader), start])
             found.add("Election Quorum", text, *before, _too_few_votes(leader, voters, found.size), needs=needs)
 

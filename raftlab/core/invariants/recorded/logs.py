@@ -153,6 +153,7 @@ class Logs:
             original = self._commands.setdefault((entry.term, entry.text), first)
             if first.state is state and state.role is not LEADER:
                 self._check_creator(state, entry, original)
+                self._check_index(state, entry, original)
             if term_before and first.term_before and term_before != first.term_before:
                 self._report_different_starts(first, state, entry)
             elif entry.text != first.entry.text and commands_differ(entry.text, first.entry.text):
@@ -255,15 +256,32 @@ class Logs:
         if original.entry.index == index:
             self._found.add("Leader Creates Entries", creates, in_term(old), proof, needs=needs, index=index)
         elif entry.text and original.state.node == winner:
-            text = stored(
-                "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
-                node=node,
-                index=index,
-                leader=winner,
-                original=original.entry.index,
-            )
-            leader_stores = _stores_command(original.state, original.entry)
-            self._found.add("Same Index", text, leader_stores, proof, needs=needs, index=index)
+            self._report_other_index(winner, original, proof, index, needs)
+
+    def _check_index(self, state: State, entry: Entry, original: _FirstCopy) -> None:
+        """Check whether a follower's unknown entry is the leader's entry `original`, but at another index."""
+        leader, right = self._elections.leaders.get(state.term), original.entry
+        if leader is None or leader.node == state.node or state.restarted or not entry.text:
+            return
+        if original.state.node in self._copies[entry.index, entry.term] or not self.leader_has(state.term, right):
+            return  # A client can send the same command twice.
+        # One leader creates all entries of a term. So a log with one of them must also have the earlier ones.
+        has_gap = state.lacks(right) if right.index < entry.index else original.state.lacks(entry)
+        if has_gap or (entry.term < state.term == state.previous.term and leader.lacks(entry)):
+            self._report_other_index(leader.node, original, _stores_command(state, entry), entry.index, ())
+
+    def _report_other_index(
+        self, leader: str, original: _FirstCopy, proof: Proof, index: int, needs: tuple[Assumption, ...]
+    ) -> None:
+        text = stored(
+            "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
+            node=proof.state.node,
+            index=index,
+            leader=leader,
+            original=original.entry.index,
+        )
+        first = _stores_command(original.state, original.entry)
+        self._found.add("Same Index", text, first, proof, needs=needs, index=index)
 
 
 def commands_differ(one: str, other: str) -> bool:

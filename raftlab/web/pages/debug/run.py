@@ -47,8 +47,9 @@ class RunView:
             self.stepper.panels["what-if"] = Panel(tr("What if?"), self._what_if.view)
         self.about = _about(opened, title)
         self._show(run)
-        leaders = opened.timeline.postings("BecameLeader")
-        self._go(self._findings.chosen.main if self._findings.chosen else min(leaders, default=0), scrolls=False)
+        timeline = opened.timeline
+        start = len(timeline) - 1 if run.diagnosis.hint else min(timeline.postings("BecameLeader"), default=0)
+        self._go(self._findings.chosen.main if self._findings.chosen else start, scrolls=False)
 
     def _show(self, run: DiagnosedRun) -> None:
         """Make the diagnosis and the time scale for the stepper's run."""
