@@ -98,16 +98,22 @@ class Names:
 
         The process at this port could be the node itself. So the others must fail to reach it, and never succeed.
         """
-        if stream.node or not stream.facts or stream.facts[-1].form != "fatal":
+        last = next((it for it in reversed(stream.facts) if it.form != "process_ended"), None)
+        if stream.node or not last or last.form != "fatal":
             return
-        busy = _BUSY.search(stream.facts[-1].text)
+        busy = _BUSY.search(last.text)
         found = [it for it, urls in self._urls.items() if busy and any(url.endswith(f"//{busy[1]}") for url in urls)]
         if len(found) != 1 or any(it.node == found[0] for it in streams):
             return
         notes = [it for other in streams for it in other.facts if it.form == "note" and found[0] in it.text]
-        fails = any(it.at_us > stream.facts[-1].at_us and it.text.startswith(_PROBE_FAILS) for it in notes)
+        fails = any(
+            it.at_us > last.at_us and it.text.removeprefix("warning: ").startswith(_PROBE_FAILS) for it in notes
+        )
         if fails and not any(it.text.startswith("peer became active") for it in notes):  # not translated
             stream.give_to(found[0])
+            name = next((it.args[0] for it in stream.facts if it.form == "process_ended" and it.args), "")
+            if name not in self._names.values():
+                self.set_name(stream.node, name)
 
     def key(self, identifier: str) -> str:
         """Return the unique name of the node in the trace, or else its id.

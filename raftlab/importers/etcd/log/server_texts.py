@@ -124,6 +124,11 @@ TEXTS: Final = (
     ),
     Text(
         "note",
+        r'read-only range request "key:\\"([^"]+)\\".* size:(\d{7,})" took too long \((\S+)\) to execute',
+        "apply request took too long (took: {2}, key: {0}, size: {1})",
+    ),
+    Text(
+        "note",
         r"(?:read-only \w+ )?request \".* with result .* took too long \((\S+)\) to execute",
         "apply request took too long (took: {0})",
     ),

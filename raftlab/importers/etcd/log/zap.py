@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 _LEFT: Final = "permanently removed from the cluster"
 _FLAG: Final = re.compile(r"'--?([\w-]+)(?:=|', '(?!-))?([^']*)")
 """Finds each flag and its value in a printed list, such as `['--name=n1', '--data-dir', 'd', '--debug']`."""
+_LARGE_READ: Final = re.compile(r'key:"([^"]+)".*range_response_count:\d+ size:(\d{7,})')
+"""Finds the key of a read request and the size of its answer, if the answer has at least 1 MB."""
 
 Fields = dict[str, Any]
 
@@ -85,6 +87,12 @@ class _ZapLine:
         return str(self.fields.get(key, ""))
 
 
+def _large_read(line: _ZapLine, text: str) -> str:
+    """Return the note for a slow read request with a large answer, or "" for any other line."""
+    found = _LARGE_READ.match(line.text("request") + line.text("response"))
+    return f"{text} (took: {line.text('took')}, key: {found[1]}, size: {found[2]})" if found else ""
+
+
 def _server(line: _ZapLine, text: str) -> str | None:
     """Read a line that doesn't come from the Raft library."""
     names = line.facts.names
@@ -140,7 +148,7 @@ def _server(line: _ZapLine, text: str) -> str | None:
         case _ if found := re.search(SLOW_STEP, line.text("steps")):
             return line.add("note", (f"process raft request (duration: {found[1]})",))
         case _ if text in ZAP_NOTES:
-            return line.add("note", (_with_fields(text, line.fields),))
+            return line.add("note", (_large_read(line, text) or _with_fields(text, line.fields),))
         case _ if line.text("level") in ("warn", "error") and not NOISE.match(text):
             level = "error" if line.text("level") == "error" else "warning"
             return line.add("note", (f"{level}: {_with_fields(text, line.fields)}",))
