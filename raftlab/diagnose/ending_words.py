@@ -177,7 +177,10 @@ def _ends_early(known: Evidence, nodes: list[str]) -> str:
 def _reserve_warning(known: Evidence) -> str:
     """Return a warning if the cluster has lost voters, and now needs every voter that still works."""
     if known.two_remain():
-        return fill(_TWO_REMAIN, {"voters": sorted(known.voters)})
+        earlier = known.history.voters(at_us=min((it.start_us for it in known.outcomes), default=known.history.end_us))
+        new = sorted(known.voters.difference(earlier)) if earlier else []
+        added = fill(tr("{nodes} became <nodes:a voter|voters> after the trouble began."), {"nodes": new})
+        return sentences(added, fill(_TWO_REMAIN, {"voters": sorted(known.voters)}))
     return "" if known.needed_voters() in (None, known.voters) else NO_SPARE_NODE
 
 

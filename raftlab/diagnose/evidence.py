@@ -27,6 +27,7 @@ from raftlab.view.clock_words import span
 _OLD_ETCD: Final = tr("This etcd is older than 3.4, so run `export ETCDCTL_API=3` before you use `etcdctl`.")
 UNTIMED: Final = re.compile("for flag -|flag provided")
 """etcd reads its flags before it writes time stamps. Such an error gets the time of the line before it."""
+_GO_CRASH: Final = re.compile("fatal error: |panic: |SIG[A-Z]+: ")
 _OLD_RAFT_STAMP: Final = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6}")
 """Since etcd 3.4, the lines of the Raft library have other time stamps."""
 
@@ -234,8 +235,14 @@ class Evidence:
 
     def is_untimed(self, sign: Sign) -> bool:
         """Return whether an error can be later than it seems. Only a broken connection shows when Go has crashed."""
-        if not (self.history.is_etcd and sign.logged.text.startswith("fatal error: ")):  # not translated
+        if not (self.history.is_etcd and _GO_CRASH.match(sign.logged.text)):
             return bool(UNTIMED.search(sign.logged.error))
+        reason = sign.logged.text.removeprefix("panic: ")
+        if any(
+            it.logged.text == reason != sign.logged.text
+            for it in self.history.all("line", sign.node, sign.at_us, sign.at_us)
+        ):
+            return False  # etcd itself has just logged the reason for this panic, with a time.
         lines = (
             it
             for node in self.history.files

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import pairwise
 from typing import Final
 
 from raftlab.diagnose.case import is_handover
@@ -12,7 +13,7 @@ from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.periods import Period, has_known_start, periods
 from raftlab.diagnose.playbook import kinds_with
-from raftlab.diagnose.windows import SECOND, SLACK
+from raftlab.diagnose.windows import REPORT_DELAY, SECOND, SLACK
 from raftlab.language import sentences, tr
 
 _ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
@@ -42,7 +43,7 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
     time, last, end = map(known.time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
     text = _for_several_gaps(gaps) if len(gaps) > 1 else _for_one_gap(known.history, main, all_periods, gaps[0])
     values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
-    return sentences(fill(text, values), _other_stop(known, main, gaps))
+    return sentences(fill(text, values), _other_stop(known, main, gaps), _short_runs(known.history, main, gaps))
 
 
 def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
@@ -124,6 +125,18 @@ def _for_several_gaps(gaps: list[Period]) -> str:
         "The cluster had no leader at least {count} times, for at least {length} in total. "
         "The first of these periods begins at {time}, and the last at {last}."
     )
+
+
+def _short_runs(history: ClusterHistory, main: Finding, gaps: list[Period]) -> str:
+    """Explain why there are leaders between the gaps, although the nodes of the main finding fail at each start."""
+    nodes = set()
+    for gap, following in pairwise(gaps) if main.kind in kinds_with("only-at-a-start") else ():
+        for start in history.all("started", start_us=gap.from_us, end_us=gap.to_us):
+            end = history.first("down", start.node, start.at_us + 1, start.at_us + REPORT_DELAY)
+            if end and end.how == "fatal" and start.node in main.nodes and end.at_us <= following.from_us:
+                nodes.add(start.node)
+    text = tr("{nodes} ran for a short time before failing. In such a time, a node can help to elect a leader.")
+    return fill(text, {"nodes": sorted(nodes)})
 
 
 def _other_stop(known: Evidence, main: Finding, gaps: list[Period]) -> str:

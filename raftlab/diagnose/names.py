@@ -37,11 +37,11 @@ Mark = Literal[
     "added", "alive", "as_new", "before", "before_wakes", "brief", "broke", "connected", "copy_leads", "corrected",
     "crash_in_pause", "defaults", "defragmented", "elected", "empty", "error", "expelled", "failed", "fatal",
     "first_win", "flags", "follows", "handover", "heard", "high_revision", "ignored", "joins", "jwt", "last_node",
-    "last_restored", "last_start", "last_step_down", "lasting", "late", "leader_again", "leader_down", "leads",
-    "listens", "long_timeout", "lookup", "low_revision", "meets", "mismatch", "nearby_restart", "new_id_expected",
-    "next_leader", "old_leader", "old_side", "other", "own", "owner", "owner_panic", "panic", "plain", "promoted",
-    "quiet", "raised", "refusal", "removed", "restored_too", "rival", "runs", "second_win", "shut_out", "slow",
-    "snapshot", "start_in_alarm", "start_with_old_data", "starts_alone", "still_slow", "timeout", "unblocked", "update",
-    "vote_request", "voter_crash", "voter_signal", "wakes",
+    "large_read", "last_restored", "last_start", "last_step_down", "lasting", "late", "leader_again", "leader_down",
+    "leads", "listens", "long_timeout", "lookup", "low_revision", "meets", "mismatch", "nearby_restart",
+    "new_id_expected", "next_leader", "old_leader", "old_side", "other", "own", "owner", "owner_panic", "panic",
+    "plain", "promoted", "quiet", "raised", "refusal", "removed", "restored_too", "rival", "runs", "second_win",
+    "shut_out", "slow", "snapshot", "start_in_alarm", "start_with_old_data", "starts_alone", "still_slow", "timeout",
+    "unblocked", "update", "vote_request", "voter_crash", "voter_signal", "wakes",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

@@ -67,3 +67,12 @@ def test_the_debugger_names_a_message_that_has_no_arrival(tmp_path: Path) -> Non
     timeline = open_traces(sorted(map(str, tmp_path.glob("logs/*")))).timeline
 
     assert "PreVote" in words_of_event(timeline, timeline.postings("MessageDropped")[0], ())
+
+
+@pytest.mark.parametrize(("later", "when"), [("40 a connects b", "02:00:01 or later"), ("40 c fails boom", "02:00:40")])
+def test_a_panic_has_a_time_only_if_etcd_logs_it_too(later: str, when: str, tmp_path: Path) -> None:
+    write_logs(f"healthy; {later}", tmp_path / "logs")
+    with (tmp_path / "logs/c.log").open("a", encoding="utf-8") as file:
+        file.write("panic: boom\n")
+
+    assert {it.when for it in diagnosed(tmp_path / "logs").findings[0].steps} == {when}

@@ -71,7 +71,7 @@ def test_the_first_advice_names_each_node_with_a_slow_disk() -> None:
 def test_the_main_advice_begins_with_the_error_that_stopped_the_node_earlier() -> None:
     main, earlier = diagnosed(OUTAGES / "diskthenport-34").findings
 
-    assert earlier.headline in main.do_first[0].text
+    assert main.do_first[0].text == earlier.do_first[0].text
     assert not earlier.waits_for(main)
 
 

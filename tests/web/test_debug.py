@@ -662,9 +662,9 @@ def test_the_list_of_events_shows_the_hour():
 def test_a_crash_that_another_node_logs_gives_the_picture_its_sentence():
     reader = dropped(*sorted((OUTAGES / "killeach-34").iterdir()))
 
-    reader.use("The process of leader n5 ends (case 2 of 4).")
+    reader.use("n4 loses contact with leader n5 (case 2 of 4).")
 
-    assert texts(reader, "sentence")[0].startswith("The process of leader n5 ends (case 2 of 4).")
+    assert texts(reader, "sentence")[0].startswith("n4 loses contact with leader n5 (case 2 of 4).")
     assert "unexpected EOF" in texts(reader, "raw")[0]
 
 

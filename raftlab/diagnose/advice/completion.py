@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from raftlab.diagnose.advice.choice import with_own_commands
 from raftlab.diagnose.advice.commands import filled, with_endpoints
 from raftlab.diagnose.advice.membership import (
@@ -13,8 +15,8 @@ from raftlab.diagnose.advice.membership import (
 from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_a_crash, with_starts_for_a_majority
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.playbook import Action, kinds_with
-from raftlab.language import tr
+from raftlab.diagnose.playbook import kinds_with
+from raftlab.language import sentences, tr
 
 
 def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
@@ -32,11 +34,15 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
     """If another error has stopped the same node earlier, advise to repair it first."""
     errors = (it for it in others if it.kind in kinds_with("stops-again") and it.nodes == main.nodes)
     earlier = next((it for it in errors if it.from_us < main.from_us), None)
-    if not earlier or not {*main.nodes} <= {*known.ending.down}:
+    if not (earlier and earlier.do_first) or not {*main.nodes} <= {*known.ending.down}:
         return main
-    text = tr("Follow the advice for this other finding: “{headline}”", headline=earlier.headline)
-    reason = tr("If the node still can't start after that, return here and do the next step.")
-    return main.with_action(0, Action(text, reason=reason, repair_first=main.nodes))
+    first = earlier.do_first[0]
+    reason = sentences(
+        first.reason,
+        tr("This step is for an earlier error of this node. Follow the rest of that advice under “Also found”."),
+        tr("If the node still can't start after that, return here and do the next step."),
+    )
+    return main.with_action(0, replace(first, reason=reason, repair_first=main.nodes))
 
 
 def _with_leader_check(known: Evidence, main: Finding) -> Finding:

@@ -91,6 +91,9 @@ def _as_one(group: list[Case]) -> Case:
         if found := upgrade(case.history, case.start_us, group[-1].end_us):
             case.stops.version, case.stops.changed, case.stops.unchanged = found.version, found.changed, found.unchanged
         case.stops.new_flags = changed_flags(case.history, case.start_us, group[-1].end_us)
+    if kind == "leaders-killed":
+        slow = (case.history.all("slow-requests", it.node, it.at_us - REPORT_DELAY, it.at_us) for it in signs)
+        case.mark("large_read", next((it for lines in slow for it in reversed(lines) if it.logged.key), None))
     case.marks |= zip(("second", "third"), case.signs[1:], strict=False)
     case.mark("flags", group[0].marks.get("flags"))
     case.mark("back", group[-1].marks.get("back"))

@@ -8,7 +8,7 @@ from typing import Final
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.playbook import kinds
-from raftlab.diagnose.windows import REPORT_DELAY, SAME_TROUBLE, START_TIME
+from raftlab.diagnose.windows import REPORT_DELAY, SAME_TROUBLE, SLACK, START_TIME
 
 _TROUBLE_AFTER_A_START: Final = START_TIME + REPORT_DELAY
 """If a restart causes trouble, the first sign comes within this time after the start."""
@@ -21,13 +21,26 @@ def without_repeats(cases: list[Case]) -> list[Case]:
     rest = (it for it in cases[1:] if not (it.kind == "heartbeat-late" and it.is_small_delay and it.node in overloaded))
     in_steps = {it.marks.get("refusal") for it in cases} | {it.marks.get("still_slow") for it in cases[:1]}
     rest = (it for it in rest if in_steps.isdisjoint(it.signs))
+    losses = _losses_from_failed_starts(cases)
+    rest = (it for it in rest if it not in losses)
     return cases[:1] + [it for it in rest if not _is_part_of(cases[0], it, stops_once=stops[it.node] == 1)]
+
+
+def _losses_from_failed_starts(cases: list[Case]) -> set[Case]:
+    """Return the losses of the majority, if the main error causes several. The remarks add up such a series."""
+    errors = [it for it in cases if it.subkind == cases[0].subkind and it.has("retry")]
+
+    def failing(at_us: int) -> set[str]:
+        return {it.node for it in errors if it.marks.get("stop", it.first).at_us <= at_us <= it.end_us + SLACK}
+
+    losses = {it for it in cases if it.kind == "majority-lost" and failing(it.start_us) >= set(it.nodes)}
+    return losses if len(losses) > 1 else set()
 
 
 def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
     """Return whether a case says nothing new after the main case. With `stops_once`, its node has only one stop."""
     if case.kind == "majority-lost":  # The remarks already say that nobody can write.
-        if main.kind == "already-running" and case.has("unblocked"):
+        if main.kind == "already-running" and (case.has("unblocked") or case.first.position == main.first.position):
             return all(case.history.first(main.first.name, it, main.start_us, case.end_us) for it in case.nodes)
         is_same_outage = not case.is_back or (case.start_us >= main.start_us and not main.is_back)
         return {*case.stops.ended_with_error, *case.stops.blocked} >= set(case.nodes) and is_same_outage

@@ -77,6 +77,17 @@ def add_refusing_client(case: Case) -> None:
         case.mark("refusal", next((it for it in near if it.logged.refused), None))
 
 
+def find_cipher_error(case: Case) -> bool:
+    """Find a line in which the other end of a failed handshake says that no cipher suite fits."""
+    period = case.start_us - REPORT_DELAY, case.start_us + REPORT_DELAY
+    lines = case.history.all("connection-rejected", case.first.peer, *period)
+    refusal = next((it for it in lines if "no cipher suite" in it.logged.error), None)  # not translated
+    flags = {it: case.history.settings("cipher-suites", it, case.end_us) for it in case.others}
+    # A repair must restart only the nodes that limit their suites.
+    case.nodes = [node for node, it in flags.items() if it and it[-1].logged.value] or case.others
+    return "handshake failure" in case.logged.error and case.mark("refusal", refusal)  # not translated
+
+
 def gives_a_new_reason(case: Case) -> bool:
     """Check that the error says more than "bad certificate", or that no other line reports this refusal."""
     named = case.history.first("own-certificate", ANY_NODE, case.start_us - REPORT_DELAY, case.start_us + REPORT_DELAY)

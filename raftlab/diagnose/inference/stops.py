@@ -99,10 +99,12 @@ def _is_from_a_second_process(history: ClusterHistory, end: Sign, *, has_just_st
 
 
 def _never_ran(history: ClusterHistory, error: Sign) -> bool:
-    """Return whether the node's lines begin with this error, and the other nodes try in vain to reach the node."""
+    """Return whether the node's lines begin with this error, and nobody reaches the node before its next start."""
     if history.first("line", error.node, end_us=error.at_us - SLACK) or _goes_on(history, error):
         return False
-    return not history.about("connected", error.node) and bool(history.about("unreachable", error.node, error.at_us))
+    start = history.first("started", error.node, error.at_us)
+    reached = history.about("connected", error.node, -EVER, start.at_us - MOMENT if start else EVER)
+    return not reached and bool(history.about("unreachable", error.node, error.at_us))
 
 
 def _goes_on(history: ClusterHistory, sign: Sign) -> bool:

@@ -26,7 +26,7 @@ signs:
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
   slow-disk: ['^slow fdatasync \(took: {took}']
   heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
-  slow-requests: ['^request stats \(time spent: {took}', '^apply \w+ took too long \(took: {took}', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
+  slow-requests: ['^request stats \(time spent: {took}', '^apply \w+ took too long \(took: {took}(.*, key: (?P<key>.+), size: (?P<megabytes>\d+)\d\d\d\d\d\d\))?', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
   slow-writes: ['^process raft request \(duration: {took}']
   clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
   defragmentation: ['^starting defragment']
@@ -667,6 +667,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check the clock of {first}. If this clock is right, renew the certificate of the program at {address}."
       command: openssl x509 -noout -subject -dates -in CERT
       reason: Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates.
+  no-shared-cipher:
+    - text: "Compare `--cipher-suites` on {others}. Correct or remove this flag, and restart the changed nodes one by one."
+      reason: The suites must also fit the certificates. For example, a suite with `ECDSA` in its name can't use an RSA key.
   own-certificate: *certificates
   connection-rejected: &find-client
     - text: "{?refused}The program that connects refuses {first}'s certificate. Check the certificate's dates, addresses and CA."
@@ -887,7 +890,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   too-many-requests: *load
   slow-requests:
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
-    - text: "Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
+    - text: "Find the client that reads `{worst.key}`. Make it ask for less data at a time."
+    - text: "{?!worst.key}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
     - *own-fsync
     - text: If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU).
   slow-writes:

@@ -81,6 +81,7 @@ advice:
     - text: "On the machines of {nodes}, find out what ended the processes."
       command: *killed
       reason: *leader-memory
+    - text: "If the memory ran out, find the client that reads `{large_read.key}`. Make it ask for less data at a time."
   killed:
     - &start {text: "{?!back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."}
     - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}

@@ -477,12 +477,23 @@ name-not-allowed:
   together: "{nodes} refused certificates, because these certificates contained names that were not allowed."
   effect: *refuse
   steps: {<<: *line-steps, stop: *stops}
+no-shared-cipher:
+  includes: rolling-restart
+  traits: [refused-node]
+  until: works-again
+  symptom: true
+  sign: own-certificate
+  about: cluster
+  each: error
+  when: [find_cipher_error]
+  headline: "TLS connections between {others} failed: the two ends found no cipher suite that both can use."
+  steps: {first: "{first} connects to {peer}, and gets `{error}`.", refusal: "{refusal} refuses a connection: `{refusal.error}`."}
 own-certificate:
   traits: [refused-node]
   includes: no-majority
   until: works-again
   symptom: true
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed]
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, no-shared-cipher]
   headline: "{others} refused TLS connections from {node}."
   together: "{nodes} tried to open TLS connections, but the receiving nodes refused them."
   effect: "The files show this at {time}. Look for the reason in the log file of {peer}."
@@ -1033,10 +1044,11 @@ leaders-killed:  # Other kinds become this kind: see their `merges_into`.
   headline: "At least {count} times in a row, the leader crashed or was killed."
   effect: "This happened to {nodes}, from {time} to {last.time}."
   steps:
-    first: "The process of leader {first} ends (case 1 of {count})."
-    second: "The process of leader {second} ends (case 2 of {count})."
-    last: "The process of leader {last} ends (case {count} of {count})."
-    third: "The process of leader {third} ends (case 3 of {count})."
+    first: ["{?first.seen}{first.observer} loses contact with leader {first} (case 1 of {count}).", "The process of leader {first} ends (case 1 of {count})."]
+    second: ["{?second.seen}{second.observer} loses contact with leader {second} (case 2 of {count}).", "The process of leader {second} ends (case 2 of {count})."]
+    last: ["{?last.seen}{last.observer} loses contact with leader {last} (case {count} of {count}).", "The process of leader {last} ends (case {count} of {count})."]
+    large_read: "{large_read} answers a read request for `{large_read.key}` with at least {large_read.megabytes} MB."
+    third: ["{?third.seen}{third.observer} loses contact with leader {third} (case 3 of {count}).", "The process of leader {third} ends (case 3 of {count})."]
 repeated-transfers:
   sign: handover
   about: cluster
@@ -1306,7 +1318,7 @@ all-cut-off:
   each: sign
   when: [find_too_few_answers, all_are_alone]
   add: [add_other_candidates, add_time_without_any_leader]
-  unless: [node, all-cut-off, majority-lost, all-ended, cut, pause]
+  unless: [node, all-cut-off, majority-lost, all-ended, cut, pause, no-shared-cipher]
   headline: "The {size} nodes got no answers from each other, although their processes were running."
   effect: *no-leader
   steps: *search-steps
@@ -1317,7 +1329,7 @@ no-majority:
   each: sign
   when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start]
   add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter]
-  unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats]
+  unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher]
   headline:
     - "{?lost_majority}Leader {node} lost its majority: {silent} didn't answer."
     - "{?lost_majority}{node} lost its majority and stepped down."
@@ -1524,7 +1536,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   traits: [refuses-clients]
   about: cluster
   each: address
-  unless: &tls-causes [certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
+  unless: &tls-causes [no-shared-cipher, certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
   add: [add_refusing_client]
   headline:
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
@@ -1626,8 +1638,11 @@ slow-requests:
   add: [add_waiting_reads]
   headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
   together: "{nodes} answered slowly."
-  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "The files show this from {time} to {end}. raftlab can't tell why."]
-  steps: {worst: "The slowest request takes {took}.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
+  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!worst.key}The files show this from {time} to {end}. raftlab can't tell why."]
+  steps:
+    worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{node} needs {took} for a request."]
+    first: "{node} logs a slow request."
+    last: "{node} logs another slow request."
 clock-difference:
   minor: true
   least: 2

@@ -25,6 +25,7 @@ from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.values.case_facts import CaseFacts
 from raftlab.diagnose.values.data_facts import DataFacts
 from raftlab.diagnose.values.repair_facts import RepairFacts
+from raftlab.language import tr
 
 
 def values_of(known: Evidence, case: Case, together: Collection[str]) -> dict[str, Any]:
@@ -38,6 +39,8 @@ def values_of(known: Evidence, case: Case, together: Collection[str]) -> dict[st
         values |= {f"{mark}.{key}": value for key, value in sign.placeholders().items()}
         values |= {mark: sign.node or True, f"{mark}.time": known.time(sign.at_us)}
         values[f"{mark}.is_earliest"] = all(sign.at_us <= it.at_us for it in marks.values())
+    if case.has("exits") and known.is_untimed(marks["exits"]):
+        values["exits.time"] = tr("{time} or later", time=values["exits.time"])
     return values
 
 
