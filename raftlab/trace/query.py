@@ -14,9 +14,9 @@ or None) and event_terms (the terms in the event, its message or its entries). T
 event.term and so on.
 
 These names describe the cluster: nodes, up (the running nodes), leader (of the highest term, or None), leaders, term
-and commit (each the highest value on any node), quorum (the size of a majority), seconds, cut (whether any link is cut)
-and logs_equal. Each node is available by its name. A node and its name are interchangeable: `leader == n1`, `leader ==
-"n1"` and `leader.term` all work.
+and commit (each the highest value on any node), quorum (the size of a majority), seconds, cut (whether a link is cut),
+logs_equal and shortest_timeout (of elections, in seconds). Each node is available by its name. A node and its name are
+interchangeable: `leader == n1`, `leader == "n1"` and `leader.term` all work.
 
 A node has name, id, status, role, up, leads, term, vote, leader, commit, commit_at_crash, applied and reads (the
 number of open reads).

@@ -172,6 +172,7 @@ _OF_CLUSTER: Final[dict[str, Callable[[Cluster], object]]] = {
     "at": lambda cluster: cluster.now_us / _SECOND_US,
     "cut": lambda cluster: any(link.cut for ways in cluster.links.values() for link in ways.values()),
     "logs_equal": _logs_equal,
+    "shortest_timeout": lambda cluster: cluster.parameters.election_timeout_min_us / _SECOND_US,
 }
 EVENT_NAMES: Final = frozenset({*_OF_EVENT, "text"})
 CLUSTER_NAMES: Final = frozenset(_OF_CLUSTER)
