@@ -227,13 +227,18 @@ class Recording(Board, frozen=True):
 
 
 def _row(line: Line) -> tuple[Box, ...]:
-    return Box(line.time, "muted"), _file(line), Box(line.text, "plain" if line.node else "muted")
+    return Box(line.time, "muted"), _file(line), Box(_text(line), "plain" if line.node else "muted")
 
 
 def _whole(line: Line) -> list[tuple[Box, ...]]:
     """Return the table rows for the full text of a line. A long text wraps into several rows."""
-    first, *more = (Box(it, "strong") for it in wrap(line.text, WIDTH, break_on_hyphens=False) or [""])
+    first, *more = (Box(it, "strong") for it in wrap(_text(line), WIDTH, break_on_hyphens=False) or [""])
     return [(Box(line.time), _file(line), first), *((Box(), Box(), it) for it in more)]
+
+
+def _text(line: Line) -> str:
+    """Return the line's text without the node's name at its start, because the cell before it has this name."""
+    return line.text.removeprefix(f"{line.node} ")
 
 
 def _file(line: Line) -> Box:

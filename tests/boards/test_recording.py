@@ -30,7 +30,7 @@ def test_playing_shows_only_the_beats_so_far() -> None:
     sheets = [it.sheet() for it in at_step("repair").boards[-1].move("play", "n3:184")]
 
     assert len(sheets) == 3
-    assert [it.text for it in sheets[-1].rows[-1][1:]] == ["n3:", "n3 became follower at term 6"]
+    assert [it.text for it in sheets[-1].rows[-1][1:]] == ["n3:", "became follower at term 6"]
     assert "MsgAppResp" not in repr(sheets)
 
 
