@@ -258,7 +258,9 @@ def test_the_picture_shows_what_solved_the_step_before_the_tutor_speaks() -> Non
 
 def test_after_a_stop_the_story_goes_on_with_what_loses_the_try(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(LessonPlay, "allowed", frozenset({"propose", "crash"}))  # a crash could still save the try
-    show = LessonShow(LessonPlay(*open_lesson("uses"), Progress(), "take-the-lock"))
+    lesson, words = open_lesson("uses")
+    lesson = replace(lesson, has_short_commits=False)  # The story needs a beat before the commit, where it can stop.
+    show = LessonShow(LessonPlay(lesson, words, Progress(), "take-the-lock"))
     show.do(Propose("lock=bob"))
     told(show)
 
