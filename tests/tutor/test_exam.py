@@ -128,7 +128,7 @@ async def test_keys_lead_from_the_proof_to_a_report(tmp_path: Path, monkeypatch:
         await pilot.press("g")
         assert pilot.app.screen.room.name == "game"
 
-    assert "2 of 13" in it.boards[-1].sheet().sentence
+    assert "2 of 16" in it.boards[-1].sheet().sentence
     assert "<h1>Ada</h1>" in (tmp_path / "raftlab-report-2.html").read_text("utf-8")
 
 
@@ -143,6 +143,12 @@ def test_only_a_right_first_try_fills_its_box(answer: str, look: str) -> None:
 
     it.progress.note_try("small", "crash-one", FirstTry("goes-on", True))
     assert result_sheet(it.lesson, record).rows[0][0].look == ("muted" if look == "filled" else "strong")
+
+
+async def test_the_whole_result_fits_a_small_screen() -> None:
+    it = final_exam("summary")
+    async with showing(lambda: LearnScreen(it), SMALL) as (app, _):
+        assert all(row[0].text in words_on(app) for row in it.boards[-1].sheet().rows)
 
 
 def test_a_question_that_the_teacher_has_added_is_not_solved_for_the_learner() -> None:
