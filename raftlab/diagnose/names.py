@@ -34,14 +34,14 @@ Mark = Literal[
     "alone", "also_wakes", "before_also_wakes", "earlier", "other_error", "other_refusal",
     "later_restore", "works_again",
     # `conditions` adds the other marks. The steps in kinds.yaml say what each one means.
-    "added", "alive", "as_new", "before", "before_wakes", "brief", "broke", "connected", "copy_leads", "corrected",
+    "added", "alive", "as_new", "before", "before_wakes", "brief_leader", "connected", "copy_leads", "corrected",
     "crash_in_pause", "defaults", "defragmented", "elected", "empty", "error", "expelled", "failed", "fatal",
-    "first_win", "flags", "follows", "handover", "heard", "high_revision", "ignored", "joins", "jwt", "last_node",
-    "large_read", "last_restored", "last_start", "last_step_down", "lasting", "late", "leader_again", "leader_down",
-    "leads", "listens", "long_timeout", "lookup", "low_revision", "meets", "mismatch", "nearby_restart",
-    "new_id_expected", "next_leader", "old_leader", "old_side", "other", "own", "owner", "owner_panic", "panic",
-    "plain", "promoted", "quiet", "raised", "refusal", "removed", "restored_too", "rival", "runs", "second_win",
-    "shut_out", "slow", "snapshot", "start_in_alarm", "start_with_old_data", "starts_alone", "still_slow", "timeout",
-    "unblocked", "update", "vote_request", "voter_crash", "voter_signal", "wakes",
+    "first_win", "flags", "follows", "handover", "high_revision", "ignored", "joins", "jwt", "large_read", "last_node",
+    "last_restored", "last_start", "last_step_down", "lasting_leader", "late", "leader_again", "leader_down", "leads",
+    "lease_refusal", "link_lost", "listens", "long_timeout", "lookup", "low_revision", "mismatch", "nearby_restart",
+    "new_id_expected", "next_leader", "old_leader", "old_meets_restored", "old_side", "other", "own_election", "owner",
+    "owner_panic", "panic", "promoted", "quiet", "raised", "refusal", "removed", "restored_too", "rival", "second_win",
+    "shut_out", "slow", "snapshot", "start_in_alarm", "start_with_old_data", "starts_alone", "still_logs", "still_slow",
+    "timeout", "unblocked", "update", "vote_request", "voter_crash", "voter_signal", "wakes", "without_tls",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

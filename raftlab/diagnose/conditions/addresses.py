@@ -124,7 +124,7 @@ def find_proof_that_it_runs(case: Case) -> bool:
         return False
     case.start_us -= REPORT_DELAY
     if after := history.first("line", node, at_us + MOMENT):
-        return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
+        return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("still_logs", after)
     return case.mark("connected", _open_connection(case))
 
 

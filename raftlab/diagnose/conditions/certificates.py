@@ -124,5 +124,5 @@ def _find_refusals_of_plain_http(case: Case) -> bool:
     plain = [it for it in rejected if "not look like a TLS" in it.logged.error]  # not translated
     if sum(abs(it.at_us - at_us) < SLACK for it in plain) < OFTEN:
         return False
-    case.marks["plain"], case.start_us, case.end_us = plain[0], plain[0].at_us, plain[-1].at_us
+    case.marks["without_tls"], case.start_us, case.end_us = plain[0], plain[0].at_us, plain[-1].at_us
     return True

@@ -48,7 +48,7 @@ def find_failed_connection(case: Case) -> bool:
     case.connection.no_answer = case.connection.was_open or not error
     case.connection.tls = bool(re.search("tls: |x509: ", error))
     if broke := _earlier_break(case):
-        case.marks["broke"], case.start_us = broke, broke.at_us
+        case.marks["link_lost"], case.start_us = broke, broke.at_us
         case.mark_new_leader(case.node)
     # The last error can be a timeout of the old connection, after the new one has opened.
     case.mark("back", history.first_about("connected", case.node, max(case.start_us, case.end_us - READ_TIMEOUT)))
@@ -123,8 +123,8 @@ def add_lost_connection(case: Case) -> None:
     """If a connection was lost shortly before the first error, move the start of the case back to that loss."""
     history, first = case.history, case.marks["first"]
     for sign in history.about("disconnected", case.node, case.start_us - JUST_BEFORE, case.start_us, by=first.node):
-        if not (case.has("broke") or history.about("connected", case.node, sign.at_us, first.at_us, by=first.node)):
-            case.marks["broke"], case.start_us = sign, sign.at_us
+        if not (case.has("link_lost") or history.about("connected", case.node, sign.at_us, first.at_us, by=first.node)):
+            case.marks["link_lost"], case.start_us = sign, sign.at_us
 
 
 def add_time_of_the_error(case: Case) -> None:
@@ -132,7 +132,7 @@ def add_time_of_the_error(case: Case) -> None:
 
     If the node has no log file, also add a leader that replaced it while a read was waiting for its timeout.
     """
-    if not case.has("broke"):
+    if not case.has("link_lost"):
         case.start_us = case.marks["first"].at_us
         if case.connection.was_open and not case.has("new_leader") and case.node not in case.history.files:
             case.mark_new_leader(case.node, READ_TIMEOUT)
@@ -145,7 +145,7 @@ def find_single_broken_link(case: Case) -> bool:
     near = history.all("unreachable", ANY_NODE, first.at_us - REPORT_DELAY, first.at_us + REPORT_DELAY)
     if {(it.node, it.peer) for it in near} != {(first.node, case.node), (case.node, first.node)}:
         return False
-    if case.marks.get("broke", first).node not in case.nodes:
+    if case.marks.get("link_lost", first).node not in case.nodes:
         return False
     case.marks["other"] = other = next(it for it in near if it.node == case.node)
     case.end_us = max(case.end_us, case.marks.get("back", other).at_us)

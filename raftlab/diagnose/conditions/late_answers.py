@@ -70,10 +70,10 @@ def _add_brief_leaders(case: Case, brief: list[Sign]) -> None:
     history = case.history
     case.marks = {name: it for name, it in case.marks.items() if name in ("first", "lost_majority")}
     losses = (history.first("lost-majority", it.node, it.at_us, it.at_us + ELECTION_TIME) for it in brief)
-    case.mark("brief", next(filter(None, losses), None))
+    case.mark("brief_leader", next(filter(None, losses), None))
     case.election.brief_leaders = True
     if lasting := _next_win(history, brief[-1]):
-        case.marks["back"] = case.marks["lasting"] = lasting
+        case.marks["back"] = case.marks["lasting_leader"] = lasting
         case.end_us = lasting.at_us
     else:
         case.end_us = max(brief[-1].at_us, *(it.end_us for it in history.all("search", start_us=case.start_us)))

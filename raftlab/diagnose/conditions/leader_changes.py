@@ -75,11 +75,11 @@ def add_lost_elections(case: Case) -> None:
         case.start_us = search.at_us
         if case.mark("lost_majority", search.marks.get("lost_majority")):
             case.mark("elected", history.last("leads", sign.node, search.at_us - ELECTION_TIME, sign.at_us))
-        case.mark("heard", history.first_about("refused-lease", case.node, search.at_us, sign.at_us - SLACK))
+        case.mark("lease_refusal", history.first_about("refused-lease", case.node, search.at_us, sign.at_us - SLACK))
         has_led_for_a_while = leader and leader.at_us < sign.at_us - ELECTION_TIMEOUT
         has_healed = history.first("healed", ANY_NODE, search.at_us + 1, sign.at_us)
         can_be_cut = has_healed or (history.is_etcd and has_led_for_a_while)  # etcd's files don't show a cut.
-        had_contact = case.has("heard") or _has_just_reconnected(case, search)
+        had_contact = case.has("lease_refusal") or _has_just_reconnected(case, search)
         case.election.was_cut_off = bool(can_be_cut) and not had_contact and _terms_ahead(case) > 1
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
@@ -163,7 +163,7 @@ def find_many_groups(case: Case) -> bool:
     # The election of term 1 only starts a new group.
     own = sorted((it for it in own if it.term != 1), key=lambda it: it.position)
     if own:
-        case.marks["own"], case.raft_groups.own_vote = own[-1], own[-1].name == "voted"
+        case.marks["own_election"], case.raft_groups.own_vote = own[-1], own[-1].name == "voted"
         case.start_us, case.end_us = min(case.start_us, own[0].at_us), max(case.end_us, own[-1].at_us)
     case.raft_groups.groups = len(groups) + 1 if own else len(groups)
     voted_in = {it.logged.group for it in case.signs if it.logged.voted_for}

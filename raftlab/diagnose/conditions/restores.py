@@ -123,5 +123,5 @@ def find_node_with_old_data(case: Case) -> bool:
         # An empty or restored node starts in term 0 or 1.
         starts = history.all("started", old, before.at_us, sign.at_us)
         if old not in case.nodes and starts and all((it.term or 0) > 1 for it in starts):
-            return case.mark("start_with_old_data", starts[-1]) and case.mark("meets", sign)
+            return case.mark("start_with_old_data", starts[-1]) and case.mark("old_meets_restored", sign)
     return False

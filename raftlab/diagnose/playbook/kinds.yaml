@@ -507,7 +507,7 @@ expects-tls:
   headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
   effect: "The files show failed connections from {time} to {end}."
   steps:
-    plain: "{node} refuses a connection without TLS."
+    without_tls: "{node} refuses a connection without TLS."
     first: "{first} can't connect to {node}: `{error}`."
     stop: *stops
 removed-still-running:
@@ -797,7 +797,7 @@ not-restored:
   steps:
     start_with_old_data: "{start_with_old_data} restarts with its old data."
     first: "{first} starts with the data of the snapshot."
-    meets: "{meets} follows {meets.peer}."
+    old_meets_restored: "{old_meets_restored} follows {old_meets_restored.peer}."
 restored-too-few:
   traits: [data-can-differ]
   until: works-again
@@ -996,7 +996,7 @@ not-listening:
   effect:
     - "{?connects_itself}{others} could not connect to {node}, but {node} opened a connection itself. Such a node can often still get entries. But if it falls behind, it can't get a snapshot."
     - "{others} could not connect to {node}."
-  steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
+  steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", still_logs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down
   each: sign
@@ -1178,8 +1178,8 @@ late-answers:
       - "{?!is_ignored}{late} gets {late.peer}'s answer at least {wait} after the request."
       - "{late} ignores {late.peer}'s answer: {late} is already in a higher term. The answer came at least {wait} after the request."
       - "{late} ignores {late.peer}'s answer: {late} is already in a higher term."
-    brief: "{brief} has just become the leader, but steps down: no majority answers in time."
-    lasting: "{lasting} is now the leader."
+    brief_leader: "{brief_leader} has just become the leader, but steps down: no majority answers in time."
+    lasting_leader: "{lasting_leader} is now the leader."
     last_step_down: "{last_step_down} steps down, because no majority answers."
     first_try: "From this time on, {node} asks for votes at least {tries}."
     lost_majority: &gives-up "{node} steps down, because no majority answers."
@@ -1196,13 +1196,13 @@ returning-node:
   headline:
     - "{?was_cut_off}{?lost_majority}Leader {node} lost contact with the majority. Later, {node} returned and made the new leader step down."
     - "{?was_cut_off}{node} lost contact with the leader and started elections. Then {node} returned and made the leader step down."
-    - "{?heard}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
+    - "{?lease_refusal}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
     first: ["{first} sees {node}'s higher term ({term}) and steps down. It had led since {elected.time}.", "{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     vote_request: ["{?vote_request.real}{node} raises its term and asks for votes.", "{node} asks for votes."]
-    heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
+    lease_refusal: "{lease_refusal} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow_begins: "A request on {node} takes {request}, and ends at {slow.time}. Perhaps {node} can't hear the leader, or is too busy."
     lost_majority: *gives-up
     new_leader: *leads
@@ -1454,7 +1454,7 @@ unreachable:
     - "The files show this other ID at {mismatch.time}. A node's ID is stored in its data directory. So perhaps {node} started with a wrong directory, or two nodes swapped their directories or addresses."
     - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
-  steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], mismatch: "{mismatch} finds a process with another ID at {node}'s address.", broke: "{broke} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
+  steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], mismatch: "{mismatch} finds a process with another ID at {node}'s address.", link_lost: "{link_lost} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
   headline: "etcd refused a membership change, to protect the cluster's majority."
@@ -1622,7 +1622,7 @@ many-groups:
     - "{node} saw an election or found a leader in each of at least {groups} Raft groups."
   effect: "This happens from {time} to {end}. Each Raft group, such as a queue, elects its own leader. If one node fails or is cut off, all groups that it leads need a new leader. raftlab can't tell whether this happened here."
   steps:
-    own: ["{?own_vote}In {chosen}, {node} votes for {own.peer}.", "In {chosen}, {node} sees an election or finds a leader."]
+    own_election: ["{?own_vote}In {chosen}, {node} votes for {own_election.peer}.", "In {chosen}, {node} sees an election or finds a leader."]
     first: ["In {group}, {node} votes for {first.voted_for}.", "In {group}, {node} logs this message: `{news}`."]
     last: ["In {last.group}, {node} votes for {last.voted_for}.", "In {last.group}, {node} logs this message: `{last.news}`."]
 leader-missing:

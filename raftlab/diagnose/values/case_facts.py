@@ -77,7 +77,7 @@ class CaseFacts:
     @property
     def earliest(self) -> str:
         """The start of the case, or an earlier new leader or broken connection that belongs to it."""
-        noticed_us = (self._case.marks[it].at_us for it in ("new_leader", "broke") if self._case.has(it))
+        noticed_us = (self._case.marks[it].at_us for it in ("new_leader", "link_lost") if self._case.has(it))
         return self._known.time(min((self._case.start_us, *noticed_us)))
 
     @property
