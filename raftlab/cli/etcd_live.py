@@ -198,12 +198,12 @@ def _show_window(live: LiveEtcd) -> None:
 
 
 def _print_events(new_events: Callable[[], list[Event]], seconds: int | None, form: str) -> None:
-    from raftlab.core.events.base import STEP
+    from raftlab.core.events.base import NORMAL
     from raftlab.view.describe import describe
 
     start = time.monotonic()
     while True:
-        for event in (it for it in new_events() if it.importance() >= STEP):
+        for event in (it for it in new_events() if it.importance() >= NORMAL):
             if form == "json":
                 kind, at = type(event).__name__, json_time(event.at_us, "clock")
                 print_json({"time": at, "node": event.node, "kind": kind, "text": describe(event)})

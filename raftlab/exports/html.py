@@ -182,7 +182,7 @@ def _beat(show: Show, number: int, colours: _Colours, clock: str) -> dict[str, A
         "sentence": _marked(beat.caption), "reason": _marked(beat.reason), "clock": clock,
         "colour": colours.index_of(term_line(term, DARK), term_line(term, LIGHT)),
         "reading": show.reading_ms(number), "result": show.result_ms(number), "duration": show.duration_ms(number),
-        "steps": show.stepping_ms(number),
+        "steps": show.transition_ms(number),
     }  # fmt: skip
     if lead_in := show.lead_in(number):
         found["leadIn"] = _marked(lead_in)

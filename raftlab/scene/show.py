@@ -31,10 +31,10 @@ WORD_MS: Final = 150
 LEAST_READING_MS: Final = 500
 AFTER_A_KEY_MS: Final = 300
 """If a key press starts a beat, the animation begins after this short time."""
-STEP_MS: Final = 500
+TRANSITION_MS: Final = 500
 """A node or a row needs this time to move to its new position."""
-_NEW_BAR_MS: Final = 0.7 * STEP_MS
-"""After this part of a step, people can recognise the new bar."""
+_NEW_BAR_MS: Final = 0.7 * TRANSITION_MS
+"""After this part of a transition, people can recognise the new bar."""
 LEAST_REST_MS: Final = 1_000
 ANSWER_MS: Final = 5_000
 """A film gives people this much time to think about a question."""
@@ -160,18 +160,18 @@ class Show:
 
     # -- timing ---------------------------------------------------------------------------------------------------
 
-    def stepping_ms(self, number: int) -> int:
+    def transition_ms(self, number: int) -> int:
         """Return the duration of the change from the previous beat's last picture to this beat's first picture.
 
         This change begins without delay. Otherwise people would read "n1 wins" beside an old bar with 1 of 3 votes.
         """
-        return STEP_MS if self.shown_before(number) != self.act(number).start else 0
+        return TRANSITION_MS if self.shown_before(number) != self.act(number).start else 0
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long people can read the sentence before the first message leaves."""
         by_key = by_key or self.beats[number].wording.is_immediate
         words = words_to_read(self.lead_in(number) or self.beats[number].sentence)
-        return max(self.stepping_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
+        return max(self.transition_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
 
     def moving_ms(self, number: int) -> int:
         """Return how long it takes from the first message of a beat to its last picture."""
@@ -179,7 +179,7 @@ class Show:
 
     def moves(self, number: int) -> bool:
         """Return whether the picture changes during a beat."""
-        return bool(self.stepping_ms(number) or self.moving_ms(number))
+        return bool(self.transition_ms(number) or self.moving_ms(number))
 
     def result_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return the time at which the animation of a beat ends and its result is visible."""
@@ -234,8 +234,8 @@ class Show:
         """
         beat, movement = self.beats[number], self.movement(number)
         moved_ms = at_ms - self.reading_ms(number, by_key=by_key)
-        if at_ms < self.stepping_ms(number):
-            before, after, change = self.shown_before(number), movement.act.start, ease(at_ms / STEP_MS)
+        if at_ms < self.transition_ms(number):
+            before, after, change = self.shown_before(number), movement.act.start, ease(at_ms / TRANSITION_MS)
         else:
             before, after, change = movement.change(moved_ms)
         sentence, reason = self._caption(number, at_ms, moved_ms, by_key=by_key)
@@ -270,7 +270,7 @@ class Show:
     def _caption(self, number: int, at_ms: float, moved_ms: float, *, by_key: bool) -> tuple[str, str]:
         """Return the sentence and the reason. They never name a result that the picture doesn't show yet."""
         beat, movement = self.beats[number], self.movement(number)
-        is_new_bar_coming = self.stepping_ms(number) and at_ms < _NEW_BAR_MS and self.shown_before(number).bars
+        is_new_bar_coming = self.transition_ms(number) and at_ms < _NEW_BAR_MS and self.shown_before(number).bars
         if beat.is_about("elect.win") and is_new_bar_coming and not beat.wording.lead_in:
             # After a key press, the previous caption would seem to be about this beat.
             return "" if by_key else self.beats[number - 1].caption, ""

@@ -476,7 +476,7 @@ WEIGHTS = {
         LeaseRenewed MessageDropped
         MessageDuplicated MessageReceived MessageSent NodeObserved ProgressChanged ReadConfirmed ReadForwarded
         RequestAccepted SnapshotChunkStored TermAdvanced VoteCounted WatchNotified""",
-    e.STEP: """AppendRefused BecamePreCandidate CatchUpRound CatchUpStarted ClientAsked ClockChanged ClusterCreated
+    e.NORMAL: """AppendRefused BecamePreCandidate CatchUpRound CatchUpStarted ClientAsked ClockChanged ClusterCreated
         ConfigChanged DiskChanged EntriesAppended EntryAppended NodeJoined ParameterSet PeerForgotten ReadAbandoned
         ReadAnswered ReadStarted RequestIgnored RetryDue SnapshotTaken SourceNoted VoteGranted VoteRefused
         WatchStarted""",
@@ -499,10 +499,10 @@ def test_each_kind_of_event_has_its_weight() -> None:
         (at_n1(e.BecameFollower, rule="check_quorum"), e.TURN),
         (at_n1(e.BecameFollower, rule="leave_cluster"), e.TURN),
         (at_n1(e.BecameFollower, rule="adopt_term"), e.DETAIL),
-        (at_n1(e.CommitAdvanced, 3, rule="follow_commit"), e.STEP),
+        (at_n1(e.CommitAdvanced, 3, rule="follow_commit"), e.NORMAL),
         (at_n1(e.CommitAdvanced, 3, rule="advance_commit"), e.TURN),
-        (e.NodeObserved(0, "n1", None, None, role=LEADER), e.STEP),
-        (e.NodeObserved(0, "n1", None, None, status=UP), e.STEP),
+        (e.NodeObserved(0, "n1", None, None, role=LEADER), e.NORMAL),
+        (e.NodeObserved(0, "n1", None, None, status=UP), e.NORMAL),
         (e.NodeObserved(0, "n1", None, None, term=3), e.DETAIL),
         (at_n1(e.MessageSent, "n2", m.Heartbeat(1)), e.NOISE),
         (at_n1(e.MessageSent, "n2", m.HeartbeatReply(1)), e.NOISE),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from raftlab.documents.scenario import read_scenario
-from raftlab.scene.show import STEP_MS, Show
+from raftlab.scene.show import TRANSITION_MS, Show
 from raftlab.scene.story import tell
 from raftlab.session import Lane, open_scenario
 from raftlab.trace import Timeline
@@ -22,7 +22,7 @@ def test_the_votes_are_there_as_soon_as_the_caption_names_the_winner() -> None:
     win = [beat.kind for beat in show.beats].index("elect.win")
 
     assert [len(bar.counted) for bar in show.shown_before(win).bars] == [1]
-    assert [len(bar.counted) for bar in show.scene(win, STEP_MS).before.bars] == [3]
+    assert [len(bar.counted) for bar in show.scene(win, TRANSITION_MS).before.bars] == [3]
 
 
 def test_the_caption_names_a_commit_only_after_its_confirmations_have_arrived() -> None:

@@ -6,7 +6,7 @@ from typing import Literal
 
 from msgspec.structs import replace
 
-from raftlab.core.events.base import NOISE, STEP, Event
+from raftlab.core.events.base import NOISE, NORMAL, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Client, Cluster, Node, PendingRead, Request, Watch
 from raftlab.core.node_parts import CONFIRMED
@@ -25,7 +25,7 @@ class ClientAsked(Event, frozen=True, gc=False):
     next request. After a redirect to `node`, `sent_by` is the node that the client asked first.
     """
 
-    weight = STEP
+    weight = NORMAL
     needs_node = False
 
     client: str
@@ -78,7 +78,7 @@ class RequestIgnored(Event, frozen=True, gc=False):
     - "term": The message has an old term.
     """
 
-    weight = STEP
+    weight = NORMAL
 
     sender: str
     reason: str
@@ -155,7 +155,7 @@ class RetryScheduled(Event, frozen=True, gc=False):
 class RetryDue(Event, frozen=True, gc=False):
     """A client has waited long enough and asks again."""
 
-    weight = STEP
+    weight = NORMAL
     needs_node = False
     section = "dissertation 6.3"
 
@@ -205,7 +205,7 @@ class ReadStarted(Event, frozen=True, gc=False):
     `after_transfer` is set if a leadership transfer in this term has ended the lease.
     """
 
-    weight = STEP
+    weight = NORMAL
     section = "dissertation 6.4"
 
     context: str
@@ -259,7 +259,7 @@ class ReadForwarded(Event, frozen=True, gc=False):
 class ReadAbandoned(Event, frozen=True, gc=False):
     """A node stops handling a read request, because its term or its role has changed (dissertation 6.4)."""
 
-    weight = STEP
+    weight = NORMAL
     section = "dissertation 6.4"
 
     context: str
@@ -271,7 +271,7 @@ class ReadAbandoned(Event, frozen=True, gc=False):
 class ReadAnswered(Event, frozen=True, gc=False):
     """A client gets the value of a key. `revision` is the revision of the node's store at this moment."""
 
-    weight = STEP
+    weight = NORMAL
     section = "dissertation 6.4"
 
     context: str
@@ -290,7 +290,7 @@ class ReadAnswered(Event, frozen=True, gc=False):
 class WatchStarted(Event, frozen=True, gc=False):
     """A client starts to watch a key on `node`, as in etcd. A key such as `a*` means all keys that begin with `a`."""
 
-    weight = STEP
+    weight = NORMAL
     section = "etcd"
 
     watch: str

@@ -6,7 +6,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
-from raftlab.core.events.base import NOISE, STEP, TURN, Event, name_of
+from raftlab.core.events.base import NOISE, NORMAL, TURN, Event, name_of
 from raftlab.core.log import UNKNOWN, Entry, Log
 from raftlab.core.model import (
     CRASHED,
@@ -45,7 +45,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
     are the nodes that begin as learners.
     """
 
-    weight = STEP
+    weight = NORMAL
     needs_node = False
 
     nodes: tuple[str, ...] = ()
@@ -100,7 +100,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
 class NodeJoined(Event, frozen=True, gc=False):
     """A new node starts with an empty disk, term 0 and the configuration `config`."""
 
-    weight = STEP
+    weight = NORMAL
 
     id: str | None = None
     config: Config = Config()
@@ -160,7 +160,7 @@ class CommandLeftOut(Event, frozen=True, gc=False):
 class ParameterSet(Event, frozen=True, gc=False):
     """One of the cluster's parameters has a new value."""
 
-    weight = STEP
+    weight = NORMAL
     needs_node = False
 
     name: str
@@ -281,7 +281,7 @@ class LinkChanged(Event, frozen=True, gc=False):
 class ClockChanged(Event, frozen=True, gc=False):
     """The speed of a node's clock changes. A `rate_ppm` of 1_000_000 is the normal speed."""
 
-    weight = STEP
+    weight = NORMAL
 
     rate_ppm: int
 

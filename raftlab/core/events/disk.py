@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from raftlab.core.events.base import NOISE, STEP, TURN, Event
+from raftlab.core.events.base import NOISE, NORMAL, TURN, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import AnyMessage
 from raftlab.core.model import Cluster, Disk, DiskModel, Fsync, Held
@@ -94,7 +94,7 @@ class HeldReleased(Event, frozen=True, gc=False):
 class DiskChanged(Event, frozen=True, gc=False):
     """A node's disk changes its speed, or hangs until the time `stalled_us`."""
 
-    weight = STEP
+    weight = NORMAL
 
     model: DiskModel | None = None
     stalled_us: int = 0

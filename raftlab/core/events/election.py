@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.events.base import DETAIL, STEP, TURN, Event
+from raftlab.core.events.base import DETAIL, NORMAL, TURN, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Cluster
 
@@ -48,7 +48,7 @@ class BecameFollower(Event, frozen=True, gc=False):
 class BecamePreCandidate(Event, frozen=True, gc=False):
     """Before a node raises its term, it asks whether it could win an election (dissertation 9.6)."""
 
-    weight = STEP
+    weight = NORMAL
     section = "dissertation 9.6"
     default_rule = "ask_first"
 
@@ -112,7 +112,7 @@ class LeaderLearned(Event, frozen=True, gc=False):
 class VoteGranted(Event, frozen=True, gc=False):
     """A node votes for a candidate, perhaps for itself (5.2). If `pre` is set, this is only a yes to a PreVote."""
 
-    weight = STEP
+    weight = NORMAL
     section = "5.2"
 
     candidate: str
@@ -139,7 +139,7 @@ class VoteRefused(Event, frozen=True, gc=False):
     - "unknown": The log file gives no reason.
     """
 
-    weight = STEP
+    weight = NORMAL
     section = "5.2"
 
     candidate: str

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec import field
 
-from raftlab.core.events.base import STEP, TURN, Event
+from raftlab.core.events.base import NORMAL, TURN, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CatchUp, Cluster, Config
 from raftlab.core.node_parts import Round
@@ -18,7 +18,7 @@ class ConfigChanged(Event, frozen=True, gc=False):
     change from its log.
     """
 
-    weight = STEP
+    weight = NORMAL
     section = "6"
     default_rule = "see_config"
 
@@ -71,7 +71,7 @@ class CatchUpStarted(Event, frozen=True, gc=False):
     After the last round, the leader proposes the configuration `target`.
     """
 
-    weight = STEP
+    weight = NORMAL
     section = "dissertation 4.2.1"
     default_rule = "catch_up"
 
@@ -90,7 +90,7 @@ class CatchUpRound(Event, frozen=True, gc=False):
     If `round` is 0, no further round is needed.
     """
 
-    weight = STEP
+    weight = NORMAL
     section = "dissertation 4.2.1"
     default_rule = "catch_up"
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.events.base import ALARM, DETAIL, STEP, Event
+from raftlab.core.events.base import ALARM, DETAIL, NORMAL, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Cluster, Config, Role, Status
 
@@ -35,8 +35,10 @@ class NodeObserved(Event, frozen=True, gc=False):
         return self.old_vote is not UNKNOWN and self.vote == self.old_vote
 
     def importance(self) -> int:
-        """Return STEP for a role, a status, a lower commit index or an `old_vote`. Otherwise return DETAIL."""
-        return DETAIL if all(it is UNKNOWN for it in (self.role, self.status, self.old_commit, self.old_vote)) else STEP
+        """Return NORMAL for a role, a status, a lower commit index or an `old_vote`. Otherwise return DETAIL."""
+        return (
+            DETAIL if all(it is UNKNOWN for it in (self.role, self.status, self.old_commit, self.old_vote)) else NORMAL
+        )
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
@@ -69,7 +71,7 @@ class SourceNoted(Event, frozen=True, gc=False):
     The user can send a request to a running etcd. If `text` reports that this request failed, `ends_request` is set.
     """
 
-    weight = STEP
+    weight = NORMAL
     needs_node = False
 
     text: str

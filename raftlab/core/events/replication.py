@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.events.base import NOISE, STEP, TURN, Event
+from raftlab.core.events.base import NOISE, NORMAL, TURN, Event
 from raftlab.core.log import UNKNOWN, Entry
 from raftlab.core.machine import Result
 from raftlab.core.model import Cluster, Progress
@@ -11,7 +11,7 @@ from raftlab.core.model import Cluster, Progress
 class EntryAppended(Event, frozen=True, gc=False):
     """A node stores an entry at the end of its log (5.3)."""
 
-    weight = STEP
+    weight = NORMAL
     section = "5.3"
 
     entry: Entry
@@ -47,7 +47,7 @@ class AppendRefused(Event, frozen=True, gc=False):
     AppendEntriesReply explains `conflict_term` and `conflict_index`. Here, both are 0 unless `back_off` is "by_term".
     """
 
-    weight = STEP
+    weight = NORMAL
     section = "5.3"
 
     leader: str
@@ -69,8 +69,8 @@ class CommitAdvanced(Event, frozen=True, gc=False):
     index: int
 
     def importance(self) -> int:
-        """Return STEP if a follower only learns of a commit, and TURN otherwise."""
-        return STEP if self.rule == "follow_commit" else TURN
+        """Return NORMAL if a follower only learns of a commit, and TURN otherwise."""
+        return NORMAL if self.rule == "follow_commit" else TURN
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.nodes[self.node].commit_index = self.index
@@ -79,7 +79,7 @@ class CommitAdvanced(Event, frozen=True, gc=False):
 class EntriesAppended(Event, frozen=True, gc=False):
     """A node stores several entries at once, at the end of its log (5.3)."""
 
-    weight = STEP
+    weight = NORMAL
     section = "5.3"
 
     entries: tuple[Entry, ...]
@@ -141,7 +141,7 @@ class ProgressChanged(Event, frozen=True, gc=False):
 class PeerForgotten(Event, frozen=True, gc=False):
     """A leader stops sending messages to a node that has left the configuration (section 6)."""
 
-    weight = STEP
+    weight = NORMAL
     section = "6"
 
     peer: str

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.events.base import STEP, TURN, Event
+from raftlab.core.events.base import NORMAL, TURN, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Cluster, Config, Disk, Receiving, Snapshot
 
@@ -14,7 +14,7 @@ class SnapshotTaken(Event, frozen=True, gc=False):
     `compacted_index` is UNKNOWN, the node deletes the entries up to `index`.
     """
 
-    weight = STEP
+    weight = NORMAL
     section = "7"
     default_rule = "take_snapshot"
 

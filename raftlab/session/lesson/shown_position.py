@@ -24,7 +24,12 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
         # The sentence says that a timer has run out, so the tables must show this moment.
         return max(before, _first_timeout(show.timeline, beat.position))
     # Timers jump only once in a beat. In the first picture of a win, the winner is still a candidate.
-    if has_timers or beat.kind == "elect.win" or not show.moves(number) or player.at_ms < show.stepping_ms(number) / 2:
+    if (
+        has_timers
+        or beat.kind == "elect.win"
+        or not show.moves(number)
+        or player.at_ms < show.transition_ms(number) / 2
+    ):
         return before
     start = show.first_of(number)
     if show.act(number).start.client and beat.is_about("client.", "read.ask"):
