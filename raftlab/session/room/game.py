@@ -81,7 +81,7 @@ class Game:
         """
         numbers = [str(number) for number, it in enumerate(content().experiments, 1) if it in self.findings.results]
         saved = " ".join([self.findings.secret, *numbers, *sorted(self.findings.wrong_guesses)])
-        own = self.run if self.screen is running_panel and self.moves_left() is None else self._own_run
+        own = self.run if self.screen is running_panel and self.is_own_experiment else self._own_run
         if own and own.commands:
             saved += "\n" + json.encode((all_experiments().index(own.experiment), own.commands)).decode()
         return "" if self._is_won else saved
@@ -115,15 +115,21 @@ class Game:
         """Return what the screen shows now."""
         return self.screen(self)
 
-    def moves_left(self) -> list[Move] | None:
-        """Return the experiment's remaining moves, or None if the player doesn't follow a prepared experiment."""
+    @property
+    def is_own_experiment(self) -> bool:
+        """Return whether the player has chosen no prepared experiment, or has made a move that differs from it."""
         moves, given = moves_of(self.experiment), self.run.commands
-        return moves[len(given) :] if moves and [it.command for it in moves[: len(given)]] == given else None
+        return not moves or [it.command for it in moves[: len(given)]] != given
+
+    def moves_left(self) -> list[Move]:
+        """Return the remaining moves of a prepared experiment. The player's own experiment has none."""
+        return [] if self.is_own_experiment else moves_of(self.experiment)[len(self.run.commands) :]
 
     @property
     def is_over(self) -> bool:
         """Return whether the run has broken a guarantee, or has all effects of the experiment's last move."""
-        return bool(self.run.broken) or (self.moves_left() == [] and not self.run.is_paused)
+        has_finished_moves = not self.is_own_experiment and not self.moves_left()
+        return bool(self.run.broken) or (has_finished_moves and not self.run.is_paused)
 
     # -- what the player does -----------------------------------------------------------------------------------------
 
@@ -133,7 +139,7 @@ class Game:
 
     def hold(self) -> None:
         """Go to the last beat, because the next command acts on the cluster at that moment."""
-        is_prepared = self.moves_left() is not None and not self._is_won
+        is_prepared = not self.is_own_experiment and not self._is_won
         will_refuse = self.run.broken or self.run.is_paused
         if not (is_prepared and will_refuse):  # A refused command must not skip an experiment's last pictures.
             self.run.player.go_to_end()
@@ -171,7 +177,7 @@ class Game:
         if self.run.broken:
             self.findings.bad_run = self.run
         if self.is_over:
-            self.findings.results[OWN if self.moves_left() is None else self.experiment] = self.run.broken
+            self.findings.results[OWN if self.is_own_experiment else self.experiment] = self.run.broken
 
     def start(self, experiment: Experiment) -> None:
         """Show the first picture of an experiment."""
@@ -193,7 +199,7 @@ class Game:
 
     def leave_experiment(self) -> None:
         """Go to the list of experiments. Keep the player's own run for later."""
-        if self.moves_left() is None:
+        if self.is_own_experiment:
             self._own_run = self.run
         self.show(experiments_panel)
 

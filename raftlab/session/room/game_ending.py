@@ -41,7 +41,7 @@ def show_ending(game: Game) -> None:
         game.run.player.go_to_end()
         game.show(_won_panel)
     else:
-        is_inside = game.experiment is experiment and game.moves_left() is not None
+        is_inside = game.experiment is experiment and not game.is_own_experiment
         seen = game.run.player.beat if is_inside else 0
         game.run = whole_run(secret, experiment, is_solved=True)
         game.run.player.go(seen)

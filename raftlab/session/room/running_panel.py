@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 def running_panel(game: Game) -> Panel:
     """Return the panel for the current picture. After a move of the player's own, the experiment counts as `OWN`."""
     player, left = game.run.player, game.moves_left()
-    experiment = OWN if left is None else game.experiment
+    experiment = OWN if game.is_own_experiment else game.experiment
     # The actions disappear only when the player can see why.
     is_explained = experiment is OWN or is_last(player) or any(it < player.beat for it in experiment.surprises)
     can_act = not (game.run.broken and is_explained)
@@ -40,7 +40,7 @@ def running_panel(game: Game) -> Panel:
     panel = Panel("running", numbered_title(experiment), _task(game, experiment), note=about, can_act=can_act)
     panel = _with_next_step(game, panel, experiment, left)
     to_come = None
-    if left is not None:
+    if not game.is_own_experiment:
         to_come = max(0, picture_count(game.findings.secret, experiment) - len(player.show.beats))
     buttons, note = _all_buttons(game, panel.buttons), _note(game, panel, experiment)
     return replace(panel, buttons=buttons, hint=game.hints.text, note=note, player=player, pictures_to_come=to_come)
@@ -61,7 +61,7 @@ def _task(game: Game, experiment: Experiment) -> str:
     return experiment.question
 
 
-def _with_next_step(game: Game, panel: Panel, experiment: Experiment, left: list[Move] | None) -> Panel:
+def _with_next_step(game: Game, panel: Panel, experiment: Experiment, left: list[Move]) -> Panel:
     """Add the main button and its note: the next picture, the result, a prediction, or the next move."""
     player = game.run.player
     has_seen_all = has_ended(player) if game.is_over else is_last(player)
@@ -126,7 +126,7 @@ def _all_buttons(game: Game, main: Sequence[Button]) -> list[Button]:
         buttons.append(guess_button(game))
     if run.player.beat or len(run.commands) > len(game.experiment.prepared_moves):
         buttons.append(previous_button(run.player))
-    if game.moves_left() is None and run.commands:
+    if game.is_own_experiment and run.commands:
         buttons.append(Button(tr("Undo my last action"), game.undo, "u"))
         buttons.append(Button(tr("Start again"), partial(game.start, OWN), "t"))
     return [*buttons, hint_button(game), Button(tr("Experiments"), game.leave_experiment, "escape")]
