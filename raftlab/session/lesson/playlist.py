@@ -36,16 +36,6 @@ class Playlist(Struct):
     coming: list[ListedBeat] = []
     held_back: list[ListedBeat] | None = None
 
-    @property
-    def is_playing_ahead(self) -> bool:
-        """Return whether a beat from the copies is playing. The lesson's clusters must catch up with this beat."""
-        return self.is_ahead and self.now is not None
-
-    @property
-    def is_unfinished(self) -> bool:
-        """Return whether a beat is playing, or the playlist has ended early."""
-        return self.now is not None or self.held_back is not None
-
     def add(self, cluster: int, show: Show, *, skips_lost_elections: bool) -> None:
         """Add a cluster's beats, in the order of time. If the beats are ahead, skip those in which nothing happens.
 

@@ -56,6 +56,12 @@ class LessonShow:
     The states of a story or a prediction:  still → `is_playing` → verdict
     The states of a task:                   still → `is_playing` ⇄ `learners_turn`, and `is_playing` → verdict
 
+    The playlist's `is_ahead` says where its beats come from, and never changes. Its `now` says whether a beat plays:
+
+                        `now` is a beat                   `now` is None
+        not `is_ahead`  The past plays.                   The picture is still.
+        `is_ahead`      The future of a task plays.       It is the `learners_turn`, or the task has a verdict.
+
     `paused` only stops the clock of the animation, whatever the playlist is.
     """
 
@@ -109,19 +115,14 @@ class LessonShow:
         """Return the rows of the step's tables for one cluster. The rows show the same state as the picture."""
         if not self.play.step.tables or self._tables.are_hidden:
             return ()
-        rows = self._tables.rows(cluster, *self._moment_of_tables(cluster), headings=headings)
+        lane = self.play.session.lanes[cluster]
+        moment = self._moment_of_picture(cluster) if self._tables_follow_picture() else (lane.timeline, lane.position)
+        rows = self._tables.rows(cluster, *moment, headings=headings)
         if self.learners_turn and "values" in self._tables.kinds:
             pictured = self._tables.rows(cluster, *self._moment_of_picture(cluster), headings=headings)
             if rows != pictured:
                 return (*rows, (Box(tr("The table shows a later moment than the picture."), "muted"),))
         return rows
-
-    def _moment_of_tables(self, cluster: int) -> tuple[Timeline, int]:
-        """Return the run and the position that a cluster's tables show: the picture's moment, or else the present."""
-        if self._tables_follow_picture(has_timers="timers" in self._tables.kinds):
-            return self._moment_of_picture(cluster)
-        lane = self.play.session.lanes[cluster]
-        return lane.timeline, lane.position
 
     def _moment_of_picture(self, cluster: int) -> tuple[Timeline, int]:
         lane, player = self.play.session.lanes[cluster], self.players[cluster]
@@ -129,12 +130,13 @@ class LessonShow:
         position = position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
         return player.show.timeline, position if self._playlist.is_ahead else min(position, lane.position)
 
-    def _tables_follow_picture(self, *, has_timers: bool) -> bool:
+    def _tables_follow_picture(self) -> bool:
         """Return whether the tables stay at the picture's moment. The cluster can be further than its last beat.
 
         Timers change all the time, so even a few milliseconds would make them contradict the picture.
         """
-        if self._playlist.is_unfinished:
+        has_timers = "timers" in self._tables.kinds
+        if self._playlist.now or self.stops_early:
             return True
         if self.learners_turn:
             return has_timers  # The next command acts on the present. Only timers must match the picture's clock.
@@ -347,7 +349,7 @@ class LessonShow:
     def _next(self) -> None:
         """Begin the next beat, or end the animation."""
         playlist = self._playlist
-        if playlist.is_playing_ahead:
+        if playlist.is_ahead and playlist.now:
             self._catch_up()
             if self.play.verdict is not None:  # Show the beats up to the verdict, and drop the later beats.
                 playlist.end_at(self.play.session.now_us)
@@ -384,7 +386,7 @@ class LessonShow:
 
     def _end(self) -> None:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `_AFTER_US`)."""
-        if self._playlist.is_playing_ahead and self.play.verdict is None and not self.stops_early:
+        if self._playlist.is_ahead and self._playlist.now and self.play.verdict is None and not self.stops_early:
             self.play.let_pass(_AFTER_US)
             if self.play.verdict is None:
                 self._replace_outdated_pictures()
