@@ -24,6 +24,7 @@ class Fact(Struct, eq=False):
     payload: Any = None  # a captured message, a WAL record or a poll
     uncertainty_us: int = 0  # If the stamp has only whole seconds, the real time can be this much after `at_us`.
     is_untimed: bool = False  # The line has no time, so `stamp` comes from an earlier line.
+    cluster_token: str = ""  # the `--initial-cluster-token` of a process that starts a new cluster
 
     @property
     def receiver(self) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.etcd import processes, replication, roles, votes
@@ -128,9 +127,8 @@ def _add_settings(imported: Imported, names: Names, streams: Sequence[Sequence[F
             imported.client_urls[names.key(node)] = min(values)
     # After a swap of data directories, an ID has two URLs. But each `--name` still has only one.
     imported.client_urls |= {name: min(urls) for name, urls in names.client_urls.items() if len(urls) == 1}
-    for start in (it for facts in streams for it in facts if it.form == "process_started" and it.node):
-        if token := re.search(r"initial-cluster-token: ([\w.-]+)\)", "".join(start.args[1:2])):
-            imported.cluster_tokens.setdefault(names.key(start.node), token[1])
+    for start in (it for facts in streams for it in facts if it.cluster_token and it.node):
+        imported.cluster_tokens.setdefault(names.key(start.node), start.cluster_token)
     clients = [it for (flag, _), values in names.settings.items() if flag.endswith("-client-urls") for it in values]
     imported.plain_clients = any("http://" in it for it in clients) and not any("s://" in it for it in clients)
 

@@ -54,7 +54,7 @@ class FileFacts:
 
     def add(
         self, line: int, wrapping: Wrapping, stamp: str, form: str, args: tuple[str, ...], node: str = "",
-        *, is_coarse: bool = False, channel: str = "",
+        *, is_coarse: bool = False, channel: str = "", cluster_token: str = "",
     ) -> str | None:  # fmt: skip
         """Add a fact, or return the reason why the line is skipped.
 
@@ -73,7 +73,7 @@ class FileFacts:
         if form == "note" and "cluster ID mismatch" in args[0]:
             # This warning means that nodes of two clusters talk to each other. So accept the files of both clusters.
             self.names.set_cluster(self.report.file, "another")
-        fact = Fact(self.number, line, at_us, stamp, node, form, args)
+        fact = Fact(self.number, line, at_us, stamp, node, form, args, cluster_token=cluster_token)
         exact_stamps = dict(self.exact_stamps) if is_coarse else None
         self.lines.append(FactLine(fact, wrapping.key, yearless, exact_stamps, channel))
         return None

@@ -71,11 +71,11 @@ class _ZapLine:
     def __init__(self, facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> None:
         self.facts, self.number, self.fields, self.wrapping = facts, number, fields, wrapping
 
-    def add(self, form: str, args: tuple[str, ...], node: str = "") -> str | None:
+    def add(self, form: str, args: tuple[str, ...], node: str = "", *, token: str = "") -> str | None:
         """Add a fact with the line's time and node. Return the reason if the line is skipped."""
         stamp = self.fields.get("ts", "")
         stamp = stamp if isinstance(stamp, str) else repr(stamp)
-        return self.facts.add(self.number, self.wrapping, stamp, form, args, node or self.owner())
+        return self.facts.add(self.number, self.wrapping, stamp, form, args, node or self.owner(), cluster_token=token)
 
     def owner(self) -> str:
         """Return the id of the node that writes the line, or "". A node that doesn't know its id yet writes 0."""
@@ -105,9 +105,8 @@ def _server(line: _ZapLine, text: str) -> str | None:
                 flags["initial-cluster-token"] = token
             timers = f"heartbeat = {line.text('heartbeat-interval')}", f"election = {line.text('election-timeout')}"
             risky = (it for it in timers if re.fullmatch(RISKY_TIMER, it))
-            return line.add(
-                "process_started", (line.text("name"), _with_fields(text, flags), *risky, *settings(line.fields))
-            )
+            args = (line.text("name"), _with_fields(text, flags), *risky, *settings(line.fields))
+            return line.add("process_started", args, token=flags.get("initial-cluster-token", ""))
         case "Running: ":
             given = {key: it or "true" for key, it in _FLAG.findall(line.text("args"))}
             return line.add("settings", tuple(settings({key: given.get(key, "") for key in ON_COMMAND_LINE})))
