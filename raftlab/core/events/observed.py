@@ -36,9 +36,8 @@ class NodeObserved(Event, frozen=True, gc=False):
 
     def importance(self) -> int:
         """Return NORMAL for a role, a status, a lower commit index or an `old_vote`. Otherwise return DETAIL."""
-        return (
-            DETAIL if all(it is UNKNOWN for it in (self.role, self.status, self.old_commit, self.old_vote)) else NORMAL
-        )
+        news = self.role, self.status, self.old_commit, self.old_vote
+        return DETAIL if all(it is UNKNOWN for it in news) else NORMAL
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

@@ -23,13 +23,9 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
         # The sentence says that a timer has run out, so the tables must show this moment.
         return max(before, _first_timeout(show.timeline, beat.position))
+    shows_old_picture = not show.moves(number) or player.at_ms < show.transition_ms(number) / 2
     # Timers jump only once in a beat. In the first picture of a win, the winner is still a candidate.
-    if (
-        has_timers
-        or beat.kind == "elect.win"
-        or not show.moves(number)
-        or player.at_ms < show.transition_ms(number) / 2
-    ):
+    if has_timers or beat.kind == "elect.win" or shows_old_picture:
         return before
     start = show.first_of(number)
     if show.act(number).start.client and beat.is_about("client.", "read.ask"):
