@@ -10,6 +10,9 @@ A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there 
    - a live action in a lecture or a scenario: `session.action_effects.ActionEffects.show`
    - the game: `session.room.secret_run.SecretRun`, and `session.room.trial`
 
+Backticks in a caption mark a command. `acts.choosing` and `story.after_action` look for them in the finished words,
+because an author's words can name a command, too. So a new sentence or a translation must keep the backticks.
+
 Beats without a draft skip the steps 1 and 3. They get their captions when they are created.
 """
 
@@ -53,7 +56,7 @@ def write_captions(beats: list[Beat], *, has_rule_off: bool, is_own_raft: bool) 
         if beat.reason in general_reasons:
             beat.reason = ""
         elif not any(map(str.isdigit, beat.reason)):
-            general_reasons.add(beat.reason)  # A reason without numbers is general, so the story says it only once.
+            general_reasons.add(beat.reason)  # The story repeats only reasons with a digit, as in "n1" or "term 2".
 
 
 def _name_terms_of_lost_elections(beats: list[Beat]) -> None:
