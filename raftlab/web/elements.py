@@ -45,6 +45,7 @@ def tag(name: str, /, *children: Child, **attributes: Any) -> Element:
     raftlab adds these attributes to those of HTML:
         on_click(), on_input(text), on_enter(text), on_point(x, y), on_files(paths): These functions handle the reader's
             input. x and y are between 0 and 1.
+        data_action: This name tells the element from others whose labels can begin with the same 80 characters.
         data_keys: These keys click the element, for example "n pagedown".
         data_focus: The element gets the focus when it appears, and when this value changes.
         data_reveal: The page scrolls to the element when it appears, and when this value changes.

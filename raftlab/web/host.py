@@ -131,8 +131,8 @@ class Host:
     def _plain(self, element: Element | str) -> Any:
         """Convert an element into lists for JSON. Replace each function with a name, and store it in `_actions`.
 
-        The name comes from the element's id or label. So a click on an outdated page can't call another button's
-        function.
+        The name comes from the element's `data-action`, id or label. So a click on an outdated page calls the function
+        with the same name, or nothing. Equal names differ only by their order, so such buttons need a `data-action`.
         """
         if isinstance(element, str):
             return element
@@ -140,7 +140,7 @@ class Host:
         for attribute, value in attributes.items():
             if callable(value):
                 own = f"{attributes['id']} {attributes.get('aria-label', '')}" if "id" in attributes else element.label
-                name = f"{attribute} {own[:80].rstrip()}"
+                name = f"{attribute} {attributes.get('data-action') or own[:80].rstrip()}"
                 while name in self._actions:
                     name += "+"
                 self._actions[name], attributes[attribute] = value, name

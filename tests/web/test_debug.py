@@ -166,6 +166,16 @@ def test_after_a_zoom_a_click_stays_near_the_chosen_event():
     assert "19:50:40.2" in texts(reader, "caption")[0]
 
 
+def test_a_late_click_cannot_confuse_events_whose_rows_begin_with_the_same_words():
+    reader = Reader("#/debug/example")
+    reader.use("All events")
+
+    rows = [it for it in reader.view.walk() if "on-click" in it.attributes]
+
+    assert len({it.label[:80] for it in rows}) < len(rows)
+    assert not any(it.attributes["on-click"].endswith("+") for it in rows)  # Such a name depends on the other rows.
+
+
 def test_a_search_and_a_breakpoint_find_their_events():
     reader = Reader("#/debug/example")
     reader.use("All events")

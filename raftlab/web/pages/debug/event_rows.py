@@ -55,7 +55,7 @@ class EventRow:
             tag("time", run.as_exact_as_line(time, position)), " ",
             tag("span", self.words, " ", tag("small", marked(screen_text(self.note)))), " ",
             tag("cite", tr("inferred") if run.is_inferred(position) else cursor.place_of(position)),
-            on_click=partial(go, position), aria_current=is_marked and "true",
+            on_click=partial(go, position), data_action=f"event-{position}", aria_current=is_marked and "true",
             # The lines around a log line make the list lower, so it must scroll to the marked row again.
             data_centre=is_marked and f"{position} {cursor.shows_context}", tabindex=tabindex,
         )  # fmt: skip

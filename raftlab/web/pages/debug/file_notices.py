@@ -130,7 +130,7 @@ def unrelated_files(groups: list[list[str]], take: TakeFiles) -> Element:
     names = short_names([file for files in groups for file in files])
 
     def choice(files: list[str]) -> Element:
-        opens = button(tr("Open only these files"), partial(take, files))
+        opens = button(tr("Open only these files"), partial(take, files), data_action=f"only-{files[0]}")
         return tag("div.row", chips(*(names[it] for it in files)), opens)
 
     return tag(
