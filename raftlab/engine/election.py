@@ -241,17 +241,16 @@ def count_votes(step: Step) -> None:
 def is_quorum(step: Step, names: Collection[str]) -> bool:
     """Return whether the named nodes are a majority of all voters, including the crashed ones (§5.2)."""
     config = step.node.config
-    voters = config.voters
     if config.outgoing:
         return bool(step.rules.is_joint_quorum(step, names))
-    return 2 * len([voter for voter in voters if voter in names]) > len(voters)
+    return 2 * len({*names}.intersection(config.voters)) > len(config.voters)
 
 
 def is_joint_quorum(step: Step, names: Collection[str]) -> bool:
     """Return whether the named nodes are a majority of the old voters and also of the new voters (§6)."""
     config = step.node.config
     halves = (config.voters, config.outgoing)
-    return all(2 * len([voter for voter in half if voter in names]) > len(half) for half in halves)
+    return all(2 * len({*names}.intersection(half)) > len(half) for half in halves)
 
 
 def fall_back(step: Step, leader: str) -> None:

@@ -10,6 +10,7 @@ In the paper, a leader leads until it hears of a higher term (§5.1). The disser
 
 from __future__ import annotations
 
+from operator import itemgetter
 from typing import TYPE_CHECKING
 
 from raftlab.core.events import (
@@ -177,12 +178,13 @@ def _silent_since_check(node: Node, peer: str) -> bool:
 def led_at_us(step: Step) -> int:
     """Return when a majority last followed the leader (on the leader's clock), or -1 if this time is unknown."""
     node = step.node
-    acked = node.acked
-    if step.rules.is_quorum(step, [node.name]):
+    followed = [node.name]
+    if step.rules.is_quorum(step, followed):
         return step.clock_us
-    for moment in sorted(set(acked.values()), reverse=True):
-        if step.rules.is_quorum(step, [node.name, *[peer for peer, at in acked.items() if at >= moment]]):
-            return moment
+    for peer, at_us in sorted(node.acked.items(), key=itemgetter(1), reverse=True):
+        followed.append(peer)
+        if step.rules.is_quorum(step, followed):
+            return at_us
     return -1
 
 
