@@ -318,3 +318,15 @@ def test_a_text_of_the_largest_size_is_read_without_its_byte_order_mark(tmp_path
     (path := tmp_path / "a.yaml").write_text("a" * (MOST_TEXT_BYTES - 3), encoding="utf-8-sig")
 
     assert read_text_file(path, ScenarioError)[0] == "a"
+
+
+def test_a_change_through_a_link_locks_the_folder_of_the_real_file(tmp_path: Path) -> None:
+    (folder := tmp_path / "real").mkdir()
+    (link := tmp_path / "link").symlink_to(folder / "file")
+
+    def change(_: bytes | None) -> bytes:
+        with files.sharing.locked(folder, tries=1) as is_free:
+            return b"free" if is_free else b"locked"
+
+    change_file(link, change)
+    assert link.read_bytes() == b"locked"

@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from raftlab.signals import noted_signals, repeat_if_suspended
+from raftlab.signals import noted_signals, repeat_if_suspended, without_signals
 
 
 @pytest.mark.parametrize("fails", [False, True])
@@ -37,3 +37,16 @@ def test_under_nohup_a_closed_terminal_is_still_ignored() -> None:
         signal.raise_signal(signal.SIGTERM)
 
     assert (signal.signal(signal.SIGHUP, before), received) == (signal.SIG_IGN, [signal.SIGTERM])
+
+
+def test_ctrl_c_comes_after_the_saving() -> None:
+    saved = []
+
+    @without_signals()
+    def save() -> None:
+        signal.raise_signal(signal.SIGINT)
+        saved.append(True)
+
+    with pytest.raises(KeyboardInterrupt):
+        save()
+    assert saved

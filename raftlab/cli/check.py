@@ -82,7 +82,9 @@ class _WithTestCommand(click.Command):
     "--output",
     type=_PATH,
     metavar="FOLDER",
-    help=tr("Keep the recordings in this folder. The default is a new folder in `raftlab-runs`."),
+    help=tr(
+        "Keep the recordings of runs with a problem in this folder. The default is a new folder in `raftlab-runs`."
+    ),
 )
 @click.option(
     "--gradescope",

@@ -14,6 +14,7 @@ from shutil import get_terminal_size
 from typing import Any, Final
 
 from raftlab.cli.check_text import RED, rule_text, step_cells
+from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
@@ -213,5 +214,5 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
         text = page(show, student, report=text, opens_at_end=bool(run.first))
     else:
         text = text_page(student, text)
-    with whole_file(path, Mark.PAGE.check) as file:
+    with keeping_edits(path), whole_file(path, Mark.PAGE.check) as file:
         file.write(text.encode(errors="replace"))

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.explore_work import Resources, memory_limit, work
 from raftlab.cli.help import examples
@@ -164,7 +165,7 @@ def _draw(runs: AllRuns, path: str) -> None:
         text = tr("raftlab wrote no graph: a graph can have at most {most_states} states. Use smaller limits.")
         say(text.format(most_states=MOST_STATES), err=True)
         return
-    with whole_file(path, Mark.GRAPH.check) as file:
+    with keeping_edits(Path(path)), whole_file(path, Mark.GRAPH.check) as file:
         file.write(picture(runs).encode())
 
 

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 import click
 
 from raftlab.cli import events, state
+from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.help import examples
 from raftlab.cli.options import from_option, kind_option, named, to_option
 from raftlab.cli.output import say, shown_time, warn_of_source
@@ -102,16 +103,8 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     path = Path(output)
     ending = path.suffix.lower()
     if ending not in FORMATS:
-        there = ", ".join(f"{it} ({known.words})" for it, known in FORMATS.items())
-        if ending:
-            text = tr(
-                "{file}: the file's ending chooses the format, but raftlab doesn't know {ending}. Use one of {endings}"
-            )
-        else:
-            text = tr(
-                "{file}: the file's ending chooses the format, but this file name has no ending. Use one of {endings}"
-            )
-        raise RaftlabError(text.format(file=output, ending=ending, endings=there))
+        text = tr("{file}: raftlab can't write this kind of file. Use one of these endings: {endings}")
+        raise RaftlabError(text.format(file=output, endings=", ".join(FORMATS)))
     chosen = FORMATS[ending]
     refuse_input(path, (*traces, kind))
     chosen.mark.check(path)
@@ -119,7 +112,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     timeline = opened.timeline
     warn_of_source(timeline, err=True)
     asked = asked_range(timeline, first, last)
-    with whole_file(path, chosen.mark.check) as file:
+    with keeping_edits(path), whole_file(path, chosen.mark.check) as file:
         whole_scenario = scenario if (first, last) == (None, None) else None
         for piece in chosen.pieces(opened, asked, whole_scenario):
             file.write(piece.encode())

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import shutil
 import sys
 from pathlib import Path
 
 import click
 from msgspec.structs import replace
 
+from raftlab.cli.edited_outputs import keep_copy
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, kind_option, named, trace_option
@@ -16,7 +16,7 @@ from raftlab.cli.output import beside_trace, print_json, progress_bar, say_note
 from raftlab.cli.summary import Summary, print_summary
 from raftlab.core.errors import TraceError
 from raftlab.exports.json_ import broken_documents
-from raftlab.files import free_name, is_stream, refuse_input, whole_file
+from raftlab.files import is_stream, refuse_input
 from raftlab.language import sentences, shown, tr
 from raftlab.session import open_traces
 from raftlab.trace import Timeline, TraceLoader
@@ -110,7 +110,4 @@ def keep_other_recording(path: Path, new: Timeline) -> None:
     """Copy the trace at `path` if it seems to come from other log files. These files might no longer exist."""
     if is_stream(str(path)) or not path.exists() or _can_replace(path, new):
         return
-    with path.open("rb") as old, whole_file(copy := free_name(path, "old")) as file:
-        shutil.copyfileobj(old, file)
-    shutil.copystat(path, copy)
-    say_note(tr("{path} seems to have other events. raftlab keeps them in {copy}", path=path, copy=copy))
+    say_note(tr("{path} already had a trace. raftlab keeps that trace in {copy}", path=path, copy=keep_copy(path)))

@@ -7,11 +7,12 @@ from pathlib import Path
 
 import click
 
+from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.help import examples
 from raftlab.cli.options import lessons_option
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
-from raftlab.files import STANDARD_OUTPUT
+from raftlab.files import STANDARD_OUTPUT, Mark
 from raftlab.language import tr
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.course import course
@@ -69,7 +70,9 @@ def report(file: Path, name: str) -> None:
             tr("the report is a web page. Choose a name that ends with .html, not {file!r}", file=str(file))
         )
     exams = [open_lesson(lesson.name) for group in course() for lesson in group.lessons if lesson.is_exam]
-    write_report(file, _checked(Progress.open()), name, exams)
+    Mark.REPORT.check(file)
+    with keeping_edits(file):
+        write_report(file, _checked(Progress.open()), name, exams)
     say(tr("raftlab wrote your report to {file}.", file=file))
 
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, from_option, kind_option, lessons_option, to_option
 from raftlab.cli.output import progress_bar, say, say_note
@@ -102,7 +103,7 @@ def command(
     if (moment := shows[0].moment(0)) and moment[0].cut_short:
         say_note(shown(moment[0].cut_short))
     if target is not None:
-        with progress_bar(tr("drawing")) as progress:
+        with keeping_edits(Path(target)), progress_bar(tr("drawing")) as progress:
             export(shows[0], Path(target), THEMES[theme], pixels, fps, progress)
         say(tr("written to {file}", file=target))
         if len(shows) > 1:
@@ -112,7 +113,8 @@ def command(
                 tr("For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`."),
             )
     if handout is not None:
-        storyboard(shows, Path(handout), THEMES[theme], [part.rule for part in found if part.rule])
+        with keeping_edits(Path(handout)):
+            storyboard(shows, Path(handout), THEMES[theme], [part.rule for part in found if part.rule])
         say(tr("written to {file}", file=handout))
 
 

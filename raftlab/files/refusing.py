@@ -67,7 +67,7 @@ class Mark(Enum):
 
     Each mark has raftlab's name, because other programs write the same formats. Traces, saved searches and progress
     files also start with this name. Their writers check it, because they must read the old file anyway.
-    This could be better, because an output still has its mark after the user has edited it.
+    An edited output still has its mark. So `cli.edited_outputs` first makes a copy of it.
     """
 
     GRADESCOPE = rb'\{\s*"extra_data":\s*\{\s*"generator":\s*"raftlab"'

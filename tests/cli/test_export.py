@@ -83,11 +83,11 @@ def test_json_names_what_broke_in_the_range(tmp_path: Path) -> None:
     [
         (
             ["-o", "story.pdf"],
-            "story.pdf: the file's ending chooses the format, but raftlab doesn't know .pdf. Use one of .mmd",
+            "story.pdf: raftlab can't write this kind of file. Use one of these endings: .mmd",
         ),
         (
             ["-o", "story"],
-            "story: the file's ending chooses the format, but this file name has no ending. Use one of .mmd",
+            "story: raftlab can't write this kind of file. Use one of these endings: .mmd",
         ),
         (["-o", "story.json", "--from", "99999"], "there is no event in this range"),
         (

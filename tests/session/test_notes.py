@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from raftlab.core.errors import TraceError
 from raftlab.files import is_notes
-from raftlab.session.notes import Note, Notes
+from raftlab.session.notes import Note, Notes, open_notes
 from raftlab.session.notes.file import path_beside, path_in_user_folder
 from raftlab.session.notes.placing import what_of
 from raftlab.trace import Timeline
@@ -567,3 +567,9 @@ def test_the_backup_of_private_notes_is_private(trace: Path) -> None:
     Notes(trace).put(1, 10, "first")
 
     assert [path.stat().st_mode & 0o777 for path in trace.parent.glob("*.edited-*")] == [0o600]
+
+
+def test_damaged_notes_of_a_later_file_are_reported(tmp_path: Path) -> None:
+    path_beside(tmp_path / "n2.log").write_text("[")
+
+    assert open_notes([str(tmp_path / "n1.log"), str(tmp_path / "n2.log")]).problem

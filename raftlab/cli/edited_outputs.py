@@ -1,0 +1,45 @@
+"""Keep a copy of an earlier output if the user can have edited it."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from hashlib import file_digest, sha256
+from pathlib import Path
+
+from raftlab.cli.output import say_note
+from raftlab.files import free_name, is_stream, state_directory, whole_file
+from raftlab.language import tr
+
+
+def keep_copy(path: Path) -> Path:
+    """Copy a file to a free name, such as PATH.old-1, and return this name."""
+    with path.open("rb") as old, whole_file(copy := free_name(path, "old")) as file:
+        shutil.copyfileobj(old, file)
+    shutil.copystat(path, copy)
+    return copy
+
+
+@contextmanager
+def keeping_edits(path: Path) -> Iterator[None]:
+    """Let the block replace an output. First copy the old file, unless it is exactly what raftlab last wrote there."""
+    if is_stream(str(path)):
+        yield
+        return
+    record = state_directory() / "outputs" / sha256(os.fsencode(os.path.realpath(path))).hexdigest()
+    written = b""
+    with suppress(OSError):
+        written = record.read_bytes()
+    if os.path.isfile(path) and path.stat().st_size and _checksum(path) != written:
+        say_note(tr("Perhaps you have edited {path}. So raftlab keeps it as {copy}", path=path, copy=keep_copy(path)))
+    yield
+    with suppress(OSError):  # Without the record, the next output only makes a needless copy.
+        record.parent.mkdir(parents=True, exist_ok=True)
+        record.write_bytes(_checksum(path))
+
+
+def _checksum(path: Path) -> bytes:
+    with path.open("rb") as file:
+        return file_digest(file, "sha256").digest()
