@@ -214,9 +214,9 @@ class LectureDrawing:
         keys = (
             ("PageUp PageDown", tr("choose")),
             ("enter F5", tr("show this scene")),
-            ("a–z", tr("search more scenarios")),
         )
-        return [*found, *self._keys(LectureScreen(keys=(*keys, ("esc", tr("back")))))]
+        search = ("backspace", tr("delete a letter")) if view.typed else ("a–z", tr("search more scenarios"))
+        return [*found, *self._keys(LectureScreen(keys=(*(keys if view.titles else ()), search, ("esc", tr("back")))))]
 
     def _title_slide(self, title: str, above: str) -> list[Shape]:
         size = size_to_fit(title, 128, TEXT_WIDTH, bold=True)

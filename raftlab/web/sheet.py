@@ -40,7 +40,9 @@ def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Ele
         name, sign, value = box.text.partition("=")  # A long setting must break here, and not inside a number.
         yield tag(
             f"td.is-{box.look}",
-            is_bar and box.part > 0 and tag("i", style=f"--part:{min(1, box.part):.3f};--start:{box.start:.3f}"),
+            is_bar
+            and box.part > 0
+            and tag("i.later" if box.start else "i", style=f"--part:{min(1, box.part):.3f};--start:{box.start:.3f}"),
             tag("span", (name + sign, tag("wbr"), value) if value and len(row) == 1 else box.text),
             role=column == 1 < len(row) and not is_shape and "rowheader",
             colspan=column == len(row) and not is_shape and columns - column + 1,

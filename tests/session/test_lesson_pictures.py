@@ -984,7 +984,7 @@ def test_the_task_about_a_safe_command_shows_only_the_old_value_and_the_learners
     assert [it.text for it in show.players[0].scene().after.rows[0].log] == ["x=1", "x=2", "x=2"]
 
 
-@pytest.mark.parametrize(("name", "step"), [("disks", 2), ("figure-8", 4), ("partition-recovery", 6)])
+@pytest.mark.parametrize(("name", "step"), [("disks", 2), ("figure-8", 5), ("partition-recovery", 6)])
 def test_a_later_lesson_tells_a_commit_in_one_beat(name: str, step: int) -> None:
     show = at(name, step)
     show.solve()
@@ -997,7 +997,7 @@ def test_the_learner_can_start_an_election_in_the_task_about_a_short_log() -> No
 
 
 @pytest.mark.parametrize(
-    ("name", "step", "words"), [("figure-8", 2, "still not committed"), ("exactly-once", 4, "runs only once")]
+    ("name", "step", "words"), [("figure-8", 3, "still not committed"), ("exactly-once", 4, "runs only once")]
 )
 def test_a_step_ends_with_the_picture_that_answers_its_question(name: str, step: int, words: str) -> None:
     show = at(name, step)
@@ -1038,14 +1038,14 @@ def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_l
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
-    show = at("figure-8", 9)
+    show = at("figure-8", 10)
 
     assert show.play.session.state().nodes["n2"].log.last_index == 2
     assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("figure-8", 10).players[0].scene().flying] == [
+    assert [(it.flight.source, it.flight.target) for it in at("figure-8", 11).players[0].scene().flying] == [
         ("n2", "n1")
     ]
 
@@ -1069,7 +1069,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
 
 
 def test_the_hard_question_about_figure_8_ends_with_the_logs_that_its_answer_explains() -> None:
-    rows = last_scenes("figure-8", 8)[0].after.rows
+    rows = last_scenes("figure-8", 9)[0].after.rows
 
     assert [(len(it.log), it.role == "leader") for it in rows[2:]] == [(4, False), (3, False), (3, True)]
 
@@ -1179,7 +1179,7 @@ def test_the_caption_does_not_give_away_an_open_task() -> None:
 
 
 def test_the_last_picture_shows_the_committed_entry_that_is_lost() -> None:
-    assert [name for name, _ in last_scenes("figure-8", 5)[0].after.deleted] == ["n2", "n3", "n4"]
+    assert [name for name, _ in last_scenes("figure-8", 6)[0].after.deleted] == ["n2", "n3", "n4"]
 
 
 def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels() -> None:
@@ -1307,7 +1307,7 @@ def test_a_vote_that_is_still_on_its_way_gets_a_label() -> None:
 
 
 def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
-    picture = last_scenes("figure-8", 6)[0].after
+    picture = last_scenes("figure-8", 7)[0].after
 
     assert (picture.lit, picture.bars[0].term) == (3, 4)
 
@@ -1459,7 +1459,7 @@ def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
 
 
 def test_a_slow_answer_stays_in_the_picture_while_it_is_on_its_way() -> None:
-    (lesson := at("figure-8", 9)).solve()
+    (lesson := at("figure-8", 10)).solve()
     lesson.finish()
 
     assert "yes (term 1)" in small_picture(lesson.players[0].scene())
@@ -1470,13 +1470,3 @@ def test_no_later_message_takes_the_place_of_one_that_has_arrived() -> None:
     lesson.finish()
 
     assert not lesson.players[0].show.waiting
-
-
-def test_a_table_says_if_it_is_ahead_of_the_picture() -> None:
-    show = at("partition-recovery", 4)
-    assert "later moment" not in str(show.tables())
-
-    show.do(Restart("n5"))
-    show.finish()
-
-    assert "later moment" in str(show.tables())

@@ -492,8 +492,24 @@ def test_logs_that_already_conflict_do_not_wait_for_a_next_entry() -> None:
     assert show.players[0].show.beats[-1].reason == "n1 still has entries that n3 doesn't have."
 
 
+def task_with_values() -> LessonShow:
+    lesson, words = open_lesson("partition-recovery")
+    steps = tuple(replace(it, tables=lesson.steps[0].tables) for it in lesson.steps)
+    return LessonShow(LessonPlay(replace(lesson, steps=steps), words, Progress(), "vanish"))
+
+
+def test_a_table_says_if_it_is_ahead_of_the_picture() -> None:
+    show = task_with_values()
+    assert "later moment" not in str(show.tables())
+
+    show.do(Restart("n5"))
+    show.finish()
+
+    assert "later moment" in str(show.tables())
+
+
 def test_after_the_verdict_the_table_still_shows_the_moment_of_the_picture() -> None:
-    show = course_step("partition-recovery", "vanish")
+    show = task_with_values()
     for command in (Restart("n5"), Heal(), Propose("x=9", "n4")):
         show.do(command)
         show.finish()

@@ -140,7 +140,7 @@ async def test_each_column_above_a_snapshot_has_one_index() -> None:
 
 
 async def test_an_entry_that_its_text_fills_stays_dashed() -> None:
-    async with showing(lambda: screen_at("raft-and-paxos", 7), SMALL) as (app, _):
+    async with showing(lambda: screen_at("raft-and-paxos", 8), SMALL) as (app, _):
         assert "milk┆" in picture_on(app)
 
 

@@ -26,7 +26,7 @@ async def test_after_a_wrong_line_enter_picks_another_line() -> None:
 
 
 async def test_in_a_list_of_some_nodes_3_means_n3() -> None:
-    screen = screen_at("raft-and-paxos", 5)
+    screen = screen_at("raft-and-paxos", 6)
     async with showing(lambda: screen) as (_, pilot):
         await pilot.press("p", "3")
 
@@ -87,7 +87,7 @@ async def test_help_lists_only_the_keys_that_the_step_allows() -> None:
 
 
 def test_figure_8_says_that_the_old_entry_stays_only_after_the_commit() -> None:
-    screen = screen_at("figure-8", 3)
+    screen = screen_at("figure-8", 4)
     screen.play.do(Propose(text="y=4"))
     screen.play.let_pass(1_000_000)
 
