@@ -237,6 +237,13 @@ class Player:
             self.finish()
             self._presses = len(question.options) + 1
 
+    def back_in_question(self) -> bool:
+        """Undo the last "next" at a question. Return False if there is none."""
+        if not self._presses:
+            return False
+        self._presses -= 1
+        return True
+
     def back(self) -> bool:
         """Show the result of the previous beat. Return False if this is the first beat of the run.
 

@@ -1218,3 +1218,13 @@ def test_the_frame_of_a_rule_holds_its_reason_and_no_label_covers_it() -> None:
 
     assert "title modified" not in shapes
     assert shapes["reason"].y < shapes["title frame"].y + shapes["title frame"].height
+
+
+def test_in_a_poll_one_click_back_undoes_one_click() -> None:
+    it = lecture()
+    while it.player.scene().lit != 1:
+        press(it, "pagedown")
+
+    press(it, "pageup")
+
+    assert it.player.scene().lit == 0

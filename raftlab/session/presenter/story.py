@@ -46,7 +46,7 @@ class Story(Layer):
         if key in NEXT:
             self._next()
         elif key in BACK:
-            if not player.back():
+            if not (player.back_in_question() or player.back()):
                 presenter.leave_backwards()
         elif key == "home" and self._is_what_if:
             presenter.reply.has_undone_actions = player.leave_actions()
