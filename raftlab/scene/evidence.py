@@ -64,6 +64,12 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     return Picture(rows, bars, columns, lit, longest=stage.longest, deleted=deleted)
 
 
+def kept_vote(rows: tuple[Row, ...], event: e.NodeObserved) -> Picture:
+    """Return the picture of a node that keeps its vote in a new term. Logs and other votes would only distract."""
+    labels = {event.node: tr("kept its vote for {node}", node=event.vote)}
+    return Picture(tuple(replace(it, log=(), snapshot=0, last=None, group=labels.get(it.name, "")) for it in rows))
+
+
 def _compared_logs(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     """Return the picture of a vote for an older log. It marks the last entries of the candidate and the voter."""
     timeline = stage.timeline

@@ -17,7 +17,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, PRE_CANDIDATE, REMOVED, UP, original_name
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
-from raftlab.scene.evidence import evidence, first_proven, given_votes
+from raftlab.scene.evidence import evidence, first_proven, given_votes, kept_vote
 from raftlab.scene.picture import ASK, NO, PRE_ASK, UNTOLD, Bar, Picture, Row
 from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
 from raftlab.scene.row_order import side_by_side
@@ -93,8 +93,8 @@ class Moments:
             picture = self._picture_from_log_files(cluster, position, event)
         else:
             picture = self._picture(cluster, event, self._rows(cluster, position, event))
-        if self._stage.is_own_raft and any(it.term > 9 for row in picture.rows for it in row.log):
-            picture = replace(picture, has_long_terms=True)
+        if isinstance(event, e.NodeObserved) and event.keeps_vote():
+            picture = kept_vote(picture.rows, event)
         about = {name for bar in picture.bars for name in (bar.node, *bar.counted)} | _parties(event)
         if about and not self._stage.is_own_raft:
             picture = picture.with_each_row(lambda row: replace(row, is_dim=row.name not in about))

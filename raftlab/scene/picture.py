@@ -113,6 +113,7 @@ class Row(Struct, frozen=True):
         remark: This text follows the node's last entry, such as "voted for n1".
         fault: This red text beside a leader says why the node must not lead, such as "never won term 2".
         has_newer: If true, the log goes on after the last visible entry.
+        is_recorded: If true, the row comes from a recording of a user's own Raft.
     """
 
     name: str
@@ -145,6 +146,7 @@ class Row(Struct, frozen=True):
     remark: str = ""
     fault: str = ""
     has_newer: bool = False
+    is_recorded: bool = False
 
     @property
     def label(self) -> str:
@@ -318,7 +320,6 @@ class Picture(Struct, frozen=True):
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     has_role_diagram: bool = False
     only_ends: bool = False
-    has_long_terms: bool = False  # If true, a terminal shows fewer entries, so that "t62 x=67" fits into one.
     has_rows_only: bool = False  # If true, no bar or client will appear, so the logs can use their room.
     refused: tuple[str, ...] = ()
     late_voters: tuple[str, ...] = ()
@@ -340,6 +341,11 @@ class Picture(Struct, frozen=True):
     def row(self, name: str) -> Row | None:
         """Return a node's row, or None if the node isn't in the picture."""
         return next((row for row in self.rows if row.name == name), None)
+
+    @property
+    def is_recording(self) -> bool:
+        """Return whether the picture shows a user's own Raft. No lesson explains such a picture."""
+        return any(row.is_recorded for row in self.rows)
 
     @property
     def candidate_label(self) -> str:

@@ -129,7 +129,7 @@ class Stage:
             role = self._role(cluster, node, position, leader_term, election_term)
             has_rival = role == "leader" and sum(it.current_term == leader_term for it in cluster.leaders()) > 1
             cells = self._cells(cluster, node, position, columns, leader_term if has_rival else None)
-            rows.append(_row(cluster, node, role, cells, columns))
+            rows.append(replace(_row(cluster, node, role, cells, columns), is_recorded=self.is_own_raft))
         return _with_cut_links(tuple(rows), cluster)
 
     def _last_won_term(self, position: int) -> int:

@@ -186,7 +186,7 @@ def test_a_wrong_vote_shows_only_where_each_log_ends(tmp_path, width):
     canvas = CellDrawing(width, 24, DARK).draw(scene)
     x = places(scene.after, width, 24).log_x
     ends = [line[x:].strip() for line in canvas.lines()]
-    assert [it for it in ends if it] == ["empty log", "last 3 (term 2)", "last 120 (term 1)"]
+    assert " ".join(filter(None, ends)) == "empty log log ends at 3 (term 2) log ends at 120 (term 1)"
 
 
 def test_a_crashed_node_shows_what_it_had_committed(tmp_path):
@@ -342,9 +342,24 @@ def test_a_small_picture_tells_long_terms_from_indices(tmp_path):
     timeline = opened(tmp_path, {"node": "b", "term": 62, "log": log[:17]}, {"term": 62, "log": log})
     text = "".join(CellDrawing(79, 8, DARK).draw(Moments(timeline).scene(len(timeline) - 1, "")).lines())
     assert "t62 x=67" in text
-    assert "last 17 (term 62)" in text
+    assert "ends at 17" in text
 
 
 def test_a_forgotten_vote_names_its_election(tmp_path):
     picture = last_picture(opened(tmp_path, {"boot": 1}, {"boot": 2, "vote": None, "t": 1798189720}), "InvariantBroken")
     assert (picture.bars[0].label, picture.rows[0].group) == ("votes for a in term 1", "forgot its vote")
+
+
+@pytest.mark.parametrize(("term", "command"), [(1, "x=44"), (17, "x=44"), (117, "a very long command")])
+def test_each_flat_entry_has_a_t_before_its_term(tmp_path, term, command):
+    log = [[it, term, command] for it in (1, 2, 3)]
+    timeline = opened(tmp_path, {"term": term, "log": log}, {"term": term, "log": log[:2]})
+    show, scene = Show(tell(timeline)), Moments(timeline).scene(timeline.postings("InvariantBroken")[-1], "")
+    assert show.act(len(show.beats) - 1).end.is_recording
+    assert "".join(CellDrawing(79, 6, DARK).draw(scene).lines()).count(f"t{term} {command[0]}") == 2
+
+
+def test_a_kept_vote_is_beside_its_node(tmp_path):
+    timeline = played(tmp_path, f"{STORED}; c term=2 role=candidate vote=c; b term=2; a term=2 role=follower vote=none")
+    scene = Moments(timeline).scene(diagnose_recording(timeline, "").findings[0].main, "")
+    assert "kept its vote for a" in "".join(CellDrawing(79, 12, DARK).draw(scene).lines())

@@ -70,6 +70,8 @@ def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
     tag = "" if heading else _tag(painting, cell, text, width)
     indent = len(tag) + 1 if tag else 0 if cell.state == "committed" else 1  # Other entries begin with their frame.
     room = width - indent
+    if tag and painting.picture.is_recording and (painting.shows_only_terms or room < min(4, cells(text))):
+        return _Labels("", tag, [""], indent, False)  # "t17 …4" would look like a range of entries.
     if cells(text) > room and not cell.command:
         text = _SHORTER.get(text, text)
     most = min(_lines_at(painting.places, it) for it in painting.places.ys)  # Equal entries must look equal.
@@ -93,6 +95,8 @@ def _heading(painting: Painting, cell: Cell, width: int) -> str:
 
 def _tag(painting: Painting, cell: Cell, text: str, width: int) -> str:
     """Return the term that appears before an entry's text, such as "2" or "t2". Return "" if the entry shows none."""
+    if painting.picture.is_recording:  # People take a bare number for the entry's index.
+        return f"t{cell.term}"  # not translated
     if painting.picture.without_terms or painting.shows_only_terms:
         return ""
     tag = str(cell.term)[-2:]

@@ -16,7 +16,7 @@ from raftlab.scene.picture import snapshot_text
 if TYPE_CHECKING:
     from raftlab.scene.cells.painting import Painting
     from raftlab.scene.cells.palette import Palette
-    from raftlab.scene.picture import Check, LogEnd, Row
+    from raftlab.scene.picture import Cell, Check, LogEnd, Row
 
 
 def paint_columns(painting: Painting) -> None:
@@ -59,6 +59,8 @@ def paint_log(painting: Painting, row: Row) -> None:
         canvas.text(places.log_x, y, tr("not started"), muted)
     if row.is_removed or (row.label and not (row.log or row.never_ran)):
         canvas.text(places.log_x, y, row.label, muted)
+    elif row.last and row.last.is_entry and row.last.term is not UNKNOWN and row.is_recorded:
+        _hidden_end(painting, row.last, y)
     elif row.last:
         _last_entry(painting, row.last, y, palette)
     for cell in row.log:
@@ -71,13 +73,13 @@ def paint_log(painting: Painting, row: Row) -> None:
     if columns and row.snapshot >= columns[0]:
         _snapshot(painting, row, y, palette)
     elif columns and row.log and row.log[-1].index < columns[0]:
-        _hidden_end(painting, row, y)
+        _hidden_end(painting, row.log[-1], y)
     _deleted(painting, row, palette)
 
 
-def _hidden_end(painting: Painting, row: Row, y: int) -> None:
-    """Say where a log ends, if that is before the first column. Add the last term if it fits: it decides votes."""
-    places, last = painting.places, row.log[-1]
+def _hidden_end(painting: Painting, last: Cell | LogEnd, y: int) -> None:
+    """Say where a log ends, if its last entry is not visible. Add the last term if it fits: it decides votes."""
+    places = painting.places
     end, term = tr("log ends at {index}", index=last.index), f"({tr('term {term}', term=last.term)})"
     shortest = tr("ends at {index}, t{term}", index=last.index, term=last.term)
     with_term = [f"{end} {term}"], [end, term] if places.high else [f"{end} (t{last.term})"], [shortest]
@@ -160,7 +162,7 @@ def _last_entry(painting: Painting, end: LogEnd, y: int, palette: Palette) -> No
     words = str(end)
     if end.is_entry and end.term is not UNKNOWN:
         words = tr("last entry {last}", last=end)
-        if painting.picture.only_ends or cells(words) > room:
+        if cells(words) > room:
             words = tr("last {last}", last=end)
     lines = [words] if end.is_entry else wrap(words, max(2, room))
     if end.is_entry and end.term is not UNKNOWN and cells(words) > room:

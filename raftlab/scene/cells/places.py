@@ -138,18 +138,28 @@ def _usual_entry_width(picture: Picture, for_entries: int, *, is_narrow: bool) -
     if len(picture.columns) > COLUMNS:
         return 4  # So many entries show only their terms.
     width, least_count = (7, 2) if is_narrow else (8, 3)
-    if picture.has_long_terms:
-        width = 9
+    if picture.is_recording:
+        if picture.marked.compared:
+            return width  # Both last entries must be visible, and their commands don't matter.
+        width = max(width, _recorded_width(picture))
     if picture.longest <= 5:
         return width
     # We show fewer entries, so that long commands stay readable.
     return max(width, min(picture.longest + 4, for_entries // least_count))
 
 
+def _recorded_width(picture: Picture) -> int:
+    """Return the width for an entry such as "t62 x=67", with its gap. Only 5 cells of a command count."""
+    entries = (it for row in picture.rows for it in row.log)
+    return max((3 + len(str(it.term)) + min(5, cells(it.text)) for it in entries), default=0)
+
+
 def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int, int]:
     """Use the first plan that fits. Return the columns that it takes from the bar, and the width of an entry."""
     if picture.has_rows_only and (missing := len(picture.columns) * usual_width - for_entries) <= BAR:
         return missing, usual_width
+    if picture.is_recording:  # Narrower entries would have no room for both the term and the command.
+        return BAR if picture.has_rows_only else 0, usual_width
     texts = (len(str(it.term)) + cells(it.command or it.text) for row in picture.rows for it in row.log)
     tight_width = 2 + max(4, 1 + picture.longest, *texts)  # This is just enough for the term and the whole text.
     plans = [(max(1, len(picture.columns)), tight_width)]  # The best plan shows all entries.
