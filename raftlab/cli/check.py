@@ -263,7 +263,9 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
         print_failure(shown)
     if shown.answer:
         is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
-        print_answer(shown.answer, with_facts=shown.failed or is_only_recording, offers_page=offers_page)
+        print_answer(
+            shown.answer, with_facts=shown.failed or is_only_recording, offers_page=offers_page, has_failed=shown.failed
+        )
     files = shown.answer.files if shown.answer else ()
     if files and shown.went_wrong and not shown.first:
         say(tr("To step through the run: {command}", command=shlex.join(["raftlab", "debug", *files])))

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 RED, _BLACK, _BLUE, _WHITE = 203, 16, 25, 231  # These are numbers from the terminal's 256 colours.
 
 
-def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True) -> None:
+def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has_failed: bool = False) -> None:
     """Print the first broken rule with its proof and advice. Then print the facts and the extra hints."""
     if first := answer.first:
         rule = first.rule
@@ -51,7 +51,7 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True) -> 
             for number, line in enumerate(wrapped(item, 4)):
                 say(("    " if number else "  - ") + line)
         say()
-    facts = (answer.advice, answer.facts) if with_facts else ()
+    facts = (answer.missing_commit if has_failed else "", answer.advice, answer.facts) if with_facts else ()
     for note in filter(None, (*facts, *answer.notes)):
         _paragraph(note)
         say()

@@ -18,7 +18,7 @@ from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
-from raftlab.own_raft.facts import facts
+from raftlab.own_raft.facts import facts, missing_commit
 from raftlab.own_raft.notes import election_hints, false_assumption, notes_on
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
@@ -62,6 +62,7 @@ class Answer(Struct, frozen=True):
     facts: str = ""
     advice: str = ""  # This says what to check if the test has failed, although no rule is broken.
     has_hint: bool = False
+    missing_commit: str = ""  # This hint is only for a run whose test is known to have failed.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_deletion: bool = False  # This is true if there is only one cluster, and none of its nodes deletes an entry.
@@ -113,6 +114,7 @@ def check(*paths: Path | str) -> Answer:
         clusters=recording.clusters,
         facts=summary,
         advice=advice,
+        missing_commit="" if broken or advice or unrest or hints else missing_commit(trace.events, logs),
         has_hint=bool(unrest or hints),
         is_undecided=false_assumption(recording) is Assumption.MAJORITIES,
         start_us=start_us if has_date(start_us) else None,

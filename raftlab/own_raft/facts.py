@@ -49,6 +49,28 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
     return hint, numbers
 
 
+def missing_commit(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
+    """Return a hint if a majority has an entry from the last leader's term, and nobody commits it.
+
+    A correct run can also end like this. So show this hint only if the test has failed.
+    """
+    wins = [at for at, it in enumerate(events) if type(it) is e.BecameLeader]
+    if not wins or not isinstance(win := events[wins[-1]], e.BecameLeader):
+        return ""
+    is_replaced = any(type(it) is e.TermAdvanced and it.term > win.term for it in events)
+    stops = any(isinstance(it, (e.NodeCrashed, e.BecameFollower)) and it.node == win.node for it in events[wins[-1] :])
+    index = sorted(it.last_index if it.last_term == win.term else 0 for it in logs.values())[(len(logs) - 1) // 2]
+    if is_replaced or stops or index <= max((it.index for it in events if isinstance(it, _COMMITS)), default=0):
+        return ""
+    return tr(
+        "A majority has entry {index} from the term of leader {leader}, but {leader} doesn't commit it. Check the "
+        "code that increases the leader's commit index. But perhaps the followers' answers are lost, or the test has "
+        "ended too early.",
+        index=index,
+        leader=win.node,
+    )
+
+
 def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
     """Return a hint if the last leader reaches a follower, but only leaders ever commit entries."""
     is_replaced = any(type(it) is e.TermAdvanced and it.term > win.term for it in events)

@@ -80,9 +80,13 @@ RULES: Final = {
         tr("A leader needs votes from a majority in its own term."),
         _TWO_LEADERS,
         _COUNTING,
-        tr(
-            "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
-            "changed since the request. Count each voter only once. Reset the count at the start of each election."
+        checklist=(
+            tr("Check the size of the majority: it is more than half of all nodes."),
+            tr(
+                "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
+                "changed since the request."
+            ),
+            tr("Count each voter only once. Reset the count at the start of each election."),
         ),
     ),
     "Election Safety": RuleTexts(
@@ -286,7 +290,7 @@ def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None, la
             "This leader was a candidate, but its vote is for another node. A node must vote for itself when it "
             "starts an election. Then it must refuse all other candidates of this term."
         )
-        return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice)
+        return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice, checklist=())
     if is_leader and invariant == "Leader Creates Entries":
         return replace(RULES[invariant], advice=tr("A new entry must get the leader's current term."))
     if not is_leader and invariant == "Quorum Commit":
@@ -310,4 +314,4 @@ def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None, la
         "its order is probably wrong. Use the order of your own constants. Also check that each node starts as a "
         "follower."
     )
-    return replace(RULES[invariant], look_at=tr("Look at the code that records the role."), advice=advice)
+    return replace(RULES[invariant], look_at=tr("Look at the code that records the role."), advice=advice, checklist=())

@@ -543,7 +543,7 @@ def test_a_commit_without_a_majority_shows_the_nodes_with_and_without_the_entry(
 
     assert "only 2 of 5 nodes" in text
     assert "b stores entry 1" in text
-    assert "last state of c before the commit" in text
+    assert "c, d and e don't have entry 1" in text
 
 
 def test_a_passed_run_with_a_hint_is_kept_and_the_hint_names_its_line() -> None:
@@ -610,3 +610,16 @@ def test_a_stopped_check_differs_from_unreadable_results() -> None:
     assert "the check has not finished" in raftlab("check .").stdout
     Path("raftlab-results.json").write_text("?")
     assert "can't read the test results" in raftlab("check .").stdout
+
+
+@pytest.mark.parametrize(
+    ("end", "code", "has_hint"),
+    [("a", 1, True), ("a", 0, False), ("a commit=1; b commit=1; a log=11", 1, False), ("a down=true", 1, False)],
+)
+def test_only_a_failed_test_gets_a_hint_about_a_missing_commit(end: str, code: int, has_hint: bool) -> None:
+    Path("in").write_text(recording(f"{STORED}; {end}"))
+
+    ran = raftlab("check -n 1 -- sh -c", f'cp in "$RAFTLAB"; exit {code}')
+
+    assert ("A majority has entry" in ran.stdout) == has_hint
+    assert "A majority has entry" not in raftlab("check in").stdout

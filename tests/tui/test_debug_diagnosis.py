@@ -203,3 +203,23 @@ async def test_the_picture_explains_a_node_without_a_name_and_a_term() -> None:
 
     async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "logs"), (120, 36)) as (app, _):
         assert '98f is node 98fe54c5cd3f474. The "?" means that its term is unknown.' in words_in(app, "#scene")
+
+
+@pytest.mark.parametrize(
+    ("changes", "tab", "words"),
+    [
+        ("c term=2 role=candidate vote=c; b term=2 vote=c", "why", "line 10"),
+        ("a log=11; a commit=2", "diagnosis", "size of the majority"),
+        ("b term=2 role=candidate vote=b; c term=2 vote=b; b term=3; b role=leader", "diagnosis", "Check the size"),
+    ],
+)
+async def test_a_small_screen_shows_the_whole_proof_and_the_checklist(
+    tmp_path: Path, changes: str, tab: str, words: str
+) -> None:
+    (path := tmp_path / "run.jsonl").write_text(recording(f"{STORED}; {changes}; a; b; c"))
+    opened = open_traces([str(path)])
+
+    async with showing(lambda: debugger(opened.timeline, opened), SMALL) as (app, pilot):
+        app.screen.tabs.bring(tab)
+        await pilot.pause()
+        assert words in " ".join(words_in(app, "#detail").split())

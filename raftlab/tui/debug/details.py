@@ -102,6 +102,8 @@ def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
         _advice(action, head.removeprefix("1. ") + labelled(action, number, is_over=found.is_over))
         for number, (action, head) in enumerate(numbered(main.do_first))
     ]
+    if advice and view.timeline.header.is_own_raft:  # The other actions are the checklist for the first one.
+        advice = [advice[0] + [(Piece(f"- {it.text}", "muted"),) for it in main.do_first[1:]]]
     if advice:
         lines += [*(_muted(next_step(found)) if found.is_over else []), *advice[0]]
     for number, step in enumerate(main.steps, 1):
@@ -161,7 +163,7 @@ def why(view: DebugView) -> list[Line]:
 def _proof(timeline: Timeline, position: int, text: str) -> Line:
     when, origin = row_time(timeline.time_of(position), timeline.header.unit), timeline.origin(position)
     place = f"  {line_name(timeline, origin.file, origin.line)}" if origin else ""
-    return Piece(f"{when}  ", "muted"), Piece(shown(text).replace("`", "")), Piece(place, "muted")
+    return (Piece(f"{when}  {shown(text).replace('`', '')}{place}"),)  # Only a line with one piece wraps.
 
 
 def _event(timeline: Timeline, position: int, words: str = "", *, is_here: bool = False) -> Line:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
 
-from raftlab.core.events import NodeCrashed
+from raftlab.core.events import InvariantBroken, NodeCrashed
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
@@ -80,7 +80,10 @@ class TimeScale(Cells):
         symbols = sorted((crashes | self._faults(view) | {self._x(view, view.now_us): "▼"}).items())
         for x, symbol in symbols:
             canvas.text(x, 0, symbol, palette.ink if symbol == "▼" else palette.bad, style=BOLD)
-        for symbol, word in WORDS.items():
+        words = dict(WORDS)
+        if isinstance(view.event, InvariantBroken) or self._faults(view).get(self._x(view, view.now_us)) == "!":
+            words["!"] = tr_as("scale", "also broken")  # The arrow hides the "!" of this moment.
+        for symbol, word in words.items():
             columns = [x for x, it in symbols if it == symbol]
             if start := _place_for(word, columns, canvas):
                 canvas.text(start, 0, word, palette.muted)

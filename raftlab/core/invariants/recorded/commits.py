@@ -138,7 +138,7 @@ class Commits:
         )
         stores_and_commits = state.since(entry) is state  # Don't quote the same line twice.
         start = _commit_index(state.previous) if stores_and_commits else stores(state, entry)
-        others = [_lacking(it, entry) for it in found.latest.values() if it.lacks(entry)]
+        others = _all_lacking([it for it in found.latest.values() if it.lacks(entry)], entry)
         rest = (it for it in found.latest.values() if it.node != state.node)
         storing = [stores(it, entry) for it in rest if it.log.entry(entry.index) == entry]
         proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS]]), commits(state, entry)
@@ -259,6 +259,18 @@ def _commits_as_leader(leader: State, entry: Entry) -> bool:
     """
     old = leader.previous
     return entry.term == leader.term or (old.term == leader.term and old.role is not FOLLOWER)
+
+
+def _all_lacking(states: list[State], entry: Entry) -> list[Proof]:
+    """Return the proofs that these nodes lack an entry. Three or more logs that are too short share one proof."""
+    proofs = [_lacking(it, entry) for it in states]
+    short = in_order(it for it in proofs if it.state.log.last_index < entry.index)
+    if len(short) < 3:
+        return proofs
+    *others, last = sorted(it.state.node for it in short)
+    nodes = f"{', '.join(others)} and {last}"  # not translated
+    text = stored("At the time of the commit, {nodes} don't have entry {index}.", nodes=nodes, index=entry.index)
+    return [Proof(short[-1].state, "last", text), *(it for it in proofs if it.state.log.last_index >= entry.index)]
 
 
 def _lacking(state: State, entry: Entry) -> Proof:

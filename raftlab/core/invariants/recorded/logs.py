@@ -256,7 +256,7 @@ class Logs:
         if original.entry.index == index:
             self._found.add("Leader Creates Entries", creates, in_term(old), proof, needs=needs, index=index)
         elif entry.text and original.state.node == winner:
-            self._report_other_index(winner, original, proof, index, needs)
+            self._report_other_index(winner, original, state, entry, needs)
 
     def _check_index(self, state: State, entry: Entry, original: _FirstCopy) -> None:
         """Check whether a follower's unknown entry is the leader's entry `original`, but at another index."""
@@ -268,20 +268,20 @@ class Logs:
         # One leader creates all entries of a term. So a log with one of them must also have the earlier ones.
         has_gap = state.lacks(right) if right.index < entry.index else original.state.lacks(entry)
         if has_gap or (entry.term < state.term == state.previous.term and leader.lacks(entry)):
-            self._report_other_index(leader.node, original, _stores_command(state, entry), entry.index, ())
+            self._report_other_index(leader.node, original, state, entry, ())
 
     def _report_other_index(
-        self, leader: str, original: _FirstCopy, proof: Proof, index: int, needs: tuple[Assumption, ...]
+        self, leader: str, original: _FirstCopy, state: State, entry: Entry, needs: tuple[Assumption, ...]
     ) -> None:
         text = stored(
             "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
-            node=proof.state.node,
-            index=index,
+            node=state.node,
+            index=entry.index,
             leader=leader,
             original=original.entry.index,
         )
         first = _stores_command(original.state, original.entry)
-        self._found.add("Same Index", text, first, proof, needs=needs, index=index)
+        self._found.add("Same Index", text, first, _stores_command(state, entry), needs=needs, index=entry.index)
 
 
 def commands_differ(one: str, other: str) -> bool:
