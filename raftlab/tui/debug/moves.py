@@ -17,7 +17,10 @@ _NOT_FOUND: Final = {
         tr("No later event shows that a node starts an election."),
     ),
     "commit": (tr("No earlier event shows a leader's commit."), tr("No later event shows a leader's commit.")),
-    "fault": (tr("No earlier event shows a fault."), tr("No later event shows a fault.")),
+    "fault": (
+        tr("raftlab marks no earlier fault, such as a crash. Press E to look for elections."),
+        tr("raftlab marks no later fault, such as a crash. Press e to look for elections."),
+    ),
     "important": (tr("There is no earlier important event."), tr("There is no later important event.")),
     "conflict": (
         tr("No earlier event shows that a node deletes or refuses entries."),
