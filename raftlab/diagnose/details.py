@@ -127,6 +127,8 @@ class Connection(Struct):
 class Stops(Struct):
     """Nodes have stopped, or can't start."""
 
+    down_first: list[str] = []  # The stops of these voters cost the majority.
+    down_later: list[str] = []  # These voters stop when the majority is already lost.
     down_earlier: list[str] = []  # These voters were already down when the others ended together.
     down: list[str] = []  # These voters were down when somebody removed the node.
     commanded: list[str] = []  # A command in raftlab has stopped these voters.
@@ -160,6 +162,7 @@ class Slowness(Struct):
     also_reads_old_requests: bool = False  # The second paused node does this, too.
     alone_for_us: int = 0  # Another node has found no majority for this long, because of the pause or the slow disk.
     alone_led: bool = False  # That node was the leader.
+    already_down: list[str] = []  # These voters were down then, so each majority needed the slow node.
 
 
 class Election(Struct):

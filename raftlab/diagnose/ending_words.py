@@ -13,6 +13,7 @@ from raftlab.diagnose.ending.state import leader_changes_in_shutdown
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.windows import SECOND
 from raftlab.language import sentences, tr
@@ -21,6 +22,7 @@ WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _STUCK: Final = tr(
     "Perhaps {stuck} still can't serve clients. To test each node, run `etcdctl endpoint health --cluster`."
 )
+_WAITING: Final = tr("{nodes} still <nodes:needs|need> a snapshot, and can't confirm new entries.")
 _TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, nobody can write.")
 WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not translated
 _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
@@ -78,6 +80,7 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
             "" if known.has_alarm() else sentences(leads, later_win),
             *(fill(it, values) for it in (*texts.OUTSIDE, texts.COPY_COUNTS, texts.ALL_RESTORED)),
             fill(texts.UNREACHED, {"unreached": known.unreached_old_voters()}),
+            fill(_WAITING, {"nodes": sorted(known.waiting_for_snapshot().difference(ending.down))}),
             _reserve_warning(known),
             fill(_STUCK, {"stuck": _stuck(known)}) or _quiet_majority(known),
         ), writes
@@ -176,6 +179,8 @@ def _ends_early(known: Evidence, nodes: list[str]) -> str:
 
 def _reserve_warning(known: Evidence) -> str:
     """Return a warning if the cluster has lost voters, and now needs every voter that still works."""
+    if (waiting := known.waiting_for_snapshot()) and not is_majority(known.working_voters() - waiting, known.voters):
+        return ""  # Too few nodes work already.
     if known.two_remain():
         earlier = known.history.voters(at_us=min((it.start_us for it in known.outcomes), default=known.history.end_us))
         new = sorted(known.voters.difference(earlier)) if earlier else []

@@ -12,6 +12,7 @@ from raftlab.core.model import is_etcd_id
 from raftlab.core.times import format_us
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
+from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.ending.splits import stopped_by_removal
 from raftlab.diagnose.finding import Finding, ProofStep
@@ -19,7 +20,7 @@ from raftlab.diagnose.history import ONLY_AN_ID, UNNAMED, ClusterHistory, is_maj
 from raftlab.diagnose.outcome import CaseOutcome, State
 from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import MINUTE, SECOND
+from raftlab.diagnose.windows import EVER, MINUTE, SECOND, SLACK
 from raftlab.language import tr
 from raftlab.trace import Timeline
 from raftlab.view.clock_words import span
@@ -159,7 +160,19 @@ class Evidence:
     def needed_voters(self) -> set[str] | None:
         """Return the voters that still work, if the cluster needs each of them and has no learner and no alarm."""
         up = self.voters.difference(self.ending.down, (it.node for it in self.outcomes if self.is_shut_out(it)))
+        up -= self.waiting_for_snapshot()
         return None if self.has_reserve(up) or self.has_learners() or self.has_alarm() else up
+
+    def waiting_for_snapshot(self) -> set[str]:
+        """Return the etcd nodes whose snapshots fail until the files end. Such a node can't confirm new entries."""
+        cases = [it for it in self.outcomes if it.kind == "snapshot-fails" and len(it.signs) >= OFTEN]
+        if not (cases and self.history.is_etcd):
+            return set()
+        installed_us = {
+            it.node: it.at_us for it in map(self.timeline.event, self.timeline.postings("SnapshotInstalled"))
+        }
+        recent = (it for it in cases if it.node in self.history.files and it.end_us + SLACK >= self.history.end_us)
+        return {it.node for it in recent if installed_us.get(it.node, -EVER) < it.end_us - SLACK}
 
     def two_remain(self) -> bool:
         """Return whether removals have left only 2 voters, and both work."""
@@ -197,6 +210,9 @@ class Evidence:
         """Return whether the files show the end of each trouble. If a trouble repeats, only its last case counts."""
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
         can_last = any(kinds()[it.kind].until == "unknown" or it.kind in kinds_with("can-return") for it in lasts)
+        cuts = sorted(it.start_us for it in self.outcomes if it.kind == "cut-off")
+        if len(cuts) >= OFTEN and self.history.end_us - cuts[-1] < cuts[-1] - cuts[-OFTEN]:
+            return False  # A link fails again and again, and the files end too soon to show that this has stopped.
         # A node that returns disturbs the cluster only until the next election.
         rest = (it for it in lasts if not (it.election.was_cut_off and it.has("new_leader")))
         if any(not it.is_minor and it.first.name != "down" for it in lasts):

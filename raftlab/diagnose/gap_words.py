@@ -119,11 +119,11 @@ def _for_several_gaps(gaps: list[Period]) -> str:
     if all(it.is_stall for it in gaps):
         return tr(
             "There were at least {count} periods in which nobody could write. Together they lasted at least {length}. "
-            "The first period begins at {time}, and the last at {last}."
+            "The first period begins at {time}, and the last one begins at {last}."
         )
     return tr(
         "The cluster had no leader at least {count} times, for at least {length} in total. "
-        "The first of these periods begins at {time}, and the last at {last}."
+        "The first of these periods begins at {time}, and the last one begins at {last}."
     )
 
 

@@ -118,6 +118,13 @@ class ClusterHistory:
         roles = (self.last(it, node, end_us=end_us) for it in ("follows", "leads"))
         return max(filter(None, roles), key=_TIME, default=None)
 
+    def followed_since(self, sign: Sign) -> Sign | None:
+        """Return the event since which the sign's node follows the sign's peer. Return None if it doesn't follow it."""
+        role = self.last_with_leader(sign.node, sign.at_us)
+        if not role or role.peer != sign.peer:
+            return None
+        return None if role.term and sign.term and role.term < sign.term else role
+
     def down_at(self, nodes: Iterable[str], at_us: int) -> list[Sign]:
         """Return the "down" period of each of these nodes that doesn't run at this time."""
         return [it for node in nodes if (it := self.period("down", node, at_us))]

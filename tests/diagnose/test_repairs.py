@@ -58,6 +58,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("corruptfixed-35", "Do this first: Check whether somebody has already repaired", "nodes have different"),
         ("fullfixed-35", "Nobody could write from", "etcdctl compact"),
         ("forcegrown-35", "with other nodes again", "nobody can write|is down|are down|empty dir|Remove `--force"),
+        ("forcegrown-35", "n2 and n3 were down, .* Later, n1 stopped too", "n1, n2 and n3 were down"),
         (
             "emptyrestored-35",
             "Do this first: n. started from a restored snapshot .* before you restore again",

@@ -40,6 +40,8 @@ def detected(history: ClusterHistory) -> list[Case]:
 
 def _subjects(kind: Kind, signs: list[Sign], history: ClusterHistory) -> list[str]:
     """Return for each event in `signs` the node that has the trouble, or "" for the whole cluster."""
+    if kind.about == "peer-or-node":
+        return [it.peer or it.node for it in signs]
     if kind.about != "odd-one":
         return [{"node": it.node, "peer": it.peer, "cluster": ""}[kind.about] for it in signs]
     # Both ends of a connection log errors. A node that logs errors about most nodes has the trouble itself.

@@ -79,7 +79,16 @@ def _stalls_behind(search: Case, stalls: list[Case]) -> list[Case]:
         return []
     causes = [it for it in stalls if it.node != search.node and _covers(it, search)]
     stalled = {node for it in causes for node in (it.node, *it.slowness.quiet_followers)}
+    stalled.update(node for it in causes for node in _down_during(it, search))
     return causes if len(set(search.voters) - stalled) < search.majority else []
+
+
+def _down_during(stall: Case, search: Case) -> list[str]:
+    """Return the voters that are down during the search, if a majority therefore needs the node with the slow disk."""
+    stops = search.history.down_at(search.voters, search.start_us)
+    down = [it.node for it in stops if it.end_us >= search.end_us - _RECOVERY_TIME]
+    running = set(search.voters).difference(down)
+    return down if stall.kind == "slow-disk" and stall.node in running and len(running) == search.majority else []
 
 
 def _add_lost_majority(cause: Case, search: Case) -> None:
@@ -90,6 +99,7 @@ def _add_lost_majority(cause: Case, search: Case) -> None:
     elif search.end_us - search.start_us >= cause.slowness.alone_for_us:
         cause.marks["alone"], cause.slowness.alone_for_us = search.first, search.end_us - search.start_us
         cause.slowness.alone_led = search.has("lost_majority")
+        cause.slowness.already_down = _down_during(cause, search)
 
 
 def _covers(stall: Case, search: Case) -> bool:

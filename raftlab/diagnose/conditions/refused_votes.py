@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN, count_moments
 from raftlab.diagnose.history import ANY_NODE
-from raftlab.diagnose.windows import JUST_BEFORE, MOMENT, SLACK
+from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import ELECTION_TIME, JUST_BEFORE, MOMENT, SLACK
 
 
 def find_ignored_requests(case: Case) -> bool:
@@ -17,8 +20,10 @@ def find_ignored_requests(case: Case) -> bool:
     # A delayed request can arrive when its sender already has a leader again. We prefer the other requests.
     signs = [it for it in case.signs if history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
     signs = signs if len(signs) >= OFTEN else case.signs
-    if all(count_moments(it for it in signs if it.node == name) < OFTEN for name in case.others):
+    if not any(_arrive_one_by_one([it for it in signs if it.node == name]) for name in case.others):
         return False
+    if history.last("lost-majority", case.node, end_us=case.end_us) and all(map(history.followed_since, signs)):
+        return False  # The others still follow this node, so there is no leader that it fails to hear.
     # A node that gets only the last requests can have got them when the network worked again.
     case.others = sorted({it.node for it in signs if it.at_us < signs[-1].at_us - 2 * MOMENT})
     case.marks |= {"first": signs[0], "last": signs[-1]}
@@ -31,6 +36,13 @@ def find_ignored_requests(case: Case) -> bool:
         case.marks |= search.marks
         case.start_us = search.at_us
     return True
+
+
+def _arrive_one_by_one(requests: list[Sign]) -> bool:
+    """Return whether requests arrive at several times. A link that often hangs delivers them in bursts, far apart."""
+    moments = count_moments(requests)
+    is_steady = any(MOMENT < later.at_us - it.at_us <= ELECTION_TIME for it, later in pairwise(requests))
+    return moments >= OFTEN and (is_steady or len(requests) < 2 * moments)
 
 
 def find_refusals(case: Case) -> bool:

@@ -84,8 +84,15 @@ def find_time_without_majority(case: Case) -> bool:
     case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
     first_stops = {it.node: it for it in reversed(_stops_of_voters(case))}
     case.nodes = sorted(first_stops)
+    case.stops.down_later = [it for it in case.nodes if _is_after(history, first_stops[it], case.start_us + SLACK)]
+    case.stops.down_first = [it for it in case.nodes if it not in case.stops.down_later]
     case.mark("last_node", max(first_stops.values(), key=lambda it: it.at_us, default=None))
     return case.end_us - case.start_us > (0 if history.simulated else _SHORTEST_OUTAGE)
+
+
+def _is_after(history: ClusterHistory, stop: Sign, at_us: int) -> bool:
+    """Return whether the node surely stops after this time. If no line shows the stop, it can be much earlier."""
+    return bool(history.first("line", stop.node, at_us, stop.at_us - SLACK)) if stop.unseen else stop.at_us > at_us
 
 
 def _stops_of_voters(case: Case) -> list[Sign]:

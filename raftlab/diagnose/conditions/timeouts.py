@@ -154,14 +154,16 @@ def find_stuck_followers(case: Case) -> bool:
     firsts, lasts = {it.node: it for it in reversed(case.signs)}, {it.node: it for it in case.signs}
     stuck = []
     for node, first in sorted(firsts.items()):
-        follows = history.last("follows", node, end_us=lasts[node].at_us)
+        follows = history.followed_since(lasts[node])
         limit_us = max(_STUCK_TIME, _STUCK_TIMEOUTS * _timeout_us(_timeout_setting(history, first)))
-        has_followed = follows and follows.peer == case.node and follows.at_us < first.at_us
-        if has_followed and lasts[node].at_us - first.at_us > limit_us:
+        if follows and follows.at_us < first.at_us and lasts[node].at_us - first.at_us > limit_us:
             stuck.append(node)
+    if not (signs := [it for it in case.signs if it.node in stuck]):
+        return False
+    case.marks |= {"first": signs[0], "last": signs[-1]}  # The other nodes can follow a new leader.
     case.mark("lost_majority", history.last("lost-majority", case.node, case.start_us - REPORT_DELAY, case.first.at_us))
     case.mark("back", history.first("new-leader", start_us=case.last.at_us))
     case.election.stuck, case.nodes = stuck, [*stuck, case.node]
     case.start_us = case.marks.get("lost_majority", case.first).at_us
     case.general.are_needed = bool(case.voters) and not is_majority({*case.voters} - {*stuck}, case.voters)
-    return bool(stuck)
+    return True

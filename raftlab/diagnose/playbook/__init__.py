@@ -132,7 +132,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     symptom: bool = False
     minor: bool = False
     sign: str = ""
-    about: Literal["node", "peer", "odd-one", "cluster"] = "node"
+    about: Literal["node", "peer", "odd-one", "peer-or-node", "cluster"] = "node"
     each: str = ""
     least: int = 1
     when: tuple[str, ...] = ()

@@ -877,6 +877,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: curl -s {client_url}/metrics | grep -E 'wal_fsync.*(0.008"|count)'
       reason: Run this command twice, one minute apart. It counts all fsyncs of etcd's log (`_count`), and those that took at most 8 ms (`le="0.008"`). Subtract the first results from the second results. If over 1% of the fsyncs in this minute took longer, the disk is probably too slow.
     - text: Move other programs to another disk, or give etcd its own SSD.
+    - text: "{?already_down}Until {node}'s disk is fast again, don't stop any other node, for example for an update."
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."
       command: iostat -x 1 5
@@ -937,10 +938,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
     - text: "{?still_searches}{?!new_address}If no node leads, `member update` fails. In that case, let each node listen at the peer URL that the cluster has stored."
-  snapshot-fails: &smaller
+  snapshot-fails:
+    - text: "Check whether {node} answers now, and whether its `RAFT INDEX` is close to the leader's."
+      command: etcdctl endpoint status --cluster -w table
+      reason: "Until {node} gets a snapshot, it can't confirm new entries. Don't stop or defragment another node in this time."
+    - text: "Look for a proxy or a firewall that ends large transfers to {node}. Also check the bandwidth, and {node}'s disk."
+      reason: "The errors `connection reset` and `unexpected EOF` mean that the connection ended too early."
+  snapshot-slow:
     - text: Check the bandwidth between the nodes. If the database is large, make it smaller with `etcdctl compact` and `etcdctl defrag`.
       risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`."
-  snapshot-slow: *smaller
   learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?!promoted}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}

@@ -25,6 +25,7 @@ advice:
     - text: "{?size_limit}{?!back}If {node}'s process has a limit for file sizes, raise this limit. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
     - {text: "Check that {node}'s disk has free space and reports no errors.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
     - text: "{?exits}{?!back}When the disk works and has free space, start {node} with its old data."
+      reason: If you replace the disk, copy the data directory to the new disk. If the data is lost, remove the node and add it again. This works only while the other nodes have a leader.
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
       command: df -h; dmesg | tail

@@ -46,7 +46,6 @@ advice:
       risk: "Risk: if the new node has `bootstrap_expect`, it can start a second cluster instead."
   snapshot-fails:
     - text: "Read the log file of {node}. Look for an error about the snapshot, the disk or the network."
-    - text: "{?!node}Read the log file of the node that should get the snapshot."
     - text: "{?lacks_file}The error `no such file` can mean that the leader's snapshot is missing. Make another node the leader."
       reason: "Search your system's manual for a leadership transfer. Consul has `operator raft transfer-leader`, Nomad has `operator raft transfer-leadership`, and Vault has `operator step-down`. Old versions can lack the command."
   returning-node:

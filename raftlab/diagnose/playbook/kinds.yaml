@@ -4,6 +4,7 @@
 # sign:     This sign starts a case. The default is the name of the kind.
 # about:    This says who has the trouble: the `node` that logs (the default), the `peer` that it names, or the `cluster`.
 #           `odd-one` is the node that logs if it names a majority of the nodes, and otherwise the peer.
+#           `peer-or-node` is the peer if the line names one, and otherwise the node that logs.
 # each:     With `sign`, each sign is a separate case. With the name of a value, each different value is a separate case.
 #           With `win`, a new case begins whenever the node becomes the leader.
 # least:    A case needs at least this many signs.
@@ -865,8 +866,9 @@ majority-lost:
   add: [add_reasons_of_the_stops, add_the_remaining_nodes]
   unless: [majority-lost, all-ended, empty-majority, wrong-id]
   headline:
-    - "{nodes} <nodes:was|were> down, so the cluster lost its majority. The <learners:learner|learners> {learners} had no vote."
-    - "{removed} was removed and {nodes} <nodes:was|were> down, so the cluster lost its majority."
+    - "{down_first} <down_first:was|were> down, so the cluster lost its majority. The <learners:learner|learners> {learners} had no vote."
+    - "{removed} was removed and {down_first} <down_first:was|were> down, so the cluster lost its majority."
+    - "{down_first} <down_first:was|were> down, so the cluster of {size} nodes lost its majority. Later, {down_later} stopped too."
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
@@ -896,7 +898,10 @@ slow-disk:
   merges_into: slow-disks
   includes: overloaded
   add: [add_earlier_delay]
-  headline: ["{node}'s disk was slow, and {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
+  headline:
+    - "{already_down} <already_down:was|were> down, so the cluster needed {node} for a majority. But {node}'s disk was slow."
+    - "{node}'s disk was slow, and {new_leader} replaced it as the leader."
+    - "{node}'s disk was slow."
   effect:
     - "At {late.time}, {node} sent a heartbeat too late. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
     - "At {late.time}, {node} sent a heartbeat too late. Later, a write to disk took {took}."
@@ -904,6 +909,7 @@ slow-disk:
     - "A write to disk began at {time} and took {took}."
   steps:
     first_begins: "{node} begins a slow write to disk. The log file shows this write when it ends, at {first.time}."
+    alone: &finds-no-majority ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} finds no majority."]
     <<: &takeover
       new_leader: *leads
       election: &starts-election "{election} hears nothing from a leader, and starts an election."
@@ -1151,7 +1157,7 @@ paused-together:  # Other kinds become this kind: see their `merges_into`.
       - "{?also_reads_old_requests}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either. So {also_wakes} was probably paused, too."
       - "{also_wakes} writes to its log file again. This is its first sign of life since {before_also_wakes.time}. So {also_wakes} was probably paused, too."
       - "{also_wakes} writes to its log file again."
-    alone: ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} finds no majority."]
+    alone: *finds-no-majority
     first: "{?error}{first} gets no answer from {peer}."
 late-answers:
   traits: [spares-the-node, can-return]
@@ -1381,10 +1387,12 @@ refuses-votes:
   effect: "The files show this at {time}. The vote requests arrive, but raftlab can't tell why {node} refuses."
   steps: {first: "{node} refuses to vote for {peer}.", last: "{node} refuses to vote for {last.peer}."}
 snapshot-fails:
-  about: peer
+  about: peer-or-node
   unless: [node]
-  headline: ["{node} was behind and needed a snapshot, but the snapshot didn't arrive.", "A snapshot didn't arrive."]
-  steps: {first: ["{first} can't send the snapshot to {first.peer}: `{error}`.", "{first} gets this error: `{error}`.", *logs], last: *again}
+  headline: "{node} was behind and needed a snapshot, but the snapshot didn't arrive."
+  steps:  # Both ends can log the same failure, so the number of lines would mislead.
+    first: ["{first} can't send the snapshot to {first.peer}: `{error}`.", *logs]
+    last: "{last} also logs a failed snapshot at this time."
 learner-not-ready:
   about: peer
   add: [add_promotion]

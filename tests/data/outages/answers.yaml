@@ -414,7 +414,14 @@ briefleaders-35:
 copyhalf-35:
 - "n3 started with n2's ID, probably because it got a copy of n2's data."
 - "n3 restarted without its data: its log was empty."
-- "n1, n2 and n3 were down, so the cluster of 3 nodes lost its majority."
+- "n1 and n2 were down, so the cluster of 3 nodes lost its majority. Later, n3 stopped too."
 - "n2 and n3 were down, so the cluster of 3 nodes lost its majority."
 - "etcd refused a membership change, to protect the cluster's majority."
 - "n1 was stopped with a signal, and then restarted."
+flap-35:
+- n1 was probably cut off from the majority. The other nodes continued with leader n3.
+patchdisk-35:
+- n2 was down, so the cluster needed n3 for a majority. But n3's disk was slow.
+- n2 was stopped with a signal, and then restarted.
+snapcut-35:
+- n2 was behind and needed a snapshot, but the snapshot didn't arrive.
