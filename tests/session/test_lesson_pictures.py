@@ -31,6 +31,7 @@ from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.messages import draw_message
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.measure import width_of
+from raftlab.scene.picture import PRE_ASK
 from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.reach import sides
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
@@ -540,6 +541,14 @@ def test_a_candidate_of_an_older_term_gets_no_bar_beside_the_winner() -> None:
     story = shows.show("bridge-partition")
 
     assert {len(story.act(at).end.bars) for at, it in enumerate(story.beats) if it.kind == "elect.win"} == {1}
+
+
+def test_a_pre_vote_request_keeps_its_arrow() -> None:
+    story = shows.show("bridge-partition")
+
+    (flight,) = story.act([it.kind for it in story.beats].index("message")).flights
+
+    assert (flight.text, flight.stays) == (PRE_ASK, True)
 
 
 def test_the_first_messages_of_the_course_carry_the_entry() -> None:

@@ -13,7 +13,7 @@ from raftlab.core.model import LEADER
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act, majority_bars
 from raftlab.scene.acts.messages import HEARTBEAT, is_back, look_of
-from raftlab.scene.picture import Bar, Client
+from raftlab.scene.picture import PRE_ASK, Bar, Client
 from raftlab.scene.reach import config_of, confirmed_by, own_copy, reached
 from raftlab.scene.words import is_person
 from raftlab.view.quorum import counted_voters, is_quorum
@@ -75,6 +75,8 @@ def show_message(director: Director, beat: Beat) -> Act:
         # This heartbeat changes nothing. To show what the caption says, the heartbeats to all nodes stay visible.
         targets = (it for it in reached(director.state(end.position), arrival.sender) if it != arrival.sender)
         return Act(start, end, tuple(replace(flight, target=it, stays=True, back=False) for it in targets))
+    if isinstance(arrival.message, m.PreVote):  # The receiver stores no vote, so only the arrow shows this request.
+        flight = replace(flight, text=PRE_ASK, stays=True)
     has_committed = UNKNOWN not in (old_commit, new_commit) and old_commit != new_commit
     if isinstance(arrival.message, m.AppendEntriesReply) and has_committed:
         start, end = (_with_confirmations(director, it, flight.target, new_commit) for it in (start, end))
