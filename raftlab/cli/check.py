@@ -217,10 +217,11 @@ def _refuse_traces(files: tuple[str, ...]) -> None:
 
 def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple[str, ...]) -> None:
     for report in (gradescope, html):
-        refuse_input(report, [it for it in files if os.path.isfile(it)])
+        inputs = [it for it in files if os.path.isfile(it)]
         if report and report.is_file() and (report.suffix == RECORDING or _is_porcupine_page(str(report))):
-            # Without this check, `--gradescope *.jsonl` would overwrite the first recording.
-            refuse_input(report, [report])
+            # In `--gradescope *.jsonl`, the first recording becomes the report's name. But the user means an input.
+            inputs.append(str(report))
+        refuse_input(report, inputs)
     if gradescope:
         Mark.GRADESCOPE.check(gradescope)
         if html and os.path.realpath(html) == os.path.realpath(gradescope):

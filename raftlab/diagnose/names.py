@@ -30,8 +30,13 @@ Mark = Literal[
     "election", "new_leader", "step_down",
     # `inference` gives these marks to the periods "search" and "down".
     "first_try", "lost_majority", "last_try", "work",
-    # `cases` adds these marks when it compares cases, and `values` adds the last two.
-    "alone", "also_wakes", "before_also_wakes", "earlier", "other_error", "other_refusal",
+    # `cases` adds these marks when it compares cases.
+    "alone",  # A node begins to search for a leader during this trouble.
+    "also_wakes", "before_also_wakes",  # A second node that hung logs its lines after and before the gap.
+    "other_error",  # The node stays down, and later logs a different fatal error.
+    "other_refusal",  # The same nodes later refuse this node's certificate for a different reason.
+    "earlier",  # The case about that later refusal points back to the refusal before it.
+    # `values` adds these marks.
     "later_restore", "works_again",
     # `conditions` adds the other marks. The steps in kinds.yaml say what each one means.
     "added", "alive", "as_new", "before", "before_wakes", "brief_leader", "connected", "copy_leads", "corrected",

@@ -6,8 +6,8 @@ A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there 
 2. An author can set the sentence or the reason directly (`story.lines`). The draft never overwrites these words.
 3. `write_captions` adapts each draft to the kept beats and to the run, and copies it into the caption.
 4. The story's user can change the caption. The last change wins. To follow the changes, begin at these places:
-   - a lesson: `session.lesson.details.add_details`, and `session.lesson.playlist`
-   - a live action in a lecture or a scenario: `session.action_effects.ActionEffects.show`
+   - a lesson: `session.lesson.details.add_details`, `session.lesson.playlist`, and `session.lesson.show`
+   - a live action in a lecture or a scenario: `session.action_effects.ActionEffects.show`, and `session.live_questions`
    - the game: `session.room.secret_run.SecretRun`, and `session.room.trial`
 
 Backticks in a caption mark a command. `acts.choosing` and `story.after_action` look for them in the finished words,

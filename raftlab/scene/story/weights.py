@@ -25,7 +25,7 @@ from raftlab.scene.story.beat_families import (
 from raftlab.scene.story.lines import WRITTEN
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator
 
     from raftlab.scene.story.beat import Beat
 
@@ -104,32 +104,32 @@ def lift_causes(possible: list[Beat]) -> None:
     """Raise the weight of each cause to the weight of its important effect, so that the story keeps the cause."""
     for beat in possible:
         if beat.weight >= ENOUGH:
-            for cause in (it[0] for it in _causes(beat, possible) if it):
-                cause.weight = max(cause.weight, beat.weight)
+            for needed in _needed_beats(beat, possible):
+                needed.weight = max(needed.weight, beat.weight)
 
 
-def _causes(beat: Beat, possible: list[Beat]) -> Iterator[Sequence[Beat]]:
-    """Yield a list for each thing that the viewer must know to understand a beat. Its first beat tells this best."""
+def _needed_beats(beat: Beat, possible: list[Beat]) -> Iterator[Beat]:
+    """Yield the beats that the viewer needs to understand `beat`. For each fact, one beat is enough."""
     node, earlier = beat.node, [it for it in reversed(possible) if it.position < beat.position]
     faults = [it for it in earlier if isinstance(it, Fault)]
-    yield [it for it in faults if it.is_return and node in it.affected_nodes]
+    yield from [it for it in faults if it.is_return and node in it.affected_nodes][:1]
     if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
-        yield [it for it in earlier if it.is_about("elect.win", "elect.many") and it.node == node]
+        yield from [it for it in earlier if it.is_about("elect.win", "elect.many") and it.node == node][:1]
     if beat.is_about("log.", "snap.send"):
         followers = set(_repaired_followers(beat))
-        yield [it for it in faults if it.changes_links or followers & set(it.affected_nodes)]
+        yield from [it for it in faults if it.changes_links or followers & set(it.affected_nodes)][:1]
     if isinstance(beat, Read) and beat.is_about("read.no", "read.answer"):
         asked = [it for it in earlier if isinstance(it, Read) and it.is_about("read.ask") and it.key == beat.key]
         # The client may have asked another node, which has forwarded the read.
-        yield [it for it in asked if it.node == node] or asked
+        yield from ([it for it in asked if it.node == node] or asked)[:1]
     if beat.is_about("broken") and node:  # For example, an old answer makes sense only after the commit that it misses.
-        yield [it for it in earlier if it.is_about("entry.can") and it.node != node]
+        yield from [it for it in earlier if it.is_about("entry.can") and it.node != node][:1]
     if beat.is_about("elect.again"):  # Otherwise a leader loses its crown in this beat, and no sentence says so.
-        yield [it for it in possible if it.is_about("down.term") and it.term == beat.term]
+        yield from [it for it in possible if it.is_about("down.term") and it.term == beat.term][:1]
     if isinstance(beat, JointConfirmations):
         # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
         later = (it for it in possible if isinstance(it, JointConfirmations) and it.position > beat.position)
-        yield [it for it in later if it.index == beat.index]
+        yield from [it for it in later if it.index == beat.index][:1]
 
 
 def _repaired_followers(beat: Beat) -> list[str]:

@@ -74,7 +74,7 @@ class Playlist(Struct):
 
 def adapt_beats(play: LessonPlay, show: Show) -> None:
     """Change the captions of the beats, and the moments at which they appear, for the current step."""
-    is_open_task = play.allowed and play.verdict is None
+    is_open_task = play.step.is_task and play.verdict is None
     for beat in show.beats:
         beat.look.is_side_by_side = len(play.session.lanes) > 1 and beat.kind == "custom"
         if beat.kind == "fault" and play.step.tables:

@@ -228,7 +228,7 @@ class LessonShow:
     def show_last_picture(self, reason: str) -> None:
         """Show the last picture of a step that has ended. `reason` is the caption's second line."""
         self.show_still(reason)
-        if not self.play.allowed:  # The explanation speaks of the last beat, for example of its votes.
+        if not self.play.step.is_task:  # The explanation speaks of the last beat, for example of its votes.
             self.replay()
             self.finish()
             for player in self.players:
@@ -236,7 +236,7 @@ class LessonShow:
 
     def solve(self) -> None:
         """Show the step's solution."""
-        if self.play.allowed:  # Remove the learner's own try from the picture.
+        if self.play.step.is_task:  # Remove the learner's own try from the picture.
             self.play.reset()
             self.show_still()
         self.play.show_solution()
@@ -335,7 +335,7 @@ class LessonShow:
     def _begin(self, shows: Sequence[Show | None], *, is_ahead: bool = False, stop_us: int | None = None) -> None:
         """Start to play each cluster's beats. Stop before `stop_us`, so that the learner has time to act."""
         self.paused, self._playlist = False, Playlist(is_ahead)
-        is_brief = bool(self.play.allowed) and self.play.lesson.skips_lost_elections
+        is_brief = self.play.step.is_task and self.play.lesson.skips_lost_elections
         for number, (lane, show) in enumerate(zip(self.play.session.lanes, shows, strict=True)):
             if show is not None:
                 adapt_beats(self.play, show)

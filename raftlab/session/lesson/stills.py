@@ -39,7 +39,7 @@ def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callabl
     line = _caption(play, lane, reason, waiting)
     story = recite(timeline, (line,))
     show = Show(story)
-    if play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
+    if play.step.is_task and lane.state().leader() is not None and show.act(0).end.bars:
         # With the kind `stays`, the majority bar counts the nodes that the leader reaches, and not votes.
         show = Show(story.with_beats([replace(story.beats[0], kind="stays")]))
     add_details(show)
