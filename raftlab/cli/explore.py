@@ -26,12 +26,27 @@ if TYPE_CHECKING:
     from raftlab.explore import AllRuns, Result
 
 
+class _WithLimits(click.Command):
+    """A click command that points to `--limit` if the user writes a limit as an option, such as `--nodes`."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        try:
+            return super().parse_args(ctx, args)
+        except click.NoSuchOption as error:
+            from raftlab.explore.limits import Limits
+
+            if (name := error.option_name.removeprefix("--")) in Limits.__struct_fields__:
+                ctx.fail(tr("there is no option `--{name}`. Write `--limit {name}=VALUE`", name=name))
+            raise
+
+
 @click.command(
+    cls=_WithLimits,
     epilog=examples(
         "raftlab explore --off commit-old-term-by-counting -o figure-8.trace",
         "raftlab explore --limit terms=2 --limit step=message",
         "raftlab explore --reach 'len(leaders) == 2'",
-    )
+    ),
 )
 @off_option
 @click.option("--property", "guarantee", metavar="P", help=tr("Check only this guarantee. Example: `log-matching`."))

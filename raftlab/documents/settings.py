@@ -157,7 +157,9 @@ def wrong_variant(name: str) -> str:
         return ""
     guesses = (tr("Did you mean {close!r}?", close=it) for it in get_close_matches(name, known, 1, 0.5))
     return sentences(
-        tr("there is no variant {name!r}.", name=name), *guesses, tr("`raftlab rules` lists all variants.")
+        tr("{name!r} isn't a known way to break a rule.", name=name),
+        *guesses,
+        tr("`raftlab rules` lists the names that you can use."),
     )
 
 

@@ -76,12 +76,12 @@ class Document:
         except yaml.MarkedYAMLError as problem:
             mark = problem.problem_mark or problem.context_mark
             line, column = (mark.line + 1, mark.column + 1) if mark else (1, 1)
-            raise error(
-                tr("this isn't valid YAML: {problem}", problem=problem.problem or problem.context),
-                file=file,
-                line=line,
-                column=column,
-            ) from None
+            reason = problem.problem or problem.context or ""
+            if "node content" in reason:  # not translated
+                # PyYAML calls each value a "node", but our readers would think of a Raft node.
+                reason = tr("a value is missing here. Look for an unclosed bracket or an extra comma")
+            words = tr("this isn't valid YAML: {problem}", problem=reason)
+            raise error(words, file=file, line=line, column=column) from None
         except (yaml.YAMLError, RecursionError) as problem:
             raise error(tr("this isn't valid YAML: {problem}", problem=problem), file=file, line=1, column=1) from None
         if root is None:

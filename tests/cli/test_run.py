@@ -37,7 +37,7 @@ def test_off_adds_to_the_variants_of_the_scenario(tmp_path: Path) -> None:
 
 @pytest.mark.usefixtures("two_variants")
 def test_a_variant_that_is_nearly_right_is_named() -> None:
-    assert "there is no variant 'one-wey'. Did you mean 'one-way'?" in run(
+    assert "'one-wey' isn't a known way to break a rule. Did you mean 'one-way'?" in run(
         "pre-vote", "--off", "one-wey", code=2
     )  # fmt: skip
 

@@ -114,7 +114,7 @@ def test_what_a_process_finds_can_be_handed_over() -> None:
 def test_an_unknown_variant_is_a_usage_error() -> None:
     result = soak("--off", "nonsense", code=2)
 
-    assert "there is no variant 'nonsense'" in result.stderr
+    assert "'nonsense' isn't a known way to break a rule" in result.stderr
 
 
 def test_an_older_scenario_survives(tmp_path: Path) -> None:

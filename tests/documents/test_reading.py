@@ -234,7 +234,7 @@ WRONG = [
     ("workload: {every: 0s}", "1:19: 'workload.every' must be longer than '0s'"),
     ("workload: {every: 1s, node: leader}", "1:29: there is no node 'leader'"),
     ("workload: {every: 1s, reads: always}", "1:30: 'workload.reads' can't be 'always'"),
-    ("off: [no-such-rule]", "1:7: there is no variant 'no-such-rule'"),
+    ("off: [no-such-rule]", "1:7: 'no-such-rule' isn't a known way to break a rule"),
     ("histories: {n1: {log: [[1, kind, x]]}}", "'histories.n1.log[0][1]' can't be 'kind'. Choose one of normal,"),
     ("histories: {n1: {log: [[1, config, n1]]}}", 'write a configuration as "voters n1,n2 learners n3"'),
     ("histories: {n9: {log: [1]}}", "1:13: there is no node 'n9'"),
@@ -270,7 +270,7 @@ def test_parameters_may_be_set_one_after_the_other() -> None:
 def test_a_near_miss_of_a_variant_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(rulebook, "VARIANT_IDS", ("vote-twice",))
 
-    with pytest.raises(ScenarioError, match=r"'vote-twise'\. Did you mean 'vote-twice'"):
+    with pytest.raises(ScenarioError, match=r"'vote-twise' isn't .*\. Did you mean 'vote-twice'"):
         read("off: [vote-twise]")
     with pytest.raises(ScenarioError, match="1:6: this list names a variant twice"):
         read("off: [vote-twice, vote-twice]")
@@ -348,7 +348,7 @@ def test_every_word_stands_in_the_page_of_the_format(table: Any) -> None:
 
 def test_the_etcd_preset_has_the_snapshot_count_of_the_version_that_the_page_names() -> None:
     page = data_path("docs", "scenarios.md").read_text("utf-8")
-    (version,) = re.findall(r"`preset: etcd` \([^)]*etcd (3\.\d)", page)
+    (version,) = re.findall(r"`preset: etcd` is close to the defaults of etcd (3\.\d)", page)
 
     assert ETCD.snapshot_count == {"3.5": 100_000, "3.6": 10_000}[version]
     assert f"| `snapshot-count` | 0 | {ETCD.snapshot_count} |" in page

@@ -277,7 +277,7 @@ PLAIN = Scenario()
 @pytest.mark.parametrize(
     ("changed", "why"),
     [
-        ({"off": ("no-such",)}, "there is no variant 'no-such'"),
+        ({"off": ("no-such",)}, "'no-such' isn't a known way to break a rule"),
         ({"script": (Scheduled(0, SetParameters({"election_timeout_min_us": 7})),)}, "can't contain all of"),
         ({"script": (Scheduled(0, Crash("n9")),)}, "there is no node 'n9'"),
         (

@@ -140,7 +140,7 @@ def test_all_mistakes_are_told_at_once_in_order() -> None:
     ("structure", "message"),
     [
         ("", "lesson.yaml:1:1: the file is empty"),
-        ("minutes: [", "this isn't valid YAML"),
+        ("minutes: [", "this isn't valid YAML: a value is missing here"),
         ("- a list", "the file must have keys and values (key: value), not a list"),
         ("minutes: 1\nclusters: {}\nsteps: []", "a lesson needs at least one cluster"),
         ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: []", "a lesson needs at least one step"),

@@ -1304,7 +1304,7 @@ def test_another_finding_has_no_number_without_its_text():
 
     reader.use("n2 started elections although the cluster had a leader.")
 
-    assert "1. Turn on PreVote on all nodes." in texts(reader, "h2")
+    assert texts(reader, "h2")[0].startswith("1. Turn on PreVote on all nodes.")
 
 
 def test_the_first_picture_has_its_log_line_and_explains_the_red_cross():
@@ -1522,7 +1522,7 @@ def test_the_card_shows_the_text_of_a_step_instead_of_a_list_of_recorded_values(
     reader = dropped(*sorted((OUTAGES / "emptymajority-35").iterdir()))
 
     assert texts(reader, "sentence") == [
-        "n1 and n2 start without data. The term at this start is only 0 or 1, as on an empty etcd node."
+        "n1 and n2 start without data. The log line shows term 0 or 1, which is typical of an empty etcd node."
     ]
 
 

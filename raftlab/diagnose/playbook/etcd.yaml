@@ -901,9 +901,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   defragmentation: [{text: "If the defragmentation is still running, let it finish. Defragment only one node at a time. Defragment the leader last."}]
   returning-node:
     - &pre-vote
-      text: Turn on PreVote on all nodes.
+      text: Turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart.
       command: --pre-vote=true
-      reason: With PreVote, a slow or cut-off node can't disturb a working leader. Add this flag to each node's settings. Each node then needs a restart. The flag exists in etcd 3.4 and newer.
+      reason: This flag exists in etcd 3.4 and newer. With PreVote, a slow or cut-off node can't disturb a working leader.
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
@@ -915,7 +915,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *only-copy}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
-    - {<<: *pre-vote, text: "{?raised_nodes}Plan a time to turn on PreVote on all nodes."}
+    - {<<: *pre-vote, text: "{?raised_nodes}Plan a time to turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."}
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.
@@ -949,6 +949,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`."
   learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?!promoted}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
-    - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
+    - {text: "Check whether a later try of this membership change has succeeded. If so, don't repeat the change.", command: etcdctl member list -w table}
+    - {text: "If the change is still missing, wait 10 s and check all nodes. Then repeat the change.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
   send-buffer-full: [{text: "Check that {peer} is running, and measure the network traffic.", command: sar -n DEV 1}]
   request-too-large: [{text: "Make the value in the request smaller, or split it into several values.", reason: A higher `--max-request-bytes` can make other requests slower.}]

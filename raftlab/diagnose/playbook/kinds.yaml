@@ -114,7 +114,7 @@ empty-majority:
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}.", "From {time} on, the cluster lacked the old keys."]
   steps:
     last_start:
-      - "{?is_etcd}{empty_nodes} <empty_nodes:starts|start> without data. The term at this start is only 0 or 1, as on an empty etcd node."
+      - "{?is_etcd}{empty_nodes} <empty_nodes:starts|start> without data. The log line shows term 0 or 1, which is typical of an empty etcd node."
       - "{empty_nodes} <empty_nodes:starts|start> without data."
     new_leader:
       - "{new_leader} leads the empty cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
@@ -752,7 +752,9 @@ short-timeout:
     stop: *stops
 rare-heartbeats:
   when: [find_elections_between_heartbeats]
-  headline: "Leader {node} was set to send a heartbeat only every {setting}, and {vote_request} asked for votes."
+  headline:
+    - "Leader {node} was set to send a heartbeat only every {setting}, but {timeout}'s election timeout was {timeout.value} ms. So {vote_request} asked for votes."
+    - "Leader {node} was set to send a heartbeat only every {setting}, and {vote_request} asked for votes."
   effect: ["The files show at least {rounds} such attempts, the first at {vote_request.time}.", "This attempt begins at {vote_request.time}."]
   steps: {vote_request: "{vote_request} asks for votes.", first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:

@@ -189,7 +189,7 @@ jwt-35:
 - 'n2 could not start because of a setting: `auth: invalid auth options`.'
 - 'n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.'
 slowbeat-35:
-- Leader n2 was set to send a heartbeat only every 5 s, and n1 asked for votes.
+- Leader n2 was set to send a heartbeat only every 5 s, but n1's election timeout was 1000 ms. So n1 asked for votes.
 - 'n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.'
 timeout-34:
 - n3 started with an election timeout of only 25 ms, and asked for votes at least 241 times.
@@ -315,7 +315,7 @@ delayed-34:
 delayedprevote-34:
 - "The network or the nodes were probably slow: n1, n2 and n3 got late answers to vote requests."
 timers-34:
-- Leader n1 was set to send a heartbeat only every 1 s, and n3 asked for votes.
+- Leader n1 was set to send a heartbeat only every 1 s, but n3's election timeout was 500 ms. So n3 asked for votes.
 - n3 was stopped with a signal, and then restarted.
 addcrash-34:
 - Somebody added a new node, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
