@@ -1479,3 +1479,7 @@ def test_no_later_message_takes_the_place_of_one_that_has_arrived() -> None:
     lesson.finish()
 
     assert not lesson.players[0].show.waiting
+
+
+def test_a_vote_request_to_the_leader_has_an_arrow_too() -> None:
+    assert any(re.search(r"n1 .*<─╮ vote\?", it) for it in pictures("elections", 10))

@@ -855,6 +855,6 @@ def test_after_a_lost_election_the_winner_first_asks_for_votes() -> None:
 
 def test_the_bars_show_that_a_wrong_clock_lets_a_node_vote_during_the_lease() -> None:
     for step, is_safe in (("lease-rule", True), ("wrong-clocks", False)):
-        lease, _, voting = (row[-1] for row in course_step("reads", step).board.sheet.rows)
+        lease, _, voting, *_ = (row[-1] for row in course_step("reads", step).board.sheet.rows)
 
         assert (lease.start + lease.part < voting.start) == is_safe

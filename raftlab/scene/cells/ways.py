@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.scene.cells.painting import Painting
+    from raftlab.scene.picture import Arrow
     from raftlab.scene.scene import Flying
 
 Point = tuple[int, int]
@@ -98,11 +99,14 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
         if not painting.canvas.has_word_at(x, y):  # A trail goes behind a label.
             painting.canvas.text(x, y, _CORNERS[sides], inks[x, y])
     taken: list[Point] = []
+    followers = {painting.y[row.name] for row in painting.picture.rows if row.role == "follower"}
     apart = 3 if painting.places.high else 1
     # The message that is farthest from its sender's row gets its place first.
     for flight, (x, y), first, last in sorted(heads, key=lambda it: -abs(it[1][1] - painting.y[it[0].source])):
         width = _width(flight)
         left = max(first, min(x - width // 2, last - width + 1))
+        if flight.source != flight.target and y in followers:  # A wide message must not cover a follower's name.
+            left = min(left, last - width + 1)
         if all(abs(y - other_y) >= apart or abs(left - other_x) > width for other_x, other_y in taken):
             taken.append((left, y))
             _paint(painting, flight, left, y, width)
@@ -118,13 +122,29 @@ def paint_arrows(painting: Painting) -> None:
         points = _bent(first, painting.y[arrow.candidate], turn, last, painting.y[arrow.voter])
         _add_trail(lines, points)
         inks |= dict.fromkeys(points, palette.muted if arrow.text == NO else palette.lines[hue(arrow.term)])
+    asked_leaders = _asked_leaders(painting, arrows[0]) if len(candidates) == 1 else []
+    for y in asked_leaders:
+        points = _bent(first, painting.y[candidates[0]], first + 2, first, y)
+        _add_trail(lines, points)
+        inks |= dict.fromkeys(points, palette.lines[hue(arrows[0].term)])
     for (x, y), sides in lines.items():
         canvas.text(x, y, _CORNERS[sides], inks[x, y])
+    for y in asked_leaders:
+        canvas.text(first, y, "<", palette.ink, style=BOLD)
+        canvas.text(first + 3, y, f" {arrows[0].label} ", palette.ink, style=BOLD)
     for y in {painting.y[it.candidate] for it in arrows if it.text != ASK}:
         canvas.text(first, y, "<", inks[first, y], style=BOLD)
     for voter, arrow in {it.voter: it for it in arrows}.items():
         label = f"> {arrow.label}" if arrow.text == ASK else f" {arrow.label}"
         canvas.text(last + 1 - cells(label), painting.y[voter], label, palette.ink, style=BOLD)
+
+
+def _asked_leaders(painting: Painting, arrow: Arrow) -> list[int]:
+    """If `arrow` is a vote request, return the line of each leader that gets the same request."""
+    picture, side = painting.picture, painting.picture.sides()
+    asked = {name for bar in picture.bars if bar.node == arrow.candidate and arrow.text == ASK for name in bar.asked}
+    leaders = (row.name for row in picture.rows if row.has_crown and row.name in asked)
+    return [painting.y[name] for name in leaders if side[name] == side[arrow.candidate]]
 
 
 def paint_links(painting: Painting) -> bool:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.events import MessageSent
-from raftlab.core.model import CANDIDATE
+from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.core.scenario import StoryLine
 from raftlab.language import sentences, tr
 from raftlab.scene.acts.messages import look_of
@@ -31,6 +31,7 @@ if TYPE_CHECKING:
 
 _UNSEEN_ENTRIES: Final = 3
 """A log can grow by this many entries before the learner needs a new picture."""
+_NEAR_SENDER: Final = 0.3
 
 
 def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callable[[Show], None]) -> Player:
@@ -44,7 +45,7 @@ def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callabl
         show = Show(story.with_beats([replace(story.beats[0], kind="stays")]))
     add_details(show)
     if waiting:
-        show.waiting = (Flying(_flight_of(waiting, lane), STAYS_AT),)
+        show.waiting = (_on_its_way(waiting, lane),)
         if play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
             asked = with_failed_checks(check, timeline, lane.position)
             show.add_detail(lambda act, *_: with_open_check(act, asked))
@@ -56,7 +57,7 @@ def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callabl
 def slow_message(play: LessonPlay, lane: Lane, first: int) -> tuple[Flying, ...]:
     """Return the message that the step's text is about, if it has been on its way since position `first`."""
     sent = _oldest_message(play, lane.timeline.state(first)) if play.step.on_the_way else None
-    return (Flying(_flight_of(sent, lane), STAYS_AT),) if sent and sent in lane.state().flights.values() else ()
+    return (_on_its_way(sent, lane),) if sent and sent in lane.state().flights.values() else ()
 
 
 def _waiting_message(play: LessonPlay, lane: Lane) -> MessageSent | None:
@@ -83,6 +84,11 @@ def _caption(play: LessonPlay, lane: Lane, reason: str, waiting: MessageSent | N
     if play.step.goal is None and play.step.beats:  # Nothing moves, so the first beat is the caption.
         say, why = play.step.beats[0].say or say, play.step.beats[0].why
     return StoryLine(at_us=timeline.time_of(max(0, lane.position)) - timeline.time_of(0), say=say, why=reason or why)
+
+
+def _on_its_way(sent: MessageSent, lane: Lane) -> Flying:
+    """Return a message that hasn't arrived. Right beside a leader, it would look like a counted answer."""
+    return Flying(_flight_of(sent, lane), _NEAR_SENDER if lane.state().nodes[sent.to].role is LEADER else STAYS_AT)
 
 
 def _flight_of(waiting: MessageSent, lane: Lane) -> Flight:
