@@ -157,7 +157,7 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
         tests.append({"name": name, "score": score, "max_score": 1, "status": status, "output": output})
     total = sum(it["score"] for it in tests)
     results = {"extra_data": {"generator": "raftlab"}, "score": total, "output": error, "tests": tests}
-    with whole_file(path, Mark.GRADESCOPE.check) as file:
+    with keeping_edits(path), whole_file(path, Mark.GRADESCOPE.check) as file:
         file.write(json.dumps(results | {"output_format": "text", "test_output_format": "text"}, indent=1).encode())
 
 

@@ -33,7 +33,7 @@ from raftlab.view.clock_words import clock_sentences
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
     """Turn the logs of one cluster into a trace.
 
-    If the trace already exists and seems to come from other log files, raftlab keeps a copy of it.
+    If an old trace of real logs seems to have events that the new one lacks, raftlab keeps a copy of it.
     """
     refuse_input(trace, (*files, kind))
     with progress_bar(tr("reading")) as progress:
@@ -81,33 +81,40 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
         sys.exit(1)
 
 
-def _writers(timeline: Timeline) -> set[str | None]:
-    """Return the node of the first event from each log file. Normally, this node wrote the file."""
-    first_nodes: dict[str, str | None] = {}
+def _times_by_writer(timeline: Timeline) -> dict[str | None, list[int]]:
+    """Return the times of the events from each node's log files. A file's first event normally names its node."""
+    writers: dict[str, str | None] = {}
+    times: dict[str | None, list[int]] = {}
     for position, event in enumerate(timeline):
         if origin := timeline.origin(position):
-            first_nodes.setdefault(origin.file, event.node)
-    return set(first_nodes.values())
+            times.setdefault(writers.setdefault(origin.file, event.node), []).append(event.at_us)
+    return times or {None: [event.at_us for event in timeline]}
+
+
+def _covers(new_us: list[int], old_us: list[int]) -> bool:
+    """Return whether there are at least as many new events as old ones in the old events' time."""
+    return sum(old_us[0] <= it <= old_us[-1] for it in new_us) >= len(old_us)
 
 
 def _can_replace(path: Path, new: Timeline) -> bool:
     """Return whether the trace at `path` is a simulation, or seems to have only events that `new` also has."""
     try:
-        old = TraceLoader(path).timeline
+        loader = TraceLoader(path)
+        if loader.timeline.header.is_simulation or not len(loader.timeline):
+            return True
+        old = loader.load()
     except TraceError:  # A newer raftlab can have written this trace.
         return not path.stat().st_size
-    if old.header.is_simulation or not len(old):
-        return True
+    times = _times_by_writer(new)
     return (
         len(new) >= (old.header.events or len(old))
-        and new.time_of(0) <= old.time_of(0) <= new.time_of(len(new) - 1)
-        and _writers(old) <= _writers(new)
         and {*old.header.peer_urls.values()} <= {*new.header.peer_urls.values()}
+        and all(_covers(times.get(node, []), it) for node, it in _times_by_writer(old).items())
     )
 
 
 def keep_other_recording(path: Path, new: Timeline) -> None:
-    """Copy the trace at `path` if it seems to come from other log files. These files might no longer exist."""
+    """Copy the trace at `path` if it seems to have events that `new` lacks. Their log files might no longer exist."""
     if is_stream(str(path)) or not path.exists() or _can_replace(path, new):
         return
     say_note(tr("{path} already had a trace. raftlab keeps that trace in {copy}", path=path, copy=keep_copy(path)))

@@ -68,7 +68,7 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
     if finding.kind in ("short-timeout", "rare-heartbeats") or last.has("long_timeout"):
         return []  # These findings have steps that already name the cause.
     changes = [it for it in changes if not is_correction(known.history, it) and not _is_foreign(known, it, finding)]
-    if last.first.name == "down":  # A change of authentication stops no node.
+    if last.first.name == "down":  # Changes without a node are about authentication, and stop no node.
         changes = [it for it in changes if it.node]
     if finding.kind == "already-running" and not last.has("stop"):  # A second process is no restart.
         changes = [it for it in changes if it.node != last.node]

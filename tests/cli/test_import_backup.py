@@ -29,3 +29,18 @@ def test_a_trace_of_a_newer_raftlab_or_of_other_addresses_is_kept(change: tuple[
 
     copy = tmp_path / "a.trace.old-1"
     assert (copy.read_text(), copy.stat().st_mode) == (old, trace.stat().st_mode)
+
+
+@pytest.mark.parametrize("lost", [slice(0, -40), slice(90, 130), slice(120, None)], ids=["start", "middle", "end"])
+def test_the_growth_of_two_files_hides_no_loss_in_the_third(lost: slice, tmp_path: Path) -> None:
+    def import_lines(*files: list[str]) -> None:
+        for number, lines in enumerate(files, 1):
+            (tmp_path / f"n{number}.log").write_text("".join(lines))
+        CliRunner().invoke(main, ["import", *map(str, tmp_path.glob("*.log")), "-o", f"{tmp_path}/a.trace"])
+
+    n1, n2, n3 = ((LOGS / f"n{it}.log").read_text().splitlines(keepends=True) for it in "123")
+    import_lines(n1[:70], n2[:70], n3)
+    del n3[lost]
+    import_lines(n1, n2, n3)
+
+    assert (tmp_path / "a.trace.old-1").exists()

@@ -128,16 +128,17 @@ def test_a_pasted_log_line_with_colours_becomes_one_note(trace: Path) -> None:
     assert f"C1 ERROR {long.decode()} quite" in " ".join(Path(f"{trace}.notes.yaml").read_text().split())
 
 
-def test_a_new_note_is_kept_if_raftlab_ends_while_you_type(trace: Path) -> None:
+@pytest.mark.parametrize(("keys", "old"), [(b"a", ""), (b"aearlier\ra\x15", "earlier")])
+def test_a_note_is_kept_if_raftlab_ends_while_you_type(trace: Path, keys: bytes, old: str) -> None:
     terminal = Terminal(["debug", str(trace)], 100, 30)
     assert terminal.read_until(b"A cluster of"), terminal.output[-2000:]
-    terminal.type(b"aunfinished")
+    terminal.type(keys + b"unfinished")
     assert terminal.read_until(b"unfinished"), terminal.output[-2000:]
 
     terminal.type(b"\x03")
     terminal.close()
 
-    assert "unfinished" in Path(f"{trace}.notes.yaml").read_text()
+    assert all(it in Path(f"{trace}.notes.yaml").read_text() for it in (old, "unfinished"))
 
 
 def test_ctrl_c_works_after_a_paste_without_an_end_marker(trace: Path) -> None:

@@ -121,7 +121,7 @@ DEBUG_KEYS: list[BindingType] = [
     *group(
         tr_as("key", "more"),
         hidden("H", "histories", tr("check the answers that clients got")),
-        hidden("K", "what_if", tr("repeat the run without this event's command")),
+        hidden("K", "what_if", tr("repeat the run without this action, such as a crash")),
         hidden("w", "watch", tr("let the cluster continue from here")),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave raftlab")),
     ),

@@ -9,6 +9,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.language import tr, tr_as
 from raftlab.session.clock import short_time
 from raftlab.session.notes import Note
+from raftlab.session.notes.note import SEPARATOR
 from raftlab.session.notes.placing import fits, note_for
 from raftlab.tui.chooser import EditableList, Option, RowAction
 from raftlab.tui.debug.option_lines import place_words, tab_lines
@@ -28,16 +29,18 @@ class NoteKeys:
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen
-        self._new: tuple[Note, Prompt] | None = None
+        self._typing: tuple[Note, Prompt] | None = None
 
     def save(self) -> list[str]:
-        """Save all notes, also a new one that the user is still typing. If that fails, return lines that show them."""
+        """Save all notes, also the one that the user is still typing. If that fails, return lines that show them."""
         notes = self.screen.workbench.notes
-        if self._new:
-            note, prompt = self._new
-            if prompt.unfinished:
+        if self._typing:
+            note, prompt = self._typing
+            if (text := prompt.unfinished) and text != note.text:
+                if note.text not in text:  # A half-edited text must not replace a finished one.
+                    text = note.text + SEPARATOR + text
                 with suppress(RaftlabError):  # `save_again` reports the error.
-                    notes.put(note.position, note.at_us, prompt.unfinished, note.what, note.stamp)
+                    notes.put(note.position, note.at_us, text, note.what, note.stamp)
         return notes.save_again()
 
     def ask(self, position: int | None = None) -> None:
@@ -51,7 +54,7 @@ class NoteKeys:
         note = old or note_for(self.screen.session.timeline, position)
         hint = tr("Type a note for event {position:,}. An empty note is a bookmark.", position=position)
         prompt = Prompt(tr_as("key", "note"), value=note.text, hint=hint, empty=True, select=False)
-        self._new = None if note.text else (note, prompt)  # A half-edited text must not replace a finished one.
+        self._typing = note, prompt
         prompt.ask(self.screen, lambda text: self._put(note, text))
 
     def _go_to_an_event(self) -> bool:
