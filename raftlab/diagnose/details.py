@@ -115,6 +115,7 @@ class Connection(Struct):
     """Connections between nodes fail, or a partition cuts them."""
 
     refused: bool = False  # The address refuses connections.
+    owners: list[str] = []  # These nodes, at least two, have certificates with the same fault.
     was_open: bool = False  # The connection was open, but brought no data.
     no_answer: bool = False  # The connection was open and brought no data, or the line names no error.
     tls: bool = False  # The error comes from TLS.

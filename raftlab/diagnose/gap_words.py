@@ -43,7 +43,9 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
     time, last, end = map(known.time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
     text = _for_several_gaps(gaps) if len(gaps) > 1 else _for_one_gap(known.history, main, all_periods, gaps[0])
     values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
-    return sentences(fill(text, values), _other_stop(known, main, gaps), _short_runs(known.history, main, gaps))
+    has_end = len(gaps) > 1 and gaps[-1].to_us < known.history.end_us and _is_over(all_periods, gaps[-1])
+    ending = tr("The last period ends at about {end}.", end=end) if has_end else ""
+    return sentences(fill(text, values), ending, _other_stop(known, main, gaps), _short_runs(known.history, main, gaps))
 
 
 def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
@@ -99,11 +101,15 @@ def _after_lost_majority(known: Evidence, findings: Sequence[Finding], gap: Peri
     )
 
 
+def _is_over(all_periods: list[Period], gap: Period) -> bool:
+    """Return whether a node leads after this gap."""
+    last_leader = [it for it in all_periods if it.kind == "leads"][-1:]
+    return any((it.to_us if gap.is_stall else it.from_us) >= gap.to_us for it in last_leader)
+
+
 def _for_one_gap(history: ClusterHistory, main: Finding, all_periods: list[Period], gap: Period) -> str:
     """Return the sentence for a single time without a leader, still without its values."""
-    last_leader = [it for it in all_periods if it.kind == "leads"][-1:]
-    is_over = any((it.to_us if gap.is_stall else it.from_us) >= gap.to_us for it in last_leader)
-    if gap.to_us >= history.end_us and not is_over:
+    if gap.to_us >= history.end_us and not _is_over(all_periods, gap):
         return tr("raftlab sees no leader from {time} to the end of the files ({length}).")
     if gap.is_stall:
         return tr("It seems that nobody could write for about {length}, from {time} to {end}.")

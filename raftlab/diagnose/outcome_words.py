@@ -52,7 +52,7 @@ def undone_flags(known: Evidence, cases: list[Case]) -> str:
     starts: dict[tuple[str, str], set[str]] = {}
     for change in sorted((it for case in cases for it in undoing(case)), key=lambda it: it.sign.at_us):
         starts.setdefault((known.time(change.sign.at_us), change.node), set()).add(f"`--{change.flag}`")
-    text = tr("At {time}, a start of {node} undoes the <flags:change|changes> of {flags}.")
+    text = tr("At {time}, {node} restarts with its earlier <flags:value|values> of {flags}.")
     values = ({"time": time, "node": node, "flags": sorted(flags)} for (time, node), flags in starts.items())
     return sentences(*(fill(text, it) for it in values))
 

@@ -49,7 +49,7 @@ def test_a_start_that_undoes_a_change_is_reported_once(tmp_path: Path) -> None:
 
     text = answer(f"{change}; 12 bc fails wal: crc mismatch; {repair}", tmp_path)
 
-    assert "undoes the change" in text
+    assert "with its earlier value" in text
     assert "start again" not in text
 
 

@@ -34,7 +34,7 @@ def test_an_undone_change_is_a_repair_if_the_trouble_ends(
 ) -> None:
     text = answer(f"{CHANGED}; {later}", tmp_path)
 
-    assert ("At 02:00:30, a start of c undoes the change of `--data-dir`." in text) == is_undone
+    assert ("At 02:00:30, c restarts with its earlier value of `--data-dir`." in text) == is_undone
     assert ("Do the next steps only if" in text) == is_over
     assert ("seems to be over" in text) == is_over
 

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.history import ANY_NODE
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, SLACK
 
@@ -46,10 +46,23 @@ def add_certificate_owner(case: Case) -> None:
     history, first = case.history, case.first
     period = first.at_us - SLACK, first.at_us + SLACK
     refused = history.about("own-certificate", first.node, *period)
-    names: Final = ("key-usage", "client-expired", "name-not-allowed", "connection-rejected")
-    reasons = {(name, it.logged.address) for name in names for it in history.all(name, first.node, *period)}
-    if len(reasons) == len({it.node for it in refused}) == 1:
+    if len(_reasons(history, first.node, first.at_us)) == len({it.node for it in refused}) == 1:
         case.mark("owner", refused[0])
+
+
+def add_all_owners(case: Case) -> None:
+    """Add the nodes whose certificates are refused for the reason of this case, if there are several such nodes."""
+    history, reason = case.history, (case.first.name, case.logged.address)
+    refused = history.all("own-certificate", ANY_NODE, case.start_us, case.end_us)
+    firsts = {(it.node, it.peer): it for it in reversed(refused) if it.peer}
+    owners = {it.node for it in firsts.values() if _reasons(history, it.peer, it.at_us) == {reason}}
+    case.connection.owners = sorted(owners) if len(owners) > 1 else []
+
+
+def _reasons(history: ClusterHistory, node: str, at_us: int) -> set[tuple[str, str]]:
+    """Return why the node rejects connections around this time, each reason with the sender's address."""
+    names: Final = ("key-usage", "client-expired", "name-not-allowed", "connection-rejected")
+    return {(name, it.logged.address) for name in names for it in history.all(name, node, at_us - SLACK, at_us + SLACK)}
 
 
 def add_time_since_restart(case: Case) -> None:

@@ -42,6 +42,12 @@ def add_waiting_reads(case: Case) -> None:
     case.slowness.reads_wait = waits >= OFTEN
 
 
+def add_largest_read(case: Case) -> None:
+    """Add the slow read request with the largest answer. The slowest request can time out, and then has no answer."""
+    reads = (it for it in case.signs if it.logged.key)
+    case.mark("large_read", max(reads, key=lambda it: float(it.logged.megabytes), default=None))
+
+
 def add_lasting_slowness(case: Case) -> None:
     """Add the node's last slow request, if only this node is slow at the end, long after the election."""
     history = case.history

@@ -181,7 +181,7 @@ def add_the_remaining_nodes(case: Case) -> None:
 
 
 def _recent_removal(case: Case) -> Sign | None:
-    """Return the last event shortly before the case in which somebody removed a node, or None.
+    """Return the last removal shortly before the case, if a majority would still run with the removed node.
 
     Ignore removals by `--force-new-cluster`. Also ignore old removals that a new node logs again.
     """
@@ -189,6 +189,10 @@ def _recent_removal(case: Case) -> Sign | None:
     sign = history.last("removed", ANY_NODE, case.start_us - RECENT_CHANGE, case.start_us)
     if not sign or history.first("forced-new-cluster", ANY_NODE, sign.at_us - START_TIME, case.start_us):
         return None
+    is_half_down = 2 * len(history.down_at(case.voters, case.start_us)) == len(case.voters)
+    if not is_half_down or history.period("down", sign.node, sign.at_us - SLACK):
+        return None
     leader, _ = history.leaders_around(sign)
     before = history.last("voters", leader.node, end_us=sign.at_us - START_TIME) if leader else None
-    return None if before and sign.node not in before.voters else sign
+    has_shrunk = not before or (sign.node in before.voters and len(case.voters) < len(before.voters))
+    return sign if has_shrunk else None

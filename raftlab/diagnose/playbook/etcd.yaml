@@ -658,9 +658,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   tls-internal: *key-pair
   tls-rejected: *certificates
   key-usage:
-    - text: Replace this certificate with one that allows client authentication.
+    - &key-usage
+      text: "{?!owners}Replace this certificate with one that allows client authentication."
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
       reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`.
+    - {<<: *key-usage, text: "Check the certificates of {owners}. Replace each one that doesn't allow client authentication."}
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.
@@ -891,8 +893,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   too-many-requests: *load
   slow-requests:
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
-    - text: "Find the client that reads `{worst.key}`. Make it ask for less data at a time."
-    - text: "{?!worst.key}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
+    - text: "Find the client that reads `{large_read.key}`. Make it ask for less data at a time."
+    - text: "{?!large_read}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
     - *own-fsync
     - text: If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU).
   slow-writes:

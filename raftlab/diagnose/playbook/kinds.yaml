@@ -461,8 +461,8 @@ tls-rejected:
 key-usage:
   about: cluster
   each: address
-  add: [add_certificate_owner]
-  headline: ["{owner}'s certificate didn't allow client authentication.", "The certificate from {sender} didn't allow client authentication."]
+  add: [add_certificate_owner, add_all_owners]
+  headline: ["The certificates of {owners} didn't allow client authentication.", "{owner}'s certificate didn't allow client authentication.", "The certificate from {sender} didn't allow client authentication."]
   effect: *refuse
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
@@ -1055,7 +1055,7 @@ leaders-killed:  # Other kinds become this kind: see their `merges_into`.
     first: ["{?first.seen}{first.observer} loses contact with leader {first} (case 1 of {count}).", "The process of leader {first} ends (case 1 of {count})."]
     second: ["{?second.seen}{second.observer} loses contact with leader {second} (case 2 of {count}).", "The process of leader {second} ends (case 2 of {count})."]
     last: ["{?last.seen}{last.observer} loses contact with leader {last} (case {count} of {count}).", "The process of leader {last} ends (case {count} of {count})."]
-    large_read: "{large_read} answers a read request for `{large_read.key}` with at least {large_read.megabytes} MB."
+    large_read: &large-read "{large_read} answers a read request for `{large_read.key}` with at least {large_read.megabytes} MB."
     third: ["{?third.seen}{third.observer} loses contact with leader {third} (case 3 of {count}).", "The process of leader {third} ends (case 3 of {count})."]
 repeated-transfers:
   sign: handover
@@ -1252,6 +1252,7 @@ one-way-network:
     - "{node} heard nothing from a leader, but {others} still believed that there was one."
   effect:
     - "From {time} to {end}, peer {node} knew no leader and asked for votes. But {others} believed that region {region} still had a leader. raftlab can't tell whether the region really had a leader. Without a leader, nobody can write to this region."
+    - "{node} was the leader itself until it stepped down at {lost_majority.time}, because no majority answered in time. From {time} to {end}, {node} asked for votes several times."
     - "From {time} to {end}, {node} asked for votes several times."
   steps:
     first: "{first} sees no need for a new leader, so it ignores {node}'s request."
@@ -1645,12 +1646,13 @@ slow-requests:
   minor: true
   least: 3
   unless: [any]
-  add: [add_waiting_reads]
+  add: [add_waiting_reads, add_largest_read]
   headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
   together: "{nodes} answered slowly."
-  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!worst.key}The files show this from {time} to {end}. raftlab can't tell why."]
+  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!large_read}The files show this from {time} to {end}. raftlab can't tell why."]
   steps:
     worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{node} needs {took} for a request."]
+    large_read: *large-read
     first: "{node} logs a slow request."
     last: "{node} logs another slow request."
 clock-difference:
