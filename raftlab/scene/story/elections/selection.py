@@ -78,7 +78,9 @@ def with_rivals_starts(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
         for failure, win in pairwise(kept)
         if failure.is_about("elect.no", *_FAILURES) and win.is_about("elect.win") and win.node != failure.node
     }
-    return [it for it in possible if it in kept or (it.is_about("elect.start") and (it.node, it.term) in wins)]
+    starts = (it for it in possible if isinstance(it, ElectionBeat) and it.is_about("elect.start"))
+    added = [it for it in starts if (it.node, it.term) in wins and not it.is_alone]  # The only voter asks nobody.
+    return [it for it in possible if it in kept or it in added]
 
 
 def without_repeated_elections(beats: list[Beat]) -> list[Beat]:
