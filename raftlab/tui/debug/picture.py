@@ -43,8 +43,10 @@ class ClusterView(SceneView):
                 fitting = (it for it, width in widths.items() if width <= canvas.width)
                 text = next((it for it in fitting if canvas.is_free(0, canvas.height - 1, widths[it])), text)
             is_drawn = not canvas.is_free(0, 0, canvas.width)
-            if is_drawn and canvas.is_free(0, canvas.height - 1, MARGIN + cells(text) + 1):
-                canvas.text(MARGIN, canvas.height - 1, text, self.palette.muted)
+            for x in (0, max(0, canvas.width - 2 * MARGIN - cells(text))):  # Try the left corner, then the right one.
+                if is_drawn and canvas.is_free(x, canvas.height - 1, MARGIN + cells(text) + 1):
+                    canvas.text(x + MARGIN, canvas.height - 1, text, self.palette.muted)
+                    break
         return canvas
 
 
