@@ -145,8 +145,11 @@ def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
 def _later_rules(later: Sequence[Violation]) -> str:
     """Name the rules that break after the first one, and quote the worst. The first rule alone can look harmless."""
     worst = next((it for it in later if it.invariant in _LOST_DATA), later[0])
-    return tr(
-        "This run also breaks {rules}. See {file}:{line}: {quotation}",
+    text = tr("This run also breaks {rules}. See {file}:{line}: {quotation}")
+    if len(later) > 1:
+        text = tr("This run also breaks {rules}. For {rule}, see {file}:{line}: {quotation}")
+    return text.format(
+        rule=shown(worst.invariant),
         rules=listed(shown(it.invariant) for it in later),
         file=Path(worst.state.file).name,
         line=worst.state.line,

@@ -164,9 +164,9 @@ RULES: Final = {
         _DIFFERENT,
         _APPEND_ENTRIES,
         tr(
-            "The node needs an entry at `prevLogIndex`, and this entry must have the term `prevLogTerm`. Otherwise the"
-            " node must refuse the request. If an old entry conflicts with a new entry, delete the old entry and all "
-            "entries after it. Append only the entries that the log doesn't have yet. "
+            "If an old entry conflicts with a new entry, delete the old entry and all entries after it. "
+            "Before the node changes its log, it needs an entry at `prevLogIndex` with the term `prevLogTerm`. "
+            "Otherwise the node must refuse the request. Append only the entries that the log doesn't have yet. "
             "Also check that only the leader creates entries."
         ),
     ),

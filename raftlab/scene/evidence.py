@@ -56,7 +56,8 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     deleted = _just_deleted(stage, position, columns)
     if deleted and _just_deleted(stage, position, (columns[-1] + 1,)):  # The picture has no room for all of them.
         name, first = deleted[0]
-        label = tr("deleted from entry {index} on", index=first.index)
+        replaces = any(_replaces(timeline.event(at)) for at in _same_line(timeline, position))
+        label = "" if replaces else tr("deleted from entry {index} on", index=first.index)
         rows = tuple(replace(it, group=label) if it.name == name else it for it in rows)
         deleted = tuple((name, cell) for name, cell in deleted if cell.index == lit)
     if broken.invariant == "State Machine Safety" and not deleted:
@@ -129,15 +130,27 @@ def _vote_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> 
     return tuple(bars)
 
 
+def _same_line(timeline: Timeline, position: int) -> list[int]:
+    """Return the positions of the events that come from the same recorded line, up to `position`."""
+    origin = timeline.origin(position)
+    return sorted(takewhile(lambda at: origin and timeline.origin(at) == origin, range(position, 0, -1)))
+
+
+def _replaces(event: e.Event) -> bool:
+    return isinstance(event, e.EntriesAppended) and event.in_place
+
+
 def _just_deleted(stage: Stage, position: int, columns: tuple[int, ...]) -> tuple[tuple[str, Cell], ...]:
-    """Return the entries that the recorded line of this event deletes, each with its node."""
+    """Return the entries that the recorded line of this event deletes or replaces, each with its node."""
     timeline = stage.timeline
-    line = takewhile(lambda at: timeline.origin(at) == timeline.origin(position), range(position, 0, -1))
-    for at in line if timeline.origin(position) else ():
-        if isinstance(event := timeline.event(at), e.LogTruncated):
+    gone: list[tuple[str, Cell]] = []
+    for at in _same_line(timeline, position):
+        event = timeline.event(at)
+        if isinstance(event, e.LogTruncated) or _replaces(event):
+            old, new = (timeline.state(it).nodes[str(event.node)].log for it in (at - 1, at))
             rows = (it for it in stage.rows(timeline.state(at - 1), at - 1, columns) if it.name == event.node)
-            return tuple((row.name, it) for row in rows for it in row.log if it.index >= event.from_index)
-    return ()
+            gone += [(row.name, it) for row in rows for it in row.log if old.entry(it.index) != new.entry(it.index)]
+    return tuple(gone)
 
 
 def _lost_commit(stage: Stage, broken: e.InvariantBroken, position: int) -> tuple[tuple[str, Cell], ...]:

@@ -79,7 +79,8 @@ def test_a_low_terminal_gets_no_picture_of_the_votes(path, lines, has_bars, caps
 def test_check_names_the_later_rules_and_quotes_the_loss_of_data(path):
     text = said(path, f"{STORED}; a commit=1; b commit=1; b vote=none; b vote=c; b log=")
 
-    assert "also breaks Needless Truncation and Commit Is Final. See run.jsonl:13: b deletes the committed" in text
+    assert "also breaks Needless Truncation and Commit Is Final." in text
+    assert "For Commit Is Final, see run.jsonl:13: b deletes the committed" in text
 
 
 def test_events_show_a_reset_vote_and_simulated_times_without_a_date(path):
@@ -745,7 +746,7 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{ELECTED}; a log=111; c term=1; b down=true", "c also reaches", "b and c also"),
         (f"{ELECTED}; a log=11; b log=11; b commit=2; b log=1 first=2", "ignore this snapshot", "answers Append"),
         (f"{STORED}; b log=11; a commit=1", "answers AppendEntries", "creates entry"),
-        (f"{SECOND}; a log=11; b log=12; b role=follower log=11", "b itself was the leader", "doesn't have"),
+        (f"{SECOND}; a log=11; b log=12; b role=follower log=11", "an entry from an older leader", "doesn't have"),
     ],
 )
 def test_the_explanation_fits_the_mistake(path, changes, right, wrong):

@@ -363,3 +363,23 @@ def test_a_kept_vote_is_beside_its_node(tmp_path):
     timeline = played(tmp_path, f"{STORED}; c term=2 role=candidate vote=c; b term=2; a term=2 role=follower vote=none")
     scene = Moments(timeline).scene(diagnose_recording(timeline, "").findings[0].main, "")
     assert "kept its vote for a" in "".join(CellDrawing(79, 12, DARK).draw(scene).lines())
+
+
+@pytest.mark.parametrize(
+    ("terms", "texts", "crossed_out"),
+    [
+        ("1211", ["a replaces entry 2"], [2]),
+        ("22112", ["a replaces entries 1 to 2", "a stores entry 5"], [1, 2]),
+        ("2121", ["a replaces entry 1", "a replaces entry 3"], [1, 3]),
+        ("121", ["a replaces entry 2", "a deletes entry 4"], [2, 4]),
+    ],
+)
+def test_an_entry_that_stays_after_a_replaced_entry_is_not_deleted(tmp_path, terms, texts, crossed_out):
+    changes = f"{SECOND}; a log=1111; a term=3 role=follower vote=none log={terms}"
+    (file := tmp_path / "run.jsonl").write_text(recording(changes))
+    timeline = open_traces([str(file)]).timeline
+    start, broken = timeline.postings("BecameFollower")[-1] + 1, timeline.postings("InvariantBroken")[0]
+    told = (describe(timeline.event(at)) for at in range(start, broken))
+    assert [it.split(" of ")[0].removeprefix("Node ").rstrip(".") for it in told] == texts
+    assert "".join(str(it.term) for it in timeline.state(broken).nodes["a"].log) == terms
+    assert [it.index for _, it in Moments(timeline).scene(broken, "").after.deleted] == crossed_out

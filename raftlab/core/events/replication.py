@@ -77,15 +77,23 @@ class CommitAdvanced(Event, frozen=True, gc=False):
 
 
 class EntriesAppended(Event, frozen=True, gc=False):
-    """A node stores several entries at once, at the end of its log (5.3)."""
+    """A node stores several entries at once, at the end of its log (5.3).
+
+    If `in_place` is true, they replace old entries, and all later entries stay. Only a user's wrong Raft does this.
+    """
 
     weight = NORMAL
     section = "5.3"
 
     entries: tuple[Entry, ...]
+    in_place: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
-        cluster.nodes[self.node].log.extend(self.entries)
+        log, entries = cluster.nodes[self.node].log, self.entries
+        if self.in_place:
+            entries += tuple(it for it in log if it.index > self.entries[-1].index)
+            log.truncate(entries[0].index)
+        log.extend(entries)
 
 
 class EntryApplied(Event, frozen=True, gc=False):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import groupby
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
@@ -156,7 +157,15 @@ class _Trace:
         """Add the events for a changed log. Return the commit index that the node has after them."""
         old, log, added = state.previous.log, state.log, state.added
         if state.deleted is not None and not state.restarted:
-            self.emit(e.LogTruncated, None, state.deleted.index, old.last_index)
+            # A wrong Raft can replace an entry, and keep later entries. The line lists these again.
+            replaces = added and added[0].index == state.deleted.index and log.snapshot_index == old.snapshot_index
+            last_kept = max((it.index for it in added if replaces and it == old.entry(it.index)), default=0)
+            for is_kept, group in groupby(added, lambda it: it == old.entry(it.index)):
+                if not is_kept and (new := tuple(group))[-1].index < last_kept:
+                    self.emit(e.EntriesAppended, self._entries.get((new[-1].index, new[-1].term)), new, in_place=True)
+            if last_kept < old.last_index:
+                self.emit(e.LogTruncated, None, max(state.deleted.index, last_kept + 1), old.last_index)
+            added = tuple(it for it in added if it.index > last_kept)
         elif state.deleted is not None or log.snapshot_index < old.snapshot_index:
             last = added[0].index - 1 if added else log.last_index
             self.emit(e.NodeObserved, None, last_index=last, last_term=log.term_at(last) or (UNKNOWN if last else 0))

@@ -40,6 +40,9 @@ def _appended(event: e.EntryAppended) -> str:
 
 
 def _batch_appended(event: e.EntriesAppended) -> str:
+    if event.in_place and event.entries:
+        entries = indices(event.entries[0].index, event.entries[-1].index)
+        return tr("{node} replaces {entries}", node=event.node, entries=entries)
     return _stores(event.node, event.entries) if event.entries else tr("{node} stores nothing", node=event.node)
 
 

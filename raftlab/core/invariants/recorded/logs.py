@@ -112,7 +112,12 @@ class Logs:
         leader_has = self.proof_that_leader_has(leader, entry) if leader and leader.node != node else None
         is_conflict = new is not None and (index, new.term) in self._first_copies  # The new entry isn't invented.
         rule = "Current Leader" if is_conflict else "Needless Truncation"
-        if leader and leader.node == node:
+        if is_conflict and new and new.term < term and leader and leader.node == node:
+            text = stored(
+                "{node} is in term {term}, but replaces entry {index} with an entry from an older leader.",
+                node=node, term=term, index=index,
+            )  # fmt: skip
+        elif leader and leader.node == node:
             text = stored(
                 "{node} deletes entry {index} in term {term}, but {node} itself was the leader of this term.",
                 node=node,
@@ -205,7 +210,8 @@ class Logs:
                 kept=entry.index,
             )
             text = stored(
-                "{node} replaces this entry with an entry from term {term}, but keeps entry {kept}.",
+                "{node} replaces this entry with an entry from term {term}, but keeps entry {kept}. "
+                "So its old and new log don't match up to entry {kept}.",
                 node=node,
                 term=before,
                 kept=entry.index,
