@@ -33,7 +33,7 @@ from raftlab.view.clock_words import clock_sentences
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
     """Turn the logs of one cluster into a trace.
 
-    If an old trace of real logs seems to have events that the new one lacks, raftlab keeps a copy of it.
+    If an old trace of real logs seems to have events that the new one lacks, raftlab keeps a copy.
     """
     refuse_input(trace, (*files, kind))
     with progress_bar(tr("reading")) as progress:

@@ -365,7 +365,7 @@ def at_step(visit, lesson, step):
 
 def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
     page = at_step(visit, "joint-consensus", "empty-node")
-    page.get_by_text("step 5 of").wait_for()
+    page.get_by_text("step 6 of").wait_for()
 
     for key, dialogs in (("m", 1), ("a", 1), ("Enter", 0)):
         page.keyboard.press(key)
@@ -478,9 +478,17 @@ def test_w_sends_a_new_buyer_in_the_lecture(visit):
     page.locator("#screen", has_text="Kim is a new buyer.").wait_for()
 
 
-@pytest.mark.parametrize(("name", "step"), [("joint-consensus", "one-two-four"), ("reads", "lease-rule")])
+@pytest.mark.parametrize(("name", "step"), [("joint-consensus", "one-two-four"), ("reads", "summary")])
 def test_a_phone_does_not_squeeze_a_column_of_a_table(visit, name, step):
     progress = {f"raftlab progress {name}": write_records({name: LessonRecord(at=step)}).decode()}
     page = visit(f"#/learn/{name}", 390, 844, storage=progress)
 
     assert page.locator(".sheet tr").last.bounding_box()["height"] < 46
+
+
+def test_a_phone_shows_that_two_times_overlap(visit):
+    progress = {"raftlab progress reads": write_records({"reads": LessonRecord(at="wrong-clocks")}).decode()}
+    page = visit("#/learn/reads", 390, 844, storage=progress)
+
+    lease, voting = (page.locator(".sheet i").nth(it).bounding_box() for it in (0, 2))
+    assert 20 < lease["x"] + lease["width"] - voting["x"] < 40
