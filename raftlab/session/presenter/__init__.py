@@ -269,7 +269,7 @@ class Presenter:
     @property
     def watching_hints(self) -> tuple[Key, ...]:
         """Return the hints for the keys that don't change the cluster."""
-        return (("End", tr("rules so far")), GO_ON, *GENERAL_HINTS) if self.rules else (GO_ON, *GENERAL_HINTS)
+        return (("End", tr("the rules")), GO_ON, *GENERAL_HINTS) if self.rules else (GO_ON, *GENERAL_HINTS)
 
     def view(self) -> LectureScreen:
         """Return what the screen shows now."""
