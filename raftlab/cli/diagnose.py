@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     """Read the logs of a cluster, and say what went wrong.
 
-    raftlab names the problem, explains how it happened, and names log lines as proof. Then raftlab says what to do
+    raftlab names the problem, explains how it happened, and cites log lines as proof. Then raftlab says what to do
     first. raftlab also tells you if nothing went wrong, or if the files don't show the cause.
 
     You can also give a trace. Then the line numbers refer to the trace file. The first line of this file is a header,

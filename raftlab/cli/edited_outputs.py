@@ -1,4 +1,4 @@
-"""Keep a copy of an earlier output if the user can have edited it."""
+"""Keep a copy of an earlier output, unless raftlab knows that nobody has edited it."""
 
 from __future__ import annotations
 

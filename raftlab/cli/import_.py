@@ -92,7 +92,7 @@ def _times_by_writer(timeline: Timeline) -> dict[str | None, list[int]]:
 
 
 def _covers(new_us: list[int], old_us: list[int]) -> bool:
-    """Return whether there are at least as many new events as old ones in the old events' time."""
+    """Return whether `new_us` has at least as many events between the first and the last time of `old_us`."""
     return sum(old_us[0] <= it <= old_us[-1] for it in new_us) >= len(old_us)
 
 
@@ -103,7 +103,7 @@ def _can_replace(path: Path, new: Timeline) -> bool:
         if loader.timeline.header.is_simulation or not len(loader.timeline):
             return True
         old = loader.load()
-    except TraceError:  # A newer raftlab can have written this trace.
+    except TraceError:  # Perhaps a newer raftlab has written this trace.
         return not path.stat().st_size
     times = _times_by_writer(new)
     return (

@@ -37,12 +37,11 @@ def table(sheet: Sheet, browser: Browser, on_move: Callable[[str], object] | Non
 def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Element]:
     for column, box in enumerate(row, 1):
         is_shape, is_bar = box.look in SHAPE_LOOKS, box.look == "bar"
+        bar_style = f"--part:{min(1, box.part):.3f};--start:{box.start:.3f}"
         name, sign, value = box.text.partition("=")  # A long setting must break here, and not inside a number.
         yield tag(
             f"td.is-{box.look}",
-            is_bar
-            and box.part > 0
-            and tag("i.later" if box.start else "i", style=f"--part:{min(1, box.part):.3f};--start:{box.start:.3f}"),
+            is_bar and box.part > 0 and tag("i.later" if box.start else "i", style=bar_style),
             tag("span", (name + sign, tag("wbr"), value) if value and len(row) == 1 else box.text),
             role=column == 1 < len(row) and not is_shape and "rowheader",
             colspan=column == len(row) and not is_shape and columns - column + 1,

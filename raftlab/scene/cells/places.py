@@ -181,7 +181,7 @@ def _log_end_width(picture: Picture) -> int:
 
 
 def roomiest_height(picture: Picture) -> int:
-    """Return the height above which more lines only make the picture's margins wider."""
+    """Return how many lines the picture can use. More lines would only add empty space."""
     return 5 * max(4, len(picture.rows)) + 10
 
 

@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 _UNSEEN_ENTRIES: Final = 3
 """A log can grow by this many entries before the learner needs a new picture."""
 _NEAR_SENDER: Final = 0.3
+"""A slow message to a leader stops after this part of its way."""
 
 
 def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callable[[Show], None]) -> Player:
