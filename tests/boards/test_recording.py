@@ -14,6 +14,7 @@ from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import open_lesson
 from raftlab.tutor.progress import Progress
+from tests.diagnose.test_outages import diagnosed
 from tests.test_house import ROOT
 from tests.tui.screens import SMALL, WIDE, showing, words_in
 
@@ -24,6 +25,15 @@ def at_step(step: str) -> LessonPlay:
 
 def test_the_first_picture_does_not_speak_of_a_note() -> None:
     assert "note" not in repr(at_step("cut").boards[-1].sheet())
+
+
+def test_the_summary_quotes_the_real_diagnosis() -> None:
+    sheet = at_step("summary").boards[-1].sheet()
+
+    answer = repr(diagnosed(*sorted(ROOT.glob("lessons/22-*/second/*.gz"))))
+
+    assert len(sheet.rows) == 4
+    assert all(text in answer for text in (sheet.sentence, *(row[1].text for row in sheet.rows)))
 
 
 def test_playing_shows_only_the_beats_so_far() -> None:
