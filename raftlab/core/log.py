@@ -118,7 +118,7 @@ class Log:
         if last < first:
             return ()
         start = first - self.snapshot_index - 1
-        stop = start + last - first + 1
+        stop = last - self.snapshot_index
         entries = self._entries
         if start >= 0 and stop <= self._length and entries[start].index == first and entries[stop - 1].index == last:
             return tuple(entries[start:stop])  # The range has no holes. This is always true in a simulation.

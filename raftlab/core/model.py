@@ -339,7 +339,9 @@ class Cluster:
     def leaders(self) -> list[Node]:
         """Return the running and paused leaders. The highest term comes first, and unknown terms come last."""
         found = [node for node in self.nodes.values() if node.role is LEADER and node.status in (UP, PAUSED)]
-        return sorted(found, key=lambda node: -1 if node.current_term is UNKNOWN else node.current_term, reverse=True)
+        if len(found) > 1:
+            found.sort(key=lambda node: -1 if node.current_term is UNKNOWN else node.current_term, reverse=True)
+        return found
 
     def leader(self) -> Node | None:
         """Return the leader with the highest term, or None."""

@@ -243,7 +243,8 @@ def is_quorum(step: Step, names: Collection[str]) -> bool:
     config = step.node.config
     if config.outgoing:
         return bool(step.rules.is_joint_quorum(step, names))
-    return 2 * len({*names}.intersection(config.voters)) > len(config.voters)
+    half = len(config.voters) // 2
+    return len(names) > half and len({*names}.intersection(config.voters)) > half
 
 
 def is_joint_quorum(step: Step, names: Collection[str]) -> bool:

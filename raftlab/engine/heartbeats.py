@@ -49,7 +49,7 @@ def _send_as_in_paper(step: Step) -> None:
     """Send an empty AppendEntries to each follower. A follower that is behind gets what it lacks instead."""
     last_index = step.node.log.last_index
     heartbeat = entries_message(step, last_index, ())
-    for peer, progress in list(step.node.progress.items()):
+    for peer, progress in step.node.progress.items():
         if progress.next_index <= last_index or progress.state == "snapshot":
             step.rules.replicate(step, peer, "send_heartbeat")
         else:

@@ -165,7 +165,7 @@ def _last_on_majority(step: Step) -> int | None:
     node = step.node
     stored_up_to = {peer: progress.match_index for peer, progress in node.progress.items()}
     stored_up_to[node.name] = node.durable_index
-    for index in sorted(set(stored_up_to.values()), reverse=True):
+    for index in sorted({*stored_up_to.values()}, reverse=True):
         if index <= node.commit_index:
             break
         if step.rules.is_quorum(step, [name for name, last in stored_up_to.items() if last >= index]):

@@ -33,7 +33,7 @@ def names_node(text: str, node: str) -> bool:
 
 def tight(text: str) -> str:
     """Remove spaces between Chinese characters. They appear when a Chinese value fills a placeholder."""
-    return re.sub(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u4e00-\u9fff])", "", text)
+    return text if text.isascii() else re.sub(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u4e00-\u9fff])", "", text)
 
 
 def as_sentence(text: str) -> str:

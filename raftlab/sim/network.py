@@ -71,10 +71,10 @@ class Network:
         model, before = channel.model, sender.sent.get(to, NO_TRAFFIC)
         draw = 0 if channel.draws is None else channel.draws.draw(before.messages)
 
-        start_us, free_us = now_us, before.free_us
+        due_us, free_us = now_us + model.latency_us, before.free_us
         if model.bandwidth:
-            start_us = free_us = max(now_us, free_us) + size_of(message) * _MILLION // model.bandwidth
-        due_us = start_us + model.latency_us
+            free_us = max(now_us, free_us) + size_of(message) * _MILLION // model.bandwidth
+            due_us = free_us + model.latency_us
         if model.distribution == "uniform":
             due_us += (draw & _JITTER_MASK) * (model.jitter_us + 1) >> DRAW_BITS
         else:

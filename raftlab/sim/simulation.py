@@ -240,7 +240,9 @@ class Simulation:
     def run(self, until_us: int) -> None:
         """Handle all messages, timers and commands that are due up to and including `until_us`."""
         queue, cluster, limit = self._queue, self.cluster, self._limit
-        while queue and queue[0][0] <= until_us:
+        while True:  # Python 3.11 optimizes a running loop only in this form.
+            if not queue or queue[0][0] > until_us:
+                return
             if limit is not None and cluster.position > limit.next_check:
                 limit.check(cluster)
             due_us, position, handle, subject = heappop(queue)

@@ -39,10 +39,12 @@ class ClientAsked(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         client = cluster.clients.get(self.client) or Client()
         request = Request(self.sequence, self.text, self.reads, self.retry_us, self.sent_by or self.node)
-        others = tuple([it for it in client.outstanding if it.sequence != self.sequence])
+        others = client.outstanding
+        if self.sequence <= client.sequence:  # A repeated request replaces the earlier one.
+            others = tuple([it for it in others if it.sequence != self.sequence])
         if len(others) >= _MOST_OUTSTANDING:  # Forget the oldest request that no retry needs.
-            oldest = next((it for it in others if it.retry_us is None), others[0])
-            others = tuple([it for it in others if it is not oldest])
+            oldest = next((place for place, it in enumerate(others) if it.retry_us is None), 0)
+            others = others[:oldest] + others[oldest + 1 :]
         cluster.clients[self.client] = Client(
             max(client.sequence, self.sequence),
             (*others, request),
