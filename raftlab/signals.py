@@ -38,19 +38,27 @@ def without_signals() -> Iterator[None]:
         signal.raise_signal(received[0])
 
 
+@contextmanager
+def noted_pauses() -> Iterator[list[int]]:
+    """Yield a list that grows each time raftlab continues after Ctrl+Z."""
+    pauses: list[int] = []
+    before = signal.signal(signal.SIGCONT, lambda number, _: pauses.append(number))
+    try:
+        yield pauses
+    finally:
+        signal.signal(signal.SIGCONT, before)
+
+
 def repeat_if_suspended(measure: Callable[[], T]) -> T:
     """Return the result of `measure`. If Ctrl+Z has paused it, call it again, because its times include the pause."""
     if current_thread() is not main_thread():  # Only the main thread gets signals. So a demo can't notice a pause.
         return measure()
-    pauses: list[int] = []
-    before = signal.signal(signal.SIGCONT, lambda number, _: pauses.append(number))
-    try:
-        result = measure()
-    except Exception:
-        if not pauses:  # A long pause makes requests time out. Any other error will come again.
-            raise
-    finally:
-        signal.signal(signal.SIGCONT, before)
+    with noted_pauses() as pauses:
+        try:
+            result = measure()
+        except Exception:
+            if not pauses:  # A long pause makes requests time out. Any other error will come again.
+                raise
     return repeat_if_suspended(measure) if pauses else result
 
 

@@ -6,17 +6,19 @@ import os
 import shlex
 import sys
 from pathlib import Path
+from typing import Any
 
 import click
 
 from raftlab.cli.check_history import print_history
 from raftlab.cli.check_reports import (
     print_groups,
+    print_other_hints,
     print_other_rules,
     write_gradescope,
     write_pages,
 )
-from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
+from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, RunOptions, print_failure, run_command
 from raftlab.cli.check_text import offer_debugger, print_answer, print_limits, wrapped
 from raftlab.cli.errors import ENDED_BY_SIGNAL, MISTAKE, with_verdict
 from raftlab.cli.help import examples
@@ -108,17 +110,7 @@ class _WithTestCommand(click.Command):
 @format_option
 @with_verdict()
 def command(
-    files: tuple[str, ...],
-    test_command: list[str],
-    times: int | None,
-    jobs: int | None,
-    names: tuple[str, ...],
-    timeout: int,
-    output: Path | None,
-    gradescope: Path | None,
-    strict: bool,
-    html: Path | None,
-    form: str,
+    files: tuple[str, ...], gradescope: Path | None, strict: bool, html: Path | None, form: str, **others: Any
 ) -> None:
     """Check your own Raft, and show the first broken rule.
 
@@ -127,9 +119,11 @@ def command(
     Exit code 1 means that a rule is broken or a test has failed. Exit code 2 means that raftlab can't do the check.
     For example, the tests don't start, no test records anything, or raftlab can't read a recording.
     """
+    options = RunOptions(**others)
+    test_command, jobs = options.test_command, options.jobs or cores()
     if bool(files) == bool(test_command) or test_command[:1] == [""]:
         raise click.UsageError(tr("Give a recording's path, or a command after `--`: raftlab check -n 20 -- go test"))
-    if files and (times or names or output):
+    if files and (options.times or options.names or options.output):
         raise click.UsageError(
             tr(
                 "-n, --test and --output need a test command. Write `--` before it: `raftlab check -n 20 -- pytest`. "
@@ -143,9 +137,9 @@ def command(
         pages = [it for it in files if _is_porcupine_page(it)]  # These pages have client histories.
         files = tuple(it for it in files if it not in pages)
         if test_command:
-            runs, stop_code = run_command(test_command, names, times or 1, jobs, timeout, output, bool(gradescope))
+            runs, stop_code = run_command(options, is_graded=bool(gradescope))
         elif any(map(os.path.isdir, files)):
-            students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
+            students = _check_students(files, jobs, only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
             runs = [Run(", ".join(it.files), it) for it in check_all(files)]
@@ -158,7 +152,7 @@ def command(
         if gradescope and not stop_code:
             write_gradescope(gradescope, runs, strict)
         if html and runs:
-            say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
+            say(write_pages(html, students or {"report": runs}, jobs), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
         if form != "json":
             _print(students or by_test(runs), pages, stop_code, offers_page=not html)
@@ -247,6 +241,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int, *, of
         say()
     _explain(shown, groups, offers_page)
     print_other_rules([it for runs in groups.values() for it in runs], shown)
+    print_other_hints(groups, shown)
     answers = [it.answer for runs in groups.values() for it in runs if it.answer]
     if answers and not any(it.went_wrong for it in worst):
         print_limits(answers)

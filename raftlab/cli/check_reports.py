@@ -112,6 +112,14 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
         say(tr("To see a run that breaks {rule} first: {command}", rule=shown(rule), command=command))
 
 
+def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
+    """Print a command for each test or student with a possible bug, unless that run is already explained."""
+    for runs in groups.values():
+        run = min((it for it in runs if it.first or it.has_hint), key=Run.rank, default=explained)
+        if run is not explained and run.answer and run.has_hint:
+            say(tr("To see a possible bug: {command}", command=shlex.join(["raftlab", "check", *run.answer.files])))
+
+
 def _explanation(run: Run) -> list[tuple[str, str]]:
     """Return the paragraphs that explain a run, as pairs of an HTML tag and a text."""
     parts = [("p", run.error)]

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import Final
+from typing import Final, NamedTuple
 
 from raftlab.cli.check_text import wrapped
 from raftlab.cli.errors import ENDED_BY_SIGNAL, INTERRUPTED
@@ -38,19 +38,23 @@ FAILED_UNRECORDED: Final = tr(
 )
 
 
-def run_command(
-    command: list[str],
-    names: tuple[str, ...],
-    times: int,
-    jobs: int | None,
-    timeout_s: float,
-    folder: Path | None,
-    is_graded: bool,
-) -> tuple[list[Run], int]:
+class RunOptions(NamedTuple):
+    """The options of `raftlab check` that say how to run the tests."""
+
+    test_command: list[str]
+    names: tuple[str, ...]
+    times: int | None
+    jobs: int | None
+    timeout: int
+    output: Path | None
+
+
+def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int]:
     """Run the tests. Return the finished runs, and the exit code after Ctrl+C or SIGTERM (otherwise 0).
 
     If the first run of each test records nothing, skip the repetitions. With `is_graded`, never skip them.
     """
+    command, times, jobs, folder = options.test_command, options.times or 1, options.jobs, options.output
     runs: list[Run] = []
     stop_code = 0
     with _reporting_early_stop(runs), ExitStack() as cleanup, ExitStack() as reservation:
@@ -58,7 +62,7 @@ def run_command(
         cleanup.callback(shutil.rmtree, scratch, ignore_errors=True)
         if folder:
             reservation.enter_context(_reserved(folder, scratch))
-        tests = find_tests(command, names, Path(scratch))
+        tests = find_tests(command, options.names, Path(scratch))
         total = len(tests) * times
         if jobs is None and total > 1 and (reason := why_not_together(command)):
             say(
@@ -69,7 +73,7 @@ def run_command(
             jobs = 1
         try:
             _progress(runs, total)
-            with closing(run_tests(tests, times, jobs or cores(), timeout_s, Path(scratch))) as running:
+            with closing(run_tests(tests, times, jobs or cores(), options.timeout, Path(scratch))) as running:
                 for run in running:
                     runs.append(run)
                     _progress(runs, total)

@@ -16,7 +16,7 @@ from raftlab.language import tr
 
 def keep_copy(path: Path) -> Path:
     """Copy a file to a free name, such as PATH.old-1, and return this name."""
-    with path.open("rb") as old, whole_file(copy := free_name(path, "old")) as file:
+    with path.open("rb") as old, whole_file(copy := free_name(path, "old"), mode=path.stat().st_mode & 0o777) as file:
         shutil.copyfileobj(old, file)
     shutil.copystat(path, copy)
     return copy

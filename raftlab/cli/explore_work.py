@@ -16,7 +16,7 @@ import click
 
 from raftlab.cli.output import say, say_progress
 from raftlab.language import tr
-from raftlab.signals import ENDING_SIGNALS, noted_signals
+from raftlab.signals import ENDING_SIGNALS, noted_pauses, noted_signals
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -137,14 +137,14 @@ def _save(search: SharedSearch, question: Question, path: str) -> None:
 
 def _advance(exploration: Exploration, search: SharedSearch | None, resources: Resources, stops: list[int]) -> None:
     """Search until the end, the time limit or the memory limit, or until a signal appears in `stops`."""
-    begin_s = shown_s = time.monotonic()
+    spent_s = shown_s = 0.0
     known = exploration.progress().distinct
     thresholds = gc.get_threshold()
     gc.set_threshold(1_000_000)  # A search leaves little garbage, so collect it rarely.
     count = 1000  # This many states or random runs come before the next look at the limits.
     try:
         while not (exploration.done or stops):
-            if resources.max_seconds and time.monotonic() - begin_s > resources.max_seconds:
+            if resources.max_seconds and spent_s > resources.max_seconds:
                 break
             if search is not None:
                 room = resources.max_bytes - search.needed_bytes()
@@ -152,14 +152,18 @@ def _advance(exploration: Exploration, search: SharedSearch | None, resources: R
                 count = min(search.batch, room // (_BYTES_FOR_A_SUCCESSOR * search.successors), 1 + search.expanded)
             if count < 1:
                 break
-            exploration.advance(count)
-            if sys.stderr.isatty() and time.monotonic() - shown_s > 0.2:
-                shown_s = time.monotonic()
+            with noted_pauses() as pauses:
+                begin_s = time.monotonic()
+                exploration.advance(count)
+                batch_s = time.monotonic() - begin_s
+            spent_s += 0 if pauses else batch_s  # The time after Ctrl+Z must not count.
+            if sys.stderr.isatty() and spent_s - shown_s > 0.2:
+                shown_s = spent_s
                 with _if_anyone_listens():
-                    say_progress(progress_line(exploration.progress(), known, shown_s - begin_s))
+                    say_progress(progress_line(exploration.progress(), known, spent_s))
     finally:
         gc.set_threshold(*thresholds)
-        if shown_s != begin_s:  # Erase the progress line, if there is one.
+        if shown_s:  # Erase the progress line, if there is one.
             with _if_anyone_listens():
                 say_progress()
     if count < 1:

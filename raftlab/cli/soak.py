@@ -79,17 +79,21 @@ def command(
     events = simulated_us = done = 0
     failed: list[SeedResult] = []
     saved: dict[int, Path] = {}
-    with progress_bar(tr("running")) as progress:
-        for run in runs_of(seed, runs, jobs, off, shrink, dask):
-            done += 1
-            events += run.events
-            simulated_us += run.simulated_us
-            if run.problems:
-                failed.append(run)
-                if save is not None:
-                    # Save now, so that the failure isn't lost if the user presses Ctrl+C.
-                    saved[run.seed] = _save(Path(save), run)
-            progress(done / runs)
+    stop: BaseException | None = None
+    try:
+        with progress_bar(tr("running")) as progress:
+            for run in runs_of(seed, runs, jobs, off, shrink, dask):
+                done += 1
+                events += run.events
+                simulated_us += run.simulated_us
+                if run.problems:
+                    failed.append(run)
+                    if save is not None:
+                        # Save now, so that the failure isn't lost if the user presses Ctrl+C.
+                        saved[run.seed] = _save(Path(save), run)
+                progress(done / runs)
+    except (KeyboardInterrupt, SystemExit) as error:
+        stop = error
     seconds = time.perf_counter() - begin
     if form == "json":
         totals = {"runs": done, "events": events, "simulated_us": simulated_us, "seconds": round(seconds, 1)}
@@ -110,6 +114,9 @@ def command(
         )
         for run in failed:
             _print(run, saved.get(run.seed), shrink)
+    if stop:
+        say(tr("raftlab stopped after {count} of {total} runs.", count=done, total=runs), err=True)
+        raise stop
     if failed:
         sys.exit(1)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from raftlab.core.events import InvariantBroken, NodeObserved
-from raftlab.core.model import CANDIDATE, LEADER, UNKNOWN
+from raftlab.core.model import LEADER, UNKNOWN
 from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
@@ -33,8 +33,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         if isinstance(event, InvariantBroken) and event.proofs and event.invariant in RULES:
             node = timeline.state(position).nodes.get(event.node or "")
             term, role = (node.current_term, node.role) if node else (UNKNOWN, UNKNOWN)
-            log, lacks_vote = node.log if node else None, _wins_without_own_vote(timeline, position)
-            rule = texts_for(event.invariant, term, is_leader=role is LEADER, log=log, lacks_own_vote=lacks_vote)
+            rule = texts_for(event, term, is_leader=role is LEADER, log=node.log if node else None)
             name_of_rule = shown(event.invariant)
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
             actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.checklist)
@@ -66,14 +65,6 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}
     hint, numbers = facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
     return Diagnosis(True, sentences(tr("raftlab finds no broken rule in this recording."), hint, numbers), hint=hint)
-
-
-def _wins_without_own_vote(timeline: Timeline, position: int) -> bool:
-    """Return whether the node of this event was a candidate before this line, and now votes for another node."""
-    name, origin = str(timeline.event(position).node), timeline.origin(position)
-    before = next((at for at in range(position, 0, -1) if timeline.origin(at) != origin), 0)
-    old, new = (timeline.state(at).nodes.get(name) for at in (before, position))
-    return bool(old and new and old.role is CANDIDATE and new.voted_for not in (None, UNKNOWN, name))
 
 
 def _sentence(text: str) -> str:

@@ -14,7 +14,8 @@ from raftlab.core.errors import RaftlabError
 from raftlab.files.writing import STANDARD_OUTPUT
 from raftlab.language import tr
 
-_NOTES: Final = re.compile(r"\.notes\.yaml(\.(edited|damaged|deleted)-\d+)?$")
+NOTES_ENDING: Final = ".notes.yaml"
+_NOTES: Final = re.compile(re.escape(NOTES_ENDING) + r"(\.(edited|damaged|deleted)-\d+)?$")
 _OTHER_KIND: Final = tr(
     "{path}: this file doesn't look like an earlier output of this command. So raftlab doesn't "
     "replace it. Choose another name"

@@ -24,10 +24,13 @@ def _keep_any_file(path: Path) -> None:
 
 
 @contextmanager
-def whole_file(path: Path | str, check: Callable[[Path], None] | None = _keep_any_file) -> Iterator[IO[bytes]]:
+def whole_file(
+    path: Path | str, check: Callable[[Path], None] | None = _keep_any_file, mode: int = 0o666
+) -> Iterator[IO[bytes]]:
     """Yield a temporary file to write to. If the `with` block ends without an error, rename the file to `path`.
 
-    A replaced file keeps its permissions. Standard output, pipes and devices get the data directly.
+    A replaced file keeps its permissions, and a new file gets `mode`.
+    Standard output, pipes and devices get the data directly.
     `check` raises a RaftlabError if the file at `path` must stay. It runs just before the rename, because another
     program can create the file while raftlab works. By default, every file stays. To replace an earlier output, pass
     the `check` of its `Mark`. Pass None only if you have read the old file, or if the folder belongs to raftlab.
@@ -49,7 +52,7 @@ def whole_file(path: Path | str, check: Callable[[Path], None] | None = _keep_an
     _refuse_read_only(path)
     _remove_abandoned(target)
     part = target.with_name(f"{_part_start(target)}{os.getpid()}-{os.urandom(4).hex()}.part")
-    mode = target.stat().st_mode & 0o777 if target.exists() else 0o666  # A private file's new data is private, too.
+    mode = target.stat().st_mode & 0o777 if target.exists() else mode  # A private file's new data is private, too.
     try:
         with open(part, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
             yield file

@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
-from raftlab.core.model import CANDIDATE, LEADER
+from raftlab.core.model import LEADER
 from raftlab.core.times import has_date
 from raftlab.importers.imported import without_collector
 from raftlab.importers.own_raft.events import trace_of
@@ -116,7 +116,7 @@ def check(*paths: Path | str) -> Answer:
         advice=advice,
         missing_commit="" if broken or advice or unrest or hints else missing_commit(trace.events, logs),
         has_hint=bool(unrest or hints),
-        is_undecided=false_assumption(recording) is Assumption.MAJORITIES,
+        is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_deletion=shows_all_entries and not any(it.deleted for it in states),
     )
@@ -157,10 +157,7 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
-        lacks_vote = state.previous.role is CANDIDATE and state.vote not in (None, state.node)
-        rule = texts_for(
-            event.invariant, state.term, is_leader=state.role is LEADER, log=state.log, lacks_own_vote=lacks_vote
-        )
+        rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log)
         yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless)
 
 

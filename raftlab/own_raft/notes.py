@@ -37,6 +37,10 @@ _UNCHECKED: Final = {
         "commit. It also happens if you give several files, and the total number of nodes is even. Then a"
         " file might be missing."
     ),
+    Assumption.NO_LEARNERS: tr(
+        "At least one node never votes in this recording. If such nodes are learners, don't record them. "
+        "If they are voters, a node has acted without a majority. Then check how your code counts a majority."
+    ),
     Assumption.MAJORITIES: tr(
         "In the recording, a node becomes the leader or commits an entry without a majority. But perhaps some lines "
         "are missing. To be sure, give each line a number in the field `n`: 1, 2, 3 and so on."
@@ -181,6 +185,8 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
             "node starts.",
             node=state.node,
         )
+    if first.invariant == "Persistent State" and _forgets_only_term(state):
+        yield tr("This loss is safe if {node} has sent no message in a term that it forgets.", node=state.node)
     unsaved = {"Persistent State": state.previous, "Saved Before Seen": state}.get(first.invariant)
     following = next((it for it in states if it.previous is unsaved), None)
     if following and following.restarted:  # No line with `down` is between the unsaved change and the restart.
@@ -201,6 +207,14 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
             node=leader.node,
             term=leader.term,
         )
+
+
+def _forgets_only_term(restart: State) -> bool:
+    """Return whether a restart undoes a new term, but no vote and no change of the log."""
+    old = restart.previous
+    while old.term > restart.term and old.vote is None and old.log is old.previous.log:
+        old = old.previous
+    return (old.term, old.vote) == (restart.term, restart.vote) and restart.log is old.log
 
 
 def _looks_like_snapshot(state: State) -> bool:
@@ -251,6 +265,13 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
                 vote=state.vote,
             ),
         )
+    unsaved = (it for it in states if it.unsaved and not (it.previous.unsaved or it.dead or it.restarted))
+    if state := next((it for it in unsaved if it.has_only_new_term), None):
+        text = tr(
+            "{node} moves to term {term}, but doesn't save this term at once. This is a bug if {node} tells others "
+            "about the change before it saves."
+        )
+        yield state, text.format(node=state.node, term=state.term)
     broken = {it.invariant for it in recording.violations}
     if "Vote Once" not in broken and (state := _first_reset_of_vote(states)):
         yield (

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
+    from raftlab.core.events import InvariantBroken
     from raftlab.core.log import Log
 
 
@@ -275,8 +276,9 @@ RULES: Final = {
 }
 
 
-def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None, lacks_own_vote: bool) -> RuleTexts:
+def texts_for(broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None) -> RuleTexts:
     """Return the texts for a rule that a node breaks in this term. Some advice depends on the node's state."""
+    invariant = broken.invariant
     if is_leader and invariant == "Commit Within Log":
         advice = tr(
             "raftlab counts entries from 1. Leave out `log[0]` only if it is a placeholder. Add 1 to `commit` only if "
@@ -285,7 +287,7 @@ def texts_for(invariant: str, term: int, *, is_leader: bool, log: Log | None, la
         )
         look_at = tr("Look at the code that records the log and the commit index.")
         return replace(RULES[invariant], look_at=look_at, advice=advice)
-    if lacks_own_vote and term and invariant in ("Election Quorum", "Election Safety"):
+    if broken.lacks_own_vote and term and invariant in ("Election Quorum", "Election Safety"):
         advice = tr(
             "This leader was a candidate, but its vote is for another node. A node must vote for itself when it "
             "starts an election. Then it must refuse all other candidates of this term."

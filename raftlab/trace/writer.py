@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+import os
 import re
 import zlib
 from contextlib import ExitStack
@@ -11,7 +12,7 @@ from pathlib import Path
 from typing import IO, TYPE_CHECKING, cast
 
 from raftlab.core.errors import RaftlabError
-from raftlab.files import STANDARD_OUTPUT, is_notes, whole_file
+from raftlab.files import NOTES_ENDING, STANDARD_OUTPUT, is_notes, whole_file
 from raftlab.language import tr
 from raftlab.trace.codec import BLOCK, TraceHeader, encode_block, encode_header
 
@@ -47,6 +48,7 @@ def keep_others(path: Path | str, *, is_simulation: bool) -> None:
     """Raise RaftlabError if this file has content and isn't a trace. A typo must not overwrite a user's log file.
 
     A simulation also doesn't replace the trace of a real cluster, because nobody can make that trace again.
+    Nothing replaces a simulation with notes, because the notes would lose their events.
     """
     file = Path(path).absolute()
     if is_notes(path):
@@ -57,7 +59,15 @@ def keep_others(path: Path | str, *, is_simulation: bool) -> None:
         raise RaftlabError(
             tr("{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name", path=path)
         )
-    if is_simulation and re.match(_BEGINNING + rb':\d+,"source":', _start(str(file), 40)):
+    if not re.match(_BEGINNING + rb':\d+,"source":', _start(str(file), 40)):
+        for notes in (f"{it}{NOTES_ENDING}" for it in (path, file.resolve())):
+            if os.path.isfile(notes):
+                text = tr(
+                    "{path}: this trace has a file for notes ({notes}), so raftlab doesn't replace it. "
+                    "Choose another name"
+                )
+                raise RaftlabError(text.format(path=path, notes=notes))
+    elif is_simulation:
         text = tr("{path}: this trace isn't from a simulation, so raftlab doesn't replace it. Choose another name")
         raise RaftlabError(text.format(path=path))
 

@@ -623,3 +623,21 @@ def test_only_a_failed_test_gets_a_hint_about_a_missing_commit(end: str, code: i
 
     assert ("A majority has entry" in ran.stdout) == has_hint
     assert "A majority has entry" not in raftlab("check in").stdout
+
+
+def test_a_possible_bug_that_is_not_explained_gets_a_command() -> None:
+    Path("hint").write_text(recording(f"{STORED}; b vote=none"))
+    Path("bug").write_text(recording(DOUBLE_VOTE))
+
+    assert "To see a possible bug: raftlab check hint\n" in raftlab("check bug hint").stdout
+    assert "To see a possible bug" not in raftlab("check hint").stdout
+
+
+def test_edited_points_for_gradescope_get_a_copy() -> None:
+    record("good", "S1")
+    for _ in range(2):
+        assert ".old-" not in raftlab("check good --gradescope r").stderr
+    Path("r").write_text(edited := Path("r").read_text().replace('"score": 1', '"score": 5'))
+
+    assert "r.old-1" in raftlab("check good --gradescope r").stderr
+    assert Path("r.old-1").read_text() == edited

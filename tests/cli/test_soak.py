@@ -133,3 +133,13 @@ def test_a_failure_is_saved_before_the_next_run(tmp_path: Path, monkeypatch: pyt
     soak("--runs", "2", "--off", VARIANT, "--no-shrink", "--save", str(tmp_path), code=130)
 
     assert (tmp_path / "seed-12.yaml").exists()
+
+
+@pytest.mark.parametrize(("stop", "code"), [(KeyboardInterrupt(), 130), (SystemExit(143), 143)])
+def test_a_stopped_soak_prints_its_results(stop: BaseException, code: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("raftlab.sim.chaos.campaign", Mock(side_effect=[campaign(int(SEED)), stop]))
+
+    result = soak("--runs", "2", "--off", VARIANT, "--no-shrink", code=code)
+
+    assert "1 failed\nseed 12: " in result.stdout
+    assert "stopped after 1 of 2 runs" in result.stderr

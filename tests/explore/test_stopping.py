@@ -10,9 +10,11 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 from textwrap import indent
+from unittest.mock import Mock
 
 import pytest
 
+from raftlab.cli.explore_work import Resources, work
 from raftlab.jobs import checkpoint
 from raftlab.jobs.question import Question
 from raftlab.jobs.shared import SharedSearch
@@ -164,3 +166,18 @@ def test_a_file_that_appears_during_the_search_stays(action: str, tmp_path: Path
     assert "--checkpoint saved.other-1" in errors
     assert (tmp_path / "saved").samefile(tmp_path / "same")
     assert saved_search(tmp_path, "saved.other-1") == json.loads(output)["distinct"]
+
+
+def test_the_time_limit_leaves_out_a_pause(monkeypatch: pytest.MonkeyPatch) -> None:
+    seconds: list[int] = []
+
+    def advance(count: int) -> None:
+        if not seconds:
+            signal.raise_signal(signal.SIGCONT)
+        seconds.append(4 if seconds else 1000)
+
+    monkeypatch.setattr("time.monotonic", lambda: sum(seconds))
+
+    work(Mock(done=False, advance=advance), Mock(), Resources(10, 0, None, 1, None))
+
+    assert seconds == [1000, 4, 4, 4]

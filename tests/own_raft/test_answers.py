@@ -475,7 +475,7 @@ def test_the_page_explains_dashed_entries_and_gives_each_sentence_of_a_proof_its
 
 @pytest.mark.parametrize(("later", "has_note"), [("c boot=1 term=0 unsaved=false", True), ("c vote=a", False)])
 def test_an_unsaved_change_just_before_a_restart_names_the_field_down(path, later, has_note):
-    assert ("the field `down`" in said(path, f"{ELECTED}; c term=1 unsaved=true; {later}")) == has_note
+    assert ("the field `down`" in said(path, f"{ELECTED}; c term=1 vote=a unsaved=true; {later}")) == has_note
 
 
 @pytest.mark.parametrize(
@@ -813,3 +813,45 @@ def test_the_prompt_repeats_the_result_and_only_enter_opens_the_debugger(path, m
     offer_debugger(check(path))
 
     assert "Vote Once broken: a votes twice in term 1." in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("changes", "broken"),
+    [
+        (f"{STORED}; a commit=1", []),
+        (f"{STORED}; a commit=1; d term=1 vote=a; e term=1 vote=a", ["Election Quorum", "Quorum Commit"]),
+        (f"{ELECTED}; a log=1; a commit=1", ["Quorum Commit"]),
+    ],
+)
+def test_a_majority_needs_no_node_that_can_be_a_learner(path, changes, broken):
+    path.write_text(recording(f"{changes}; c term=1 vote=a; d term=1 log=1; e term=1", "abcde"))
+
+    answer = check(path)
+
+    assert [it.invariant for it in answer.broken] == broken
+    assert answer.is_undecided == (not broken)
+    assert ("learners" in str(answer.notes)) == ("Election Quorum" not in broken)
+
+
+@pytest.mark.parametrize(
+    ("later", "headline"),
+    [
+        ("c vote=a unsaved=false", None),
+        ("c; c term=2", None),
+        ("c down=true; c boot=1 down=false term=0 unsaved=false", None),
+        ("c; c vote=a", "c votes for a, but doesn't save its vote."),
+        ("c log=1", "c stores entry 1, but doesn't save it to disk."),
+    ],
+)
+def test_a_new_term_can_stay_unsaved_until_the_node_votes_or_stores(path, later, headline):
+    path.write_text(recording(f"{STORED}; c term=1 unsaved=true; {later}"))
+
+    answer = check(path)
+
+    assert (answer.first and answer.first.text) == headline
+    assert answer.has_hint
+
+
+def test_a_forgotten_term_without_a_vote_can_be_safe(path):
+    assert "This loss is safe if" in said(path, f"{ELECTED}; c term=1; c down=true; c boot=1 down=false term=0")
+    assert "This loss is safe if" not in said(path, f"{ELECTED}; b term=2 vote=none; b boot=1 term=0")

@@ -383,3 +383,21 @@ def test_an_entry_that_stays_after_a_replaced_entry_is_not_deleted(tmp_path, ter
     assert [it.split(" of ")[0].removeprefix("Node ").rstrip(".") for it in told] == texts
     assert "".join(str(it.term) for it in timeline.state(broken).nodes["a"].log) == terms
     assert [it.index for _, it in Moments(timeline).scene(broken, "").after.deleted] == crossed_out
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "terms"),
+    [
+        ("", "log=1121 first=2 before=1", "121"),
+        ("", "log=1211 first=2 before=1 commit=1", "211"),
+        ("", "log=2211 first=2 before=2", "211"),
+        ("first=2 before=1", "log=1121 first=1", "1121"),
+    ],
+)
+def test_a_line_that_replaces_an_entry_and_changes_the_snapshot_keeps_the_later_entries(tmp_path, old, new, terms):
+    changes = f"{SECOND}; a log=1111 {old}; a term=3 role=follower vote=none {new}"
+    (file := tmp_path / "run.jsonl").write_text(recording(changes))
+    timeline = open_traces([str(file)]).timeline
+    logs = [timeline.state(at).nodes["a"].log for at in range(timeline.postings("BecameFollower")[-1], len(timeline))]
+    assert {it.last_index for it in logs} == {4}
+    assert "".join(str(it.term) for it in logs[-1]) == terms

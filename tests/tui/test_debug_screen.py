@@ -464,3 +464,12 @@ async def test_a_recording_shows_no_guessed_fields_and_leads_to_its_broken_rule(
         assert "nobody" not in node
         assert "last applied" not in node
         assert "log[2]" in diff
+
+
+async def test_crowded_symbols_on_the_time_scale_get_a_legend(tmp_path) -> None:
+    changes = f"{ELECTED}; a log=1; b log=1; b log=; a log=11 ms=20; a commit=2; c down=true ms=30; a log=111 ms=2000"
+    (tmp_path / "run.jsonl").write_text(recording(changes))
+    opened = open_traces([str(tmp_path / "run.jsonl")])
+    async with showing(lambda: debugger(opened.timeline, opened), SMALL) as (app, _):
+        assert "▼ now" in words_in(app, "#scale")
+        assert "! broken" in words_in(app, "#scale")

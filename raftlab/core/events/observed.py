@@ -83,6 +83,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     For a recording, `proofs` lists the events that prove the violation. Each item is a position and a sentence.
     `index` is the log index that the violation is about. If a snapshot has a wrong term for this index, `snapshot_term`
     is that term. `index` and `snapshot_term` are 0 if the violation doesn't need them.
+    `lacks_own_vote` means that the node was a candidate in its previous line, and its vote is now for another node.
     """
 
     weight = ALARM
@@ -93,3 +94,4 @@ class InvariantBroken(Event, frozen=True, gc=False):
     proofs: tuple[tuple[int, str], ...] = ()
     index: int = 0
     snapshot_term: int = 0
+    lacks_own_vote: bool = False

@@ -120,7 +120,10 @@ class _Trace:
                 proofs.append((positions.get(id(proof.state), last), proof.text))
             text = violation.text.removesuffix(".")
             term = state.log.snapshot_term if violation.invariant == "Snapshot Term" else 0
-            self.emit(e.InvariantBroken, last, violation.invariant, text, tuple(proofs), violation.index, term)
+            lacks_vote = state.previous.role is CANDIDATE and state.vote not in (None, state.node)
+            self.emit(
+                e.InvariantBroken, last, violation.invariant, text, tuple(proofs), violation.index, term, lacks_vote
+            )
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 
     def _add_commit(self, state: State, index: int) -> None:
@@ -156,10 +159,14 @@ class _Trace:
     def _add_log(self, state: State, commit: int) -> int:
         """Add the events for a changed log. Return the commit index that the node has after them."""
         old, log, added = state.previous.log, state.log, state.added
+        last_kept, needs_snapshot = 0, state.has_new_snapshot
         if state.deleted is not None and not state.restarted:
             # A wrong Raft can replace an entry, and keep later entries. The line lists these again.
-            replaces = added and added[0].index == state.deleted.index and log.snapshot_index == old.snapshot_index
-            last_kept = max((it.index for it in added if replaces and it == old.entry(it.index)), default=0)
+            replaces = added and added[0].index <= state.deleted.index
+            same = (it.index for it in added if replaces and it == old.entry(it.index))
+            last_kept = max(same, default=0)
+            if last_kept and log.snapshot_index < old.snapshot_index:  # The older snapshot makes room for old entries.
+                commit, needs_snapshot = self._add_snapshot(state, commit, keeps_entries=True), False
             for is_kept, group in groupby(added, lambda it: it == old.entry(it.index)):
                 if not is_kept and (new := tuple(group))[-1].index < last_kept:
                     self.emit(e.EntriesAppended, self._entries.get((new[-1].index, new[-1].term)), new, in_place=True)
@@ -169,8 +176,8 @@ class _Trace:
         elif state.deleted is not None or log.snapshot_index < old.snapshot_index:
             last = added[0].index - 1 if added else log.last_index
             self.emit(e.NodeObserved, None, last_index=last, last_term=log.term_at(last) or (UNKNOWN if last else 0))
-        if log.snapshot_index != old.snapshot_index:
-            commit = self._add_snapshot(state, commit)
+        if needs_snapshot:
+            commit = self._add_snapshot(state, commit, keeps_entries=last_kept > 0)
         if added:
             last_added, position = added[-1], len(self.events)
             first = self._entries.setdefault((last_added.index, last_added.term), position)
@@ -183,11 +190,11 @@ class _Trace:
             self.emit(e.NodeObserved, None, last_index=log.last_index)
         return commit
 
-    def _add_snapshot(self, state: State, commit: int) -> int:
+    def _add_snapshot(self, state: State, commit: int, *, keeps_entries: bool) -> int:
         """Add the events for a new snapshot. Return the commit index that the node has after them."""
         old, log, index = state.previous.log, state.log, state.log.snapshot_index
-        keeps_next_entry = log.entry(index + 1) is not None and log.entry(index + 1) is old.entry(index + 1)
-        term = (old.term_at(index) if keeps_next_entry else None) or log.snapshot_term
+        keeps_entries |= log.entry(index + 1) is not None and log.entry(index + 1) is old.entry(index + 1)
+        term = (old.term_at(index) if keeps_entries else None) or log.snapshot_term
         commits_own_entry = index <= state.commit and old.term_at(index) == log.snapshot_term
         if index > state.previous.commit and not commits_own_entry:  # The snapshot must come from the leader.
             self.emit(e.SnapshotInstalled, None, index, term)

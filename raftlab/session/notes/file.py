@@ -11,19 +11,17 @@ import hashlib
 import os
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
-from raftlab.files import change_file, free_name, read_text_file, set_aside, whole_file
+from raftlab.files import NOTES_ENDING, change_file, free_name, read_text_file, set_aside, whole_file
 from raftlab.language import tr
 from raftlab.session.notes.note import SEPARATOR, Note, NoteSet, merged, plain_text, texts_of
 
 if TYPE_CHECKING:
     from raftlab.documents.yaml_reader import Reader
-
-ENDING: Final = ".notes.yaml"
 
 
 class NotesFile:
@@ -97,7 +95,7 @@ class NotesFile:
 def path_beside(trace: Path) -> Path:
     """Return the path of the notes beside a trace."""
     whole = trace if trace.name not in ("", "..") else Path(os.path.realpath(trace))
-    return whole.with_name(whole.name + ENDING)
+    return whole.with_name(whole.name + NOTES_ENDING)
 
 
 def path_in_user_folder(trace: Path) -> Path:
@@ -109,7 +107,7 @@ def path_in_user_folder(trace: Path) -> Path:
     whole = Path(os.path.realpath(trace))
     digest = hashlib.sha256(os.fsencode(whole)).hexdigest()[:10]
     name = os.fsencode(whole.name)[:230].decode(errors="ignore")  # A file's name can have at most 255 bytes.
-    return directory / "notes" / f"{name}-{digest}{ENDING}"
+    return directory / "notes" / f"{name}-{digest}{NOTES_ENDING}"
 
 
 def is_read_only(file: Path) -> bool:

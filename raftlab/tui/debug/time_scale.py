@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
 
-from raftlab.core.events import InvariantBroken, NodeCrashed
+from raftlab.core.events import NodeCrashed
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
@@ -29,6 +29,8 @@ WORDS: Final = {
     "/": tr_as("scale", "cut"),
 }  # fmt: skip
 """The legend. Each word appears once, beside the first of its symbols that has room for it."""
+LEGEND_WIDTH: Final = 12
+"""Broken rules often come close together, and leave no room for words. So such a run gets a legend at the right."""
 ROOM: Final = 14
 """The smallest distance between two time labels, in columns."""
 
@@ -40,6 +42,7 @@ class TimeScale(Cells):
         super().__init__(id=id)
         self._choose = choose
         self._view: DebugView | None = None
+        self._legend_width = 0
         self._fault_symbols: dict[int, str] = {}
         self._faults_key: tuple[object, ...] = ()  # `_fault_symbols` is valid while `_faults` computes this key.
 
@@ -51,8 +54,12 @@ class TimeScale(Cells):
     def on_click(self, event: events.Click) -> None:
         if self._view is not None:
             start, end = self._bounds(self._view)
-            part = min(1.0, max(0.0, (event.x - 1) / max(1, self.size.width - 3)))
+            part = min(1.0, max(0.0, (event.x - 1) / max(1, self._scale_width - 3)))
             self._choose(self._view.timeline.index_at(start + round((end - start) * part)))
+
+    @property
+    def _scale_width(self) -> int:
+        return self.size.width - self._legend_width
 
     def _bounds(self, view: DebugView) -> tuple[int, int]:
         overview = view.event_index.overview
@@ -60,7 +67,7 @@ class TimeScale(Cells):
 
     def _x(self, view: DebugView, time_us: int) -> int:
         start, end = self._bounds(view)
-        return 1 + max(0, min(self.size.width - 3, (time_us - start) * (self.size.width - 3) // (end - start)))
+        return 1 + max(0, min(self._scale_width - 3, (time_us - start) * (self._scale_width - 3) // (end - start)))
 
     def draw(self) -> Canvas | None:
         view = self._view
@@ -68,7 +75,8 @@ class TimeScale(Cells):
             return None
         canvas, overview = self.blank(), view.event_index.overview
         palette = self.palette
-        canvas.text(1, 1, "─" * (canvas.width - 2), palette.faint)
+        self._legend_width = LEGEND_WIDTH if "!" in self._faults(view).values() else 0
+        canvas.text(1, 1, "─" * (self._scale_width - 2), palette.faint)
         for span in overview.spans:
             if span.term is not None:
                 self._span(canvas, view, span)
@@ -81,8 +89,8 @@ class TimeScale(Cells):
         for x, symbol in symbols:
             canvas.text(x, 0, symbol, palette.ink if symbol == "▼" else palette.bad, style=BOLD)
         words = dict(WORDS)
-        if isinstance(view.event, InvariantBroken) or self._faults(view).get(self._x(view, view.now_us)) == "!":
-            words["!"] = tr_as("scale", "also broken")  # The arrow hides the "!" of this moment.
+        for y, symbol in enumerate("▼!" if self._legend_width else ""):
+            canvas.text(self._scale_width, y, f"│ {symbol} {words.pop(symbol)}", palette.muted)
         for symbol, word in words.items():
             columns = [x for x, it in symbols if it == symbol]
             if start := _place_for(word, columns, canvas):
@@ -92,11 +100,12 @@ class TimeScale(Cells):
 
     def _faults(self, view: DebugView) -> dict[int, str]:
         """Return the fault symbol for each column that has one. A run can have many faults, so this is cached."""
-        key = (len(view.event_index.overview.marks), self._bounds(view), self.size.width)
+        key = (len(view.event_index.overview.marks), self._bounds(view), self._scale_width)
         if self._faults_key != key:
             marks = (mark for mark in view.event_index.overview.marks if mark.kind in SYMBOLS)
             self._faults_key = key
-            self._fault_symbols = {self._x(view, mark.at_us): SYMBOLS[mark.kind] for mark in marks}
+            broken_last = sorted(marks, key=lambda it: it.kind == "broken")  # No other symbol must hide a "!".
+            self._fault_symbols = {self._x(view, mark.at_us): SYMBOLS[mark.kind] for mark in broken_last}
         return self._fault_symbols
 
     def _span(self, canvas: Canvas, view: DebugView, span: Span) -> None:
@@ -124,11 +133,11 @@ class TimeScale(Cells):
         """Draw the time labels at round values, such as whole seconds."""
         start, end = self._bounds(view)
         unit = view.timeline.header.unit
-        least = (end - start) * ROOM // max(1, canvas.width)
+        least = (end - start) * ROOM // max(1, self._scale_width)
         times = round_times(start, end, least, unit)
         for time_us in times:
             x, words = self._x(view, time_us), scale_time(time_us, unit, times.step)
-            if x + cell_len(words) < canvas.width:
+            if x + cell_len(words) < self._scale_width:
                 canvas.text(x, 2, words, self.palette.slot)
 
 

@@ -9,7 +9,7 @@ from raftlab.core.invariants.recorded.disks import Disks
 from raftlab.core.invariants.recorded.elections import Elections
 from raftlab.core.invariants.recorded.findings import Assumption, Findings, Violation
 from raftlab.core.invariants.recorded.logs import Logs
-from raftlab.core.model import LEADER
+from raftlab.core.model import FOLLOWER, LEADER
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -47,7 +47,7 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
             found.assumptions.discard(Assumption.EVERY_CHANGE)  # The recording begins in the middle of a run.
         if state.restarted:
             disks.check_restart(state)
-        if state.unsaved and not old.unsaved:
+        if state.unsaved:
             disks.check_unsaved(state)
         if state.term != old.term or state.vote != old.vote or state.role is not old.role:
             elections.check(state)
@@ -65,4 +65,13 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
         if state.commit != old.commit:
             commits.check_commit_index(state)
             disks.check_commit(state)
+    if found.proven() and Assumption.VOTES in assumptions and (learners := _possible_learners(states)):
+        of_voters = check_states([it for it in states if it.node not in learners], assumptions)
+        if of_voters.assumptions >= {*found.assumptions, Assumption.MAJORITIES}:
+            found.allow_learners(learners, of_voters.violations)
     return Verdict(found.proven(), found.assumptions, disks.forgiven, elections.late_votes)
+
+
+def _possible_learners(states: Sequence[State]) -> set[str]:
+    """Return the nodes that hear of a term, but never vote and always stay followers."""
+    return {it.node for it in states if it.term} - {it.node for it in states if it.vote or it.role is not FOLLOWER}

@@ -26,6 +26,7 @@ class Disks:
     def __init__(self, found: Findings, elections: Elections, logs: Logs, commits: Commits) -> None:
         self._found, self._elections, self._logs, self._commits = found, elections, logs, commits
         self._killed_us: dict[str, int] = {}  # the time of the crash, for each node that is down
+        self._unsaved_terms: dict[str, State] = {}  # for each node, the last state in which only its term is unsaved
         self.forgiven: list[State] = []  # These restarts lose a change. Only the short time before the crash allows it.
 
     def note_crash(self, state: State) -> None:
@@ -35,6 +36,11 @@ class Disks:
     def check_unsaved(self, state: State) -> None:
         """Report a node that has changed its term, vote or log without saving the change."""
         old, node = state.previous, state.node
+        if old.unsaved and self._unsaved_terms.get(node) is not old:
+            return  # The mark can belong to an earlier change.
+        if state.has_only_new_term or (old.unsaved and _saved(state) == _saved(old)):
+            self._unsaved_terms[node] = state  # It is safe to save a new term just before the next message.
+            return
         if state.has_new_snapshot or state.restarted or not state.term:
             return  # Many implementations save snapshots in code that doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
@@ -116,6 +122,8 @@ class Disks:
         """Return whether correct code can have the change in `state` only in its memory, even for a long time."""
         if self._is_unanswered_election(state) or _saved(state) == _saved(state.previous):
             return True
+        if state.unsaved and state.has_only_new_term:
+            return True  # See `check_unsaved`.
         if not shows_crash and state.vote is None and state.log is state.previous.log:
             return True  # A killed process can still get a late answer with a higher term. Its disk is gone by then.
         return state.role is LEADER  # A leader can send entries before they are on its disk (dissertation 10.2.1).

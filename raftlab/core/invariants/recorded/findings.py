@@ -24,6 +24,7 @@ class Assumption(Enum):
     MAJORITIES = auto()  # The lines show whether each leader and each commit has a majority.
     ORDER = auto()  # The lines of different nodes are in their true order.
     VOTERS = auto()  # The nodes of the recording are the voters, from the start to the end.
+    NO_LEARNERS = auto()  # No violation depends on counting a node that never votes.
     VOTES = auto()  # The lines show each node's vote.
     ONLY_VOTES = auto()  # `vote` is always a real vote, and never just the name of the known leader.
     ENTRIES = auto()  # The lines list all entries.
@@ -117,6 +118,15 @@ class Findings:
     def is_majority(self, count: int) -> bool:
         """Return whether `count` is more than half of the recording's nodes."""
         return 2 * count > self.size
+
+    def allow_learners(self, learners: set[str], of_voters: Sequence[Violation]) -> None:
+        """Drop the missing majorities that learners can explain. A check without `learners` has found `of_voters`."""
+        confirmed = {it.invariant for it in of_voters}
+        for (invariant, needs), violation in list(self._found.items()):
+            counts_voters = Assumption.VOTERS in needs and self.assumptions.issuperset(needs)
+            if counts_voters and invariant not in confirmed and violation.state.node not in learners:
+                del self._found[invariant, needs]
+                self.assumptions.discard(Assumption.NO_LEARNERS)
 
     def proven(self) -> list[Violation]:
         """Return the first violation of each rule. Ignore violations that need a false assumption."""

@@ -52,6 +52,12 @@ class State(Struct, gc=False):
         return self.role is FOLLOWER and self.term > old.term and self.vote is not None and self.vote == old.vote
 
     @property
+    def has_only_new_term(self) -> bool:
+        """Whether the node has moved to a higher term as a follower, with no vote and no change of its log."""
+        old = self.previous
+        return self.term > old.term and self.role is FOLLOWER and self.vote is None and self.log is old.log
+
+    @property
     def has_new_snapshot(self) -> bool:
         """Whether the node's snapshot index has changed since its previous state."""
         return self.log.snapshot_index != self.previous.log.snapshot_index
