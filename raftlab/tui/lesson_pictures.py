@@ -35,8 +35,15 @@ class LessonPictures:
     def are_two(self) -> bool:
         return len(self._names()) > 1
 
+    @property
+    def _has_labels(self) -> bool:
+        """Return whether labels beside the nodes replace the table. A terminal can't draw timers there."""
+        return self._screen.show.has_table_in_picture and self._screen.play.step.tables[0].kind != "timers"
+
     def tables(self) -> Sheet:
         """Return the tables below the cluster. They stay visible even if a long text hides the picture."""
+        if self._has_labels:
+            return Sheet()
         return Sheet(rows=self._screen.show.tables(headings=self._screen.size.height >= _HEIGHT_FOR_HEADINGS))
 
     def _names(self) -> dict[str, str]:
@@ -94,6 +101,7 @@ class LessonPictures:
             screen.query_one("#board", SheetView).show(board.sheet, board.scene())
         for number, view in enumerate(screen.query(SceneView)):
             if view.display:
-                scene = players[min(number, len(players) - 1)].scene()
+                cluster = min(number, len(players) - 1)
+                scene = screen.show.labelled_scene(cluster) if self._has_labels else players[cluster].scene()
                 view.styles.max_height = roomiest_height(scene.after) if has_tables else None
                 view.show(scene)

@@ -1483,3 +1483,47 @@ def test_no_later_message_takes_the_place_of_one_that_has_arrived() -> None:
 
 def test_a_vote_request_to_the_leader_has_an_arrow_too() -> None:
     assert any(re.search(r"n1 .*<─╮ vote\?", it) for it in pictures("elections", 10))
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "label"), [("commit", 7, "2 of 5 confirmed"), ("vote-rule", 6, "3 of 5 votes")]
+)
+def test_a_step_that_counts_nodes_ends_with_a_majority_bar(name: str, step: int, label: str) -> None:
+    assert all(label in it for it in texts_in(replace(last_scenes(name, step)[0], reason="")))
+
+
+def test_the_loser_with_the_long_log_has_as_many_votes_as_the_explanation_says() -> None:
+    show = at("vote-rule", 6)
+
+    show.do(SetTimer("n1", after_us=0))
+    show.finish()
+
+    assert show.players[0].scene().after.bars[0].label in show.play.verdict.words
+
+
+def test_the_repair_of_a_hidden_log_goes_on_after_a_skipped_entry() -> None:
+    show = at("log-replication", 11)
+
+    for index in "413234":
+        assert show.play.verdict is None
+        show.move(f"send {index}")
+
+    assert show.play.verdict.right
+
+
+def test_a_page_of_a_board_stays_until_people_have_read_its_second_sentence() -> None:
+    show = at("log-replication", 2)
+    show.answer("all-match")
+
+    show.tick(3_000)
+
+    assert show.board.sheet.sentence == "So entry 2 matches."
+
+
+def test_figure_8_has_no_test_of_the_new_entry_if_n5_restarts_first() -> None:
+    show = at("figure-8", 5)
+
+    show.do(Restart("n5"))
+    show.play.conclude()
+
+    assert "too early" in show.play.verdict.words

@@ -292,3 +292,13 @@ async def test_a_letter_chooses_the_node_with_this_name() -> None:
         await pilot.press("c", "a")
 
         assert given(app)[-1] == Crash("a")
+
+
+async def test_two_clusters_have_shapes_of_one_size_and_their_round_trips_beside_the_nodes() -> None:
+    async with showing(lambda: screen_at("odd-node-sizing", 5), size=(140, 45)) as (app, _):
+        three, four = (app.screen.query_one(f"#cluster{it}").canvas.lines() for it in "01")
+
+        for lines in (three, four):
+            row = next(at for at, line in enumerate(lines) if "n3" in line)
+            assert "160 ms" in lines[row]
+            assert lines[row - 1].strip()  # The node is three lines high.

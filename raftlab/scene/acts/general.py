@@ -64,7 +64,7 @@ def show_broken(director: Director, beat: Beat) -> Act:
 def show_message(director: Director, beat: Beat) -> Act:
     """Show how one message arrives, with the details that an author's caption can be about.
 
-    An election also shows the rivals and the reasons for refusals. A commit shows the counted confirmations.
+    An election also shows the rivals and the reasons for refusals. A confirmation shows the leader's count.
     """
     act, arrival = show_arrival(director, beat.position), _arrival_at(director, beat.position)
     start, end, (flight,) = act.start, act.end, act.flights
@@ -80,7 +80,18 @@ def show_message(director: Director, beat: Beat) -> Act:
     has_committed = UNKNOWN not in (old_commit, new_commit) and old_commit != new_commit
     if isinstance(arrival.message, m.AppendEntriesReply) and has_committed:
         start, end = (_with_confirmations(director, it, flight.target, new_commit) for it in (start, end))
+    elif index := _waiting_index(director.state(end.position), arrival):
+        start, end = (_with_confirmations(director, it, flight.target, index) for it in (start, end))
     return Act(start, end, (flight,))
+
+
+def _waiting_index(cluster: Cluster, arrival: e.MessageReceived) -> int:
+    """Return the index of the entry that a message confirms, if this entry only waits for a majority. Else return 0."""
+    node, reply = cluster.nodes[str(arrival.node)], arrival.message
+    if not (isinstance(reply, m.AppendEntriesReply) and reply.success and node.role is LEADER):
+        return 0
+    index = reply.match_index
+    return index if index > node.commit_index and reply.term == node.log.term_at(index) == node.current_term else 0
 
 
 def show_arrival(director: Director, position: int) -> Act:

@@ -44,7 +44,7 @@ class BoardShow:
     def tick(self, elapsed_ms: float) -> None:
         """Move the picture forward by `elapsed_ms`."""
         self._at_ms += elapsed_ms
-        if self._at_ms >= self.show.duration_ms(self._beat):
+        if self._at_ms >= self.show.duration_ms(self._beat, with_reason=True):
             self.skip()
 
     def skip(self) -> None:
