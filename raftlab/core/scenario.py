@@ -41,7 +41,7 @@ class StoryLine(Struct, frozen=True):
     `mark` lists commands. The entries with these commands get a red frame. A node's name marks its last entry.
     With `timers`, the picture shows the election timers. Each of a lecture's `frames` is a label and some nodes.
     With `bars` and `at_us`, a bar counts the voters that a leader reaches.
-    With `roles`, a diagram of the three roles covers the logs.
+    `diagram` names a drawing that covers the logs: "roles" or "newer-log".
 
     `check` is a query that must be true at this beat. The query checks that the author's words still match the run.
 
@@ -65,7 +65,7 @@ class StoryLine(Struct, frozen=True):
     bars: bool = False
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     on_its_way: bool = False
-    roles: bool = False
+    diagram: str = ""
 
 
 class Scenario(Struct, frozen=True):

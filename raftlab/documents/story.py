@@ -33,7 +33,7 @@ def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, 
 
 def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
     """Return one item of a `beats` list."""
-    keys = (*_KEYS, "timers", "bars", "frames", "on_its_way", "roles") if is_lecture else (*_KEYS, "timers")
+    keys = (*_KEYS, "timers", "bars", "frames", "on_its_way", "diagram") if is_lecture else (*_KEYS, "timers")
     if not item.is_mapping:
         return StoryLine(see=item.text())
     fields = item.fields((), keys)
@@ -51,12 +51,13 @@ def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
     if message and len(message) != 2:
         fields["message"].wrong(tr("name the sender and the receiver of the message, such as [n1, n2]"))
     mark = fields["mark"].texts() if "mark" in fields else ()
-    flags = ("timers", "bars", "on_its_way", "roles")
-    timers, bars, on_its_way, roles = (key in fields and fields[key].boolean() for key in flags)
+    flags = ("timers", "bars", "on_its_way")
+    timers, bars, on_its_way = (key in fields and fields[key].boolean() for key in flags)
+    diagram = fields["diagram"].choice(("roles", "newer-log")) if "diagram" in fields else ""
     frames = tuple(map(_frame, fields["frames"].items())) if "frames" in fields else ()
     return StoryLine(
         **words, at_us=at_us, message=message, options=options, right=right, mark=mark, timers=timers, bars=bars,
-        frames=frames, on_its_way=on_its_way, roles=roles,
+        frames=frames, on_its_way=on_its_way, diagram=diagram,
     )  # fmt: skip
 
 

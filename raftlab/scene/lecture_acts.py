@@ -118,8 +118,8 @@ class LectureActs:
             picture = with_answer(picture, shown)
         if beat.look.shows_only_nodes:
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
-        if beat.look.shows_roles:
-            picture = replace(picture.without_pale_nodes(), has_role_diagram=True)
+        if beat.look.diagram:
+            picture = replace(picture.without_pale_nodes(), diagram=beat.look.diagram)
         if beat.look.frames:  # The labels of the frames need the room of the bars.
             picture = replace(picture.without_pale_nodes(), frames=beat.look.frames, bars=())
         if beat.look.has_timers:  # A script can change timers, so only its author knows when to show them.

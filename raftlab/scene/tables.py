@@ -51,6 +51,8 @@ class Table(Struct, frozen=True):
             names = [tr(it) for it in self.names]
         elif self.kind == "sessions" and not heading:  # The table of the clients has a row with the same name.
             names = [tr("last number ({client})", client=it) for it in names]
+        elif self.kind == "clocks":
+            names.append(tr_as("lease", "limit"))
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and not heading:
             times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)
@@ -162,12 +164,15 @@ def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
 
 
 def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
-    """Yield the age of the first node's read lease, as each node's clock measures it."""
+    """Yield the age of the first node's read lease, as each node's clock measures it. Then yield the limit."""
     cluster = timeline.state(position)
     leader = cluster.nodes[table.names[0]]
     age_us = lease_age_us(leader, cluster)
-    full_us = cluster.parameters.election_timeout_min_us
-    return _times(table, cluster, lambda node: age_us * node.clock_rate_ppm // leader.clock_rate_ppm, full_us)
+    limit_us = cluster.parameters.election_timeout_min_us
+    ages_us = {name: age_us * node.clock_rate_ppm // leader.clock_rate_ppm for name, node in cluster.nodes.items()}
+    full_us = max(limit_us, *ages_us.values())
+    yield from _times(table, cluster, lambda node: ages_us[node.name], full_us)
+    yield (Box(f"{round(limit_us / 1000)} ms", "bar", part=limit_us / full_us),)
 
 
 def _disks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:

@@ -67,10 +67,11 @@ class Menus:
     """Asks one series of questions. The series can end in a command for the display.
 
     With `with_delays`, the user can also delay the messages of a link.
+    With `read_key`, a read uses this key, and doesn't ask for one.
     """
 
-    def __init__(self, display: Display, *, with_delays: bool = False) -> None:
-        self._with_delays = with_delays
+    def __init__(self, display: Display, *, with_delays: bool = False, read_key: str = "") -> None:
+        self._with_delays, self._read_key = with_delays, read_key
         self._display, self._cluster = display, display.cluster()
 
     def crash(self) -> None:
@@ -193,8 +194,9 @@ class Menus:
         """If the command needs a text, ask for it. Then give the command."""
         make, field = ACTIONS[name].command, ACTIONS[name].field
         assert make is not None
-        if field is None:
-            self._display.give(make(node, ""))
+        key = self._read_key if ACTIONS[name].word == "read" else ""
+        if field is None or key:
+            self._display.give(make(node, key))
             return
 
         def possible(text: str) -> None:

@@ -14,6 +14,7 @@ from raftlab.language import tr
 from raftlab.session.lesson.controls import LessonControls
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
+from raftlab.session.menus import Menus
 from raftlab.tui.acting import Acting
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TitleLine
@@ -317,6 +318,10 @@ class LearnScreen(Acting):
     def give(self, command: AnyCommand) -> None:
         self.controls.give(command)
         self._changed()
+
+    def menus(self) -> Menus:
+        self.hold()
+        return Menus(self, read_key=self.play.step.only_key)
 
     def suggestions(self) -> tuple[str, ...]:
         return self.play.step.offer

@@ -169,7 +169,7 @@ class Acting:
     def _begin(self, ask: Callable[[Menus], None]) -> None:
         self._hold()
         self.close()
-        ask(Menus(self))
+        ask(Menus(self, read_key=self._step().only_key if self._step else ""))
 
     def _dialog(self, hint: Child) -> Element | None:
         match question := self.question:

@@ -6,6 +6,7 @@ import gzip
 import re
 from functools import cache
 from itertools import pairwise
+from math import ceil
 
 import pytest
 from msgspec.structs import replace
@@ -928,3 +929,24 @@ def test_the_labels_of_the_lists_stay_out_of_the_margin() -> None:
 def test_the_crash_in_figure_8_comes_one_step_before_the_repair_of_the_network() -> None:
     crashed, repaired = (scene(8).act(step).end for step in (5, 6))
     assert (crashed.row("n5").status, len(crashed.cuts), repaired.cuts) == ("crashed", 2, ())
+
+
+@pytest.mark.parametrize("number", [7, 8, 9])
+def test_a_leaders_message_has_the_leaders_colour_even_with_an_old_entry(number: int) -> None:
+    acts = [scene(number).act(step) for step in range(len(scene(number).beats))]
+    sent = [(it, row) for act in acts for it in act.flights for row in act.end.rows if row.name == it.source]
+
+    assert {it.term == row.term for it, row in sent if row.role == "leader" and it.kind != "value"} == {True}
+
+
+def test_only_the_step_that_defines_a_newer_log_has_examples() -> None:
+    show = scene(4)
+    found = [beat.sentence for step, beat in enumerate(show.beats) if words_of("examples", show, step)]
+
+    assert found == ["A log is newer if its last entry has a higher term."]
+
+
+def test_the_checkpoints_in_the_notes_agree_with_the_plan() -> None:
+    parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
+    for before in (4, 7, 9):
+        assert f"should begin at minute {ceil(sum(it.minutes for it in parts[:before]))}." in parts[before].notes

@@ -1247,7 +1247,7 @@ def test_the_table_says_that_a_log_is_empty() -> None:
 
 
 def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> None:
-    show = at("joint-consensus", 11)
+    show = at("joint-consensus", 10)
     show.solve()
     story = show.players[0].show
 
@@ -1255,7 +1255,7 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
 
 
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
-    show = at("joint-consensus", 9)
+    show = at("joint-consensus", 8)
     before = show.players[0].scene().after
     show.solve()
     show.finish()
@@ -1324,7 +1324,7 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
 def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
     next(results(show := at("reads", 9)))
 
-    assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms"
+    assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms  limit: 300 ms"
 
 
 def test_a_link_that_is_broken_in_one_direction_has_a_head_at_its_receiver() -> None:
@@ -1527,3 +1527,25 @@ def test_figure_8_has_no_test_of_the_new_entry_if_n5_restarts_first() -> None:
     show.play.conclude()
 
     assert "too early" in show.play.verdict.words
+
+
+def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
+    slow, fast, limit = (box for row in at("reads", 9).tables(headings=True) for box in row if box.look == "bar")
+
+    assert limit.text == "300 ms"
+    assert slow.part < limit.part < fast.part
+
+
+def test_no_table_tells_whether_a_snapshot_has_the_request_numbers() -> None:
+    assert "#2" not in repr(at("exactly-once", 8).tables())
+
+
+@pytest.mark.parametrize("size", [(80, 14), (98, 24), (98, 38)])
+def test_a_narrow_entry_names_both_new_voters(size: tuple[int, int]) -> None:
+    (show := at("single-server-changes", 3)).solve()
+    story = show.players[0].show
+    scenes = (story.scene(beat, story.result_ms(beat)) for beat in range(len(story.beats)))
+    lines = [line for it in scenes for line in CellDrawing(*size, DARK).draw(it).lines()[2:]]
+
+    assert any("+n4" in it for it in lines)
+    assert not [it for it in lines if re.search(r"\+n4[ +n]*…|…\S*n5", it)]

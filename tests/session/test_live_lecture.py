@@ -1504,3 +1504,19 @@ def test_no_box_covers_the_line_through_a_deleted_entry() -> None:
     keys = [it.key for it in (*frame.still, *frame.moving)]
 
     assert [above.split()[-1] for below, above in pairwise(keys) if below.endswith("strike")] == ["text", "text"]
+
+
+@pytest.mark.parametrize("key", ["2", "/"])
+def test_a_diagram_does_not_hide_the_nodes_while_the_teacher_chooses_among_them(key: str) -> None:
+    presenter = Presenter(list(parts().values())[3:4])
+    for _ in range(8):
+        presenter.tick(60_000)
+        if presenter.player.scene().after.diagram:
+            break
+        presenter.press("right")
+    presenter.tick(60_000)
+    assert presenter.view().scene.after.diagram
+
+    presenter.press(key)
+
+    assert not presenter.view().scene.after.diagram

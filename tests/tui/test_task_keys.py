@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.commands import Crash, Propose
+from raftlab.core.commands import Crash, Propose, Read
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.learn import LearnScreen
@@ -152,3 +152,10 @@ async def test_a_key_that_the_task_does_not_allow_gets_an_answer() -> None:
 
 def test_an_allowed_key_is_not_refused() -> None:
     assert not any(why_refused(screen_at("single-server-changes", 3), key) for key in "/mp")
+
+
+async def test_a_read_asks_for_no_key_if_the_task_shows_only_one() -> None:
+    async with showing(lambda: screen_at("reads", 3)) as (app, pilot):
+        await pilot.press("m", "2", "3")
+
+        assert given(app)[-1] == Read("x", "n3", "serializable")

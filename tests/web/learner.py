@@ -156,9 +156,8 @@ class Learner(Reader):
             case c.SetParameters(values):
                 self.press("o")
                 self.write(parameter_text(replace(cluster.parameters, **values), *self.play.step.parameters))
-            case c.Read(key, node):
+            case c.Read(_, node):
                 self.ask_for("local read", node)
-                self.write(key)
             case c.TransferLeadership(node):
                 self.ask_for("hand over", node)
             case c.TakeSnapshot(node):

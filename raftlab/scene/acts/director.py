@@ -31,6 +31,7 @@ class Flight(Struct, frozen=True):
 
     Attributes:
         kind: This is "ask", "vote", "no", "entry", "snapshot", "term" or "value". Confirmations also use "vote".
+        term: The sender's term gives the message its colour, even if the message has an older entry.
         back: If true, the message flies to a leader, a candidate or a client.
         after_ms: The message leaves after this delay.
         is_slow: If true, the message stays in the picture because it hasn't arrived. So it gets no whole arrow.
@@ -182,8 +183,7 @@ class Director:
         """Return the messages in which a leader sends one entry to the nodes `to`."""
         entry = cluster.nodes[node].log.entry(index)
         text = f"#{index}" if entry is None else short_entry(entry)
-        term = cluster.nodes[node].current_term if entry is None else entry.term
-        return tuple(Flight("entry", node, name, text, term) for name in to)
+        return tuple(Flight("entry", node, name, text, cluster.nodes[node].current_term) for name in to)
 
 
 def short_entry(entry: Entry) -> str:

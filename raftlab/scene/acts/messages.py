@@ -36,12 +36,12 @@ class MessageLook(NamedTuple):
 
 def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
     """Return how a picture shows a message to `node`. A message without a label of its own gets a dot."""
-    kind, text, term, candidate = "value", "·", message.term, ""
+    kind, text, candidate = "value", "·", ""
     lit = near = 0
     match message:
         case m.AppendEntries() if message.entries:
             first, last = message.entries[0], message.entries[-1]
-            kind, text, near, term = "entry", entries_label(message.entries), last.index, first.term
+            kind, text, near = "entry", entries_label(message.entries), last.index
             lit = first.index if first is last else 0
         case m.AppendEntries() | m.Heartbeat():
             text = HEARTBEAT
@@ -61,7 +61,7 @@ def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
             kind, text = "ask", "?"
         case m.ReadIndexReply():
             text = tr("entry {read_index}", read_index=message.read_index)
-    return MessageLook(Flight(kind, sender, node, text, term), candidate, lit, near)
+    return MessageLook(Flight(kind, sender, node, text, message.term), candidate, lit, near)
 
 
 def entries_label(entries: Sequence[Entry]) -> str:

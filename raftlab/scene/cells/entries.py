@@ -75,6 +75,8 @@ def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
     if cells(text) > room and not cell.command:
         text = _SHORTER.get(text, text)
     most = min(_lines_at(painting.places, it) for it in painting.places.ys)  # Equal entries must look equal.
+    if cells(text) > room and not cell.command and most == 1:
+        text = re.sub(r"^(([+-]n)\d+) \2", r"\1,", text)  # "+n4 +n5" becomes "+n4,5".
     lines = _wrapped(text, room, most)
     if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
         lines = _wrapped(cell.text, room, most)

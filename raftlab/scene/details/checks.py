@@ -72,7 +72,7 @@ def with_coming_check(act: Act, arrival: Event) -> Act:
     text = check.words
     if flight.kind == "entry":
         text = tr("{question} If yes, store {entry}.", question=text, entry=flight.text)
-    return Act(picture, picture, (replace(flight, kind="ask", text=text, term=arrival.message.term, is_paired=True),))
+    return Act(picture, picture, (replace(flight, kind="ask", text=text, is_paired=True),))
 
 
 def with_check_answer(act: Act) -> Act:

@@ -19,6 +19,7 @@ from raftlab.scene.drawing.arrows import (
 from raftlab.scene.drawing.bars import draw_bars, draw_client
 from raftlab.scene.drawing.checks import draw_check
 from raftlab.scene.drawing.deleted import draw_deleted
+from raftlab.scene.drawing.diagrams import draw_newer_logs, draw_roles
 from raftlab.scene.drawing.entries import draw_cell, draw_mark, draw_newer, draw_older, draw_snapshot
 from raftlab.scene.drawing.layout import CLIENT_ROOM, Layout
 from raftlab.scene.drawing.logs import draw_columns, draw_commit_index, draw_group, draw_last_terms, draw_remark
@@ -32,7 +33,6 @@ from raftlab.scene.drawing.nodes import (
     term_text,
 )
 from raftlab.scene.drawing.parts import points_of
-from raftlab.scene.drawing.roles import draw_roles
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.picture import UNTOLD
 from raftlab.scene.shapes import DASHED, Box, Path, Shape, Text, faded
@@ -60,7 +60,9 @@ class Painting(Layout):
         if picture.check is not None and picture.check.index in self.columns:
             found += draw_check(self, picture.check)
         found += _clients(self) + draw_bars(self) + draw_last_terms(self)
-        if picture.has_role_diagram:
+        if picture.diagram == "newer-log":  # Beside the nodes, the examples would look like their logs.
+            return draw_newer_logs(self.theme, self.places.width / 2, self.places.top + 75)
+        if picture.diagram == "roles":
             found += draw_roles(self.theme, self.places.log_x + 305, self.places.top + 75)
         if picture.without_terms:  # A node's term is a text on a dot.
             found = [it for it in found if not it.key.endswith((" dot", " term"))]

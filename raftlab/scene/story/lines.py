@@ -64,7 +64,7 @@ def follow(automatic: Sequence[Beat], lines: Sequence[StoryLine], timeline: Time
         beat = _with_words(_beat_for(line, beats[-1] if beats else None, automatic, timeline), line)
         beat.wording.is_written = True
         beat.look.marked, beat.look.has_timers = _marks(line.mark, timeline), line.timers
-        beat.look.shows_roles = line.roles
+        beat.look.diagram = line.diagram
         check_nodes([name for _, nodes in line.frames for name in nodes], timeline)
         beat.look.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
         if line.check and not Query(line.check).holds(timeline.state(timeline.step_end(beat.position))):

@@ -111,7 +111,9 @@ class ChosenNode(Layer):
     def view(self) -> LectureScreen:
         presenter = self.presenter
         hints = presenter.offers.node_hints(self._name)
-        return LectureScreen(presenter.story.scene(), node=self._name, keys=hints, message=presenter.reply.message)
+        return LectureScreen(
+            presenter.story.scene_without_diagram(), node=self._name, keys=hints, message=presenter.reply.message
+        )
 
 
 class PlannedCut(Layer):
@@ -141,7 +143,7 @@ class PlannedCut(Layer):
             self._action.give(offers.partition(self._chosen or names[: self._above_line]))
 
     def view(self) -> LectureScreen:
-        scene, offers = self.presenter.story.scene(), self.presenter.offers
+        scene, offers = self.presenter.story.scene_without_diagram(), self.presenter.offers
         hints: tuple[Key, ...]
         if self._chosen:
             nodes, (digits, _) = listed(self._chosen), offers.digits_hint()

@@ -156,6 +156,11 @@ class Story(Layer):
         player = self.presenter.player
         return replace(player.scene(), earlier_terms=player.earlier_terms)
 
+    def scene_without_diagram(self) -> Scene:
+        """Return the picture in which the teacher chooses nodes. A diagram could hide them."""
+        scene = self.scene()
+        return replace(scene, before=replace(scene.before, diagram=""), after=replace(scene.after, diagram=""))
+
     def view(self) -> LectureScreen:
         presenter, player = self.presenter, self.presenter.player
         if presenter.reply.shows_help:

@@ -106,6 +106,12 @@ class LessonStep(Struct, frozen=True, kw_only=True):
         """Return the sections that the step's text must have, besides its hints."""
         return ()
 
+    @property
+    def only_key(self) -> str:
+        """Return the key in the step's table of values. Return "" if the step shows several keys, or none."""
+        keys = [name for table in self.tables if table.kind == "values" for name in table.names]
+        return keys[0] if len(keys) == 1 else ""
+
     def read_answer(self, text: str) -> str:
         """Return the learner's input in the same format as `answer`, so that the judge can compare the two.
 

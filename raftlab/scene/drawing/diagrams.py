@@ -1,4 +1,4 @@
-"""Draw the diagram of the three roles. It is a simple version of Figure 4 in the paper."""
+"""Draw a lecture's diagrams: the three roles (a simple version of the paper's Figure 4), and examples of newer logs."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from math import dist
 from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
+from raftlab.scene.colours import term_colour, text_on_term
 from raftlab.scene.drawing.parts import draw_label
 from raftlab.scene.measure import two_lines
 from raftlab.scene.shapes import Box, Path, Shape, moved
@@ -53,3 +54,22 @@ def _arrow(key: str, way: tuple[int, ...], colour: str) -> list[Shape]:
     dx, dy = (x - from_x) * scale, (y - from_y) * scale
     head = (x - dy, y + dx, x + 2 * dx, y + 2 * dy, x + dy, y - dx, x - dy, y + dx)
     return [Path(key, 1, way, colour, 5), Path(f"{key} head", 1, head, colour, 3, fill=colour)]
+
+
+def draw_newer_logs(theme: Theme, x: float, y: float) -> list[Shape]:
+    """Draw two pairs of logs, centred on `x`. The first log of each pair is newer."""
+    found: list[Shape] = [Box("ground", 1, -380, -100, 760, 680, 24, theme.lane)]
+    examples = (
+        (tr("Example 1: a higher last term"), ((1, 2), (1, 1, 1)), -30),
+        (tr("Example 2: the same last term"), ((1, 1, 1), (1, 1)), 300),
+    )
+    for title, logs, top in examples:
+        found.append(draw_label(title, 0, top, title, 38, theme.ink))
+        for log, verdict, at in zip(logs, (tr("newer"), tr("older")), (top + 35, top + 135), strict=True):
+            found.append(draw_label(f"{at}", 262, at + 53, verdict, 38, theme.ink if log is logs[0] else theme.muted))
+            for place, term in enumerate(log):
+                key, left, words = f"{at} {place}", -328 + 168 * place, tr("term {term}", term=term)
+                frame = theme.ink if place == len(log) - 1 else ""
+                found.append(Box(key, 1, left, at, 156, 80, 11, term_colour(term), frame, 6))
+                found.append(draw_label(f"{key} text", left + 78, at + 53, words, 36, text_on_term(term)))
+    return moved(found, x, y, name="examples ")
