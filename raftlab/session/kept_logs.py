@@ -23,7 +23,7 @@ from typing import IO, TYPE_CHECKING, Final
 from raftlab.core.errors import TraceError
 from raftlab.files import temporary_folder
 from raftlab.importers.compressed import GZIP_MAGIC, ZSTD_MAGIC, open_unpacked
-from raftlab.importers.etcd.rotation import unrotated
+from raftlab.importers.etcd.rotation import name_order, unrotated
 from raftlab.importers.folders import reason_to_skip
 from raftlab.importers.registry import detect
 from raftlab.importers.source import HEAD_BYTES, Source
@@ -143,10 +143,10 @@ class KeptLogs:
         for copy in self._growing.values():
             copy.open_new_file(self._growing.values())
         self._left_out &= others.keys() - changed.keys()
-        for path, lines in sorted(changed.items()):
+        for path, lines in sorted(changed.items(), key=lambda it: (name_order(it[0]), it[0])):
             if not lines:
                 continue
-            is_known = self._merge_if_known(path, lines)
+            is_known = self._merge_if_known(path, lines) or self._merge_if_missed(path, lines, files)
             if path in present and path not in self._rotated:
                 self._add_file(path, is_known)
             self._has_new_rotated_file |= not is_start and unrotated(path) != path
@@ -193,6 +193,20 @@ class KeptLogs:
                 self._ends.setdefault(lines[-1], set()).add(copy)
                 return True
         return False
+
+    def _merge_if_missed(self, path: Path, lines: list[bytes], files: set[Path]) -> bool:
+        """If a copy has the previous rotated file, insert these lines after that file. Return whether this worked.
+
+        After two quick rotations, raftlab has seen no line of the file in the middle.
+        """
+        log = unrotated(path)
+        older = (it for it in files if unrotated(it) == log and name_order(it) < name_order(path))
+        previous = next(filter(None, map(self._log_lines, sorted(older, key=name_order, reverse=True))), None)
+        if not (previous and (copy := self._growing.get(log)) and previous[-1] in _lines(copy.path)):
+            return False
+        _insert(copy.path, previous[-1], lines)
+        self._ends.setdefault(lines[-1], set()).add(copy.path)
+        return True
 
     def _most_similar(self, copies: set[Path], path: Path, lines: list[bytes]) -> Path:
         """Return the copy that has most of these lines of the file `path`. If several do, the file's name decides."""

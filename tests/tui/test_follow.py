@@ -187,6 +187,23 @@ def test_log_rotation_loses_no_event_and_repeats_none(
     assert [it.file for it in found.files] == [str(path) for path in paths]
 
 
+@pytest.mark.parametrize("in_folder", [False, True])
+@pytest.mark.parametrize("ending", ["", ".gz"])
+def test_two_rotations_between_two_looks_lose_no_event(ending: str, in_folder: bool, tmp_path: Path) -> None:
+    paths, rest = halves(tmp_path)
+    names, log = [str(tmp_path)] if in_folder else [str(path) for path in paths], paths[0]
+    following = Following(names, None, open_traces(names))
+    *missed, rest[0] = rest[0].splitlines(keepends=True)
+
+    log.rename(f"{log}.2")
+    Path(f"{log}.1{ending}").write_bytes((gzip.compress if ending else bytes)(b"".join(missed)))
+    grow(paths, rest)
+
+    found = following.look()
+    assert list(found.timeline) == list(open_traces([str(path) for path in logs(COPY)]).timeline)
+    assert [it.file for it in found.files] == [str(path) for path in paths], "a second file can look like a clock jump"
+
+
 @pytest.mark.parametrize("is_packed", [False, True])
 def test_attach_saves_what_it_has_read_although_a_file_is_gone(
     is_packed: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

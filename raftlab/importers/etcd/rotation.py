@@ -113,7 +113,7 @@ def unrotated(path: Path) -> Path:
     return path.with_name(_ROTATION.sub("", path.name) or path.name)
 
 
-def _rank(path: Path) -> tuple[float, bool]:
+def name_order(path: Path) -> tuple[float, bool]:
     """Return a key for the usual order of a log's files: high numbers or early dates come first, and n1.log last."""
     digits = re.sub(r"\D", "", "".join(_ROTATION.findall(path.name)))
     if not digits:
@@ -124,9 +124,9 @@ def _rank(path: Path) -> tuple[float, bool]:
 
 def _join_across_jumps(files: list[Stream], reports: Sequence[FileReport]) -> list[Stream]:
     """Return the files of one log as one stream if the clock jumps back between them. Otherwise return `files`."""
-    order = sorted(files, key=lambda it: _rank(_path(it, reports)))
+    order = sorted(files, key=lambda it: name_order(_path(it, reports)))
     if _jumps(order):  # Some tools number the files in the other direction. In a tie, keep the usual direction.
-        rotated = [it for it in order if _rank(_path(it, reports))[0] != inf]
+        rotated = [it for it in order if name_order(_path(it, reports))[0] != inf]
         current = order[len(rotated) :]
         order = min(rotated, rotated[::-1], key=lambda it: _misfit(it, current)) + current
     jumps = _jumps(order)
