@@ -11,7 +11,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, loss_of_majority
 from raftlab.diagnose.changes import Change, changes_before, is_correction, later_repeats
 from raftlab.diagnose.evidence import Evidence
-from raftlab.diagnose.filling import fill
+from raftlab.diagnose.filling import fill, shown_values
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action, kinds, kinds_with
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
@@ -29,9 +29,8 @@ _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 def _repeats_start(step: ProofStep, changes: list[Change], kept: list[ProofStep]) -> bool:
     """Return whether a step only says that a node restarts, and a `kept` step for a change describes this start."""
     starts = (it.sign for it in changes if it.sign.name == "setting" and it.sign.at_us in {new.at_us for new in kept})
-    return any(
-        0 <= step.at_us - it.at_us < SLACK and step.text == fill(tr("{node} restarts."), {"node": it.node})
-        for it in starts
+    return step.is_plain_restart and any(
+        0 <= step.at_us - it.at_us < SLACK and it.node in step.mentions for it in starts
     )
 
 
@@ -101,7 +100,7 @@ def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep
         text = sentences(text, fill(tr("{node} has the same peer URL as {others}."), values))
     if _is_about_another_node(known, change, finding):
         text = sentences(text, tr("raftlab can't tell whether this change matters."))
-    return known.step(text, change.sign, change.sign.at_us)
+    return replace(known.step(text, change.sign, change.sign.at_us), mentions=shown_values(change.text, change.values))
 
 
 def _is_about_another_node(known: Evidence, change: Change, finding: Finding) -> bool:
@@ -173,4 +172,5 @@ def with_nodes_to_start(known: Evidence, main: Finding) -> Finding:
     named = {*main.nodes, *main.in_headline}
     down = [node for it in main.do_first[:1] for node in it.starts + it.repair_first if node in known.ending.down]
     values = {"down": sorted({*down} - named), "has_node": bool(main.in_headline & known.voters)}
-    return replace(main, headline=sentences(main.headline, fill(_OTHERS_DOWN, values)))
+    headline = sentences(main.headline, fill(_OTHERS_DOWN, values))
+    return replace(main, headline=headline, in_headline=main.in_headline | shown_values(_OTHERS_DOWN, values))

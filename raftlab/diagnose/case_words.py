@@ -11,7 +11,7 @@ from raftlab.diagnose.advice.choice import actions_for, for_all_nodes
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.evidence import Evidence
-from raftlab.diagnose.filling import fill, shown_keys, shown_values
+from raftlab.diagnose.filling import fill, first_known, shown_keys, shown_values
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.names import Mark
@@ -40,6 +40,8 @@ _MAJORITY: Final = (
     tr("{?needed}{?both}With 2 voters, a majority needs both."),
     tr("A majority is {needed} of the {size} voters."),
 )
+_PLAIN_RESTARTS: Final = (("crashed", "back"), ("rolling-restart", "back"), ("returning-node", "nearby_restart"))
+"""These steps of the playbook say only that a node restarts. Other kinds use the same steps."""
 _LEADERLESS: Final = ("leaderless", "nobody_leads", "alone_for", "length")
 """In an effect, these values say how long there was no leader."""
 _OTHER_LENGTH: Final = ("paused-leader", "killed", "stopped")
@@ -151,11 +153,13 @@ def _case_to_show(known: Evidence, cases: list[Case], ended: list[Case]) -> Case
 def _steps(known: Evidence, case: Case, values: dict[str, Any]) -> list[ProofStep]:
     """Return the steps for the marks of a case, the most important one first. A step "…_begins" uses `start_us`."""
     by_event: dict[int, ProofStep] = {}
+    restarts = [kinds()[kind].steps[mark] for kind, mark in _PLAIN_RESTARTS]
     for mark, choices in kinds()[case.kind].steps.items():
         sign = case.marks.get(cast(Mark, mark.removesuffix("_begins")))
         if sign and len(by_event) < MOST_STEPS and (text := fill(choices, values)):
             at_us = sign.start_us if mark.endswith("_begins") else sign.at_us
-            by_event.setdefault(sign.position, known.step(text, sign, at_us))
+            step = replace(known.step(text, sign, at_us), mentions=shown_values(choices, values))
+            by_event.setdefault(sign.position, replace(step, is_plain_restart=first_known(choices, values) in restarts))
     steps = list(by_event.values())
     if sign := case.warning():
         text = fill(tr("{node} logs this message: `{text}`."), {**sign.placeholders(), "node": sign.node})

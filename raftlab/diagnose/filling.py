@@ -53,7 +53,7 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
         is_code = found.string.count("`", 0, found.start()) % 2
         return text.replace("\n", " ").replace("`", "'" if is_code else "`")  # A backtick would end the code.
 
-    if not (sentence := _first_known(choices, values)):
+    if not (sentence := first_known(choices, values)):
         return ""
     quoted = _QUOTATION.findall(sentence)
     return _tidy(_VALUE.sub(insert, _CHOICE.sub(choose, _QUOTATION.sub(r"{\1}", tr(sentence)))))
@@ -61,7 +61,7 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 
 def shown_keys(choices: Sentences, values: dict[str, Any]) -> set[str]:
     """Return the names of the values that `fill` shows."""
-    return {key for is_hidden, key in _VALUE.findall(_first_known(choices, values)) if not is_hidden}
+    return {key for is_hidden, key in _VALUE.findall(first_known(choices, values)) if not is_hidden}
 
 
 def shown_values(choices: Sentences, values: dict[str, Any]) -> frozenset[str]:
@@ -70,7 +70,7 @@ def shown_values(choices: Sentences, values: dict[str, Any]) -> frozenset[str]:
     return frozenset(item for it in found for item in (it if isinstance(it, list) else [str(it)]))
 
 
-def _first_known(choices: Sentences, values: dict[str, Any]) -> str:
+def first_known(choices: Sentences, values: dict[str, Any]) -> str:
     """Return the first sentence in which each `{name}` and `{?name}` is set, and no `{?!name}` is. Or return ""."""
     texts = (choices,) if isinstance(choices, str) else choices
     fits = (it for it in texts if all(bool(values.get(key)) != (how == "?!") for how, key in _VALUE.findall(it)))

@@ -19,6 +19,10 @@ class ProofStep(Struct, frozen=True):
     when: str
     file: str
     line: int
+    mentions: frozenset[str] = frozenset()
+    """If the step comes from a mark or a change, the text shows these values, such as nodes."""
+    is_plain_restart: bool = False
+    """The text says only that the node in `mentions` restarts."""
 
 
 class Finding(Struct, frozen=True):

@@ -10,7 +10,6 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.answer import diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
-from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.finding import Diagnosis
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.periods import (
@@ -24,7 +23,6 @@ from raftlab.diagnose.periods import (
     without_untimed_crashes,
 )
 from raftlab.diagnose.playbook import kinds
-from raftlab.scene.words import names_node
 from raftlab.session.clock import short_time
 
 if TYPE_CHECKING:
@@ -131,9 +129,9 @@ class DiagnosedRun:
     def missing_in_picture(self) -> tuple[str, ...]:
         """The voters that have no log lines. A removed voter counts only if it can have caused the trouble."""
         history, findings = self.history, self.diagnosis.findings
-        texts = [it.headline for it in findings]
-        texts += [step.text for it in findings if it.kind == "new-voter-missing" for step in it.steps]
-        named = (it for it in sorted(history.gone()) if any(names_node(text, node_words(it)) for text in texts))
+        shown = [it.in_headline for it in findings]
+        shown += [step.mentions for it in findings if it.kind == "new-voter-missing" for step in it.steps]
+        named = (it for it in sorted(history.gone()) if any(it in values for values in shown))
         return *self.diagnosis.missing, *(it for it in named if it not in history.files)
 
     @cached_property
@@ -149,10 +147,10 @@ class DiagnosedRun:
     def missing_in_notes(self) -> Sequence[str]:
         """The nodes in `missing_on_time_scale`, and the nodes in the headline that have no file either."""
         peers = {it.peer for it in self.history.signs if it.peer} if self._has_names else set()
-        in_headline = {
-            it for it in peers.difference(self.history.files) if names_node(self.diagnosis.headline, node_words(it))
-        }
-        return sorted(in_headline.union(self.missing_on_time_scale))
+        findings = self.diagnosis.findings
+        lost = (it.peer for it in self.history.all("connection-broke"))  # An answer without findings is about these.
+        in_headline = peers.intersection(findings[0].in_headline if findings else lost)
+        return sorted(in_headline.difference(self.history.files).union(self.missing_on_time_scale))
 
     @property
     def _has_names(self) -> bool:
