@@ -144,3 +144,37 @@ def test_the_summary_names_a_total_outage_that_is_not_the_main_finding(tmp_path:
 
     assert found.findings[0].kind == "already-running"
     assert "From about 02:00:10 until at least 02:00:30, nobody could write" in found.remarks
+
+
+def every_two_seconds(steps: str, start_s: int, end_s: int) -> str:
+    return "; ".join(f"{at} {it.format(term=at)}" for at in range(start_s, end_s, 2) for it in steps.split("; "))
+
+
+USAGE = 'a warns rejected connection from "x:1" (error "x509: certificate specifies an incompatible key usage")'
+CIPHER = 'a warns rejected connection from "x:1" (error "tls: no cipher suite supported by both client and server")'
+BAD, FAILED = "remote error: tls: bad certificate", "remote error: tls: handshake failure"
+
+
+@pytest.mark.parametrize(
+    ("errors", "end_s", "kinds"),
+    [
+        pytest.param(f"{USAGE}; bc gets-error a {BAD}", 60, ["key-usage"], id="all nodes are refused"),
+        pytest.param(USAGE, 60, ["key-usage", "all-cut-off"], id="only a client is refused"),
+        pytest.param(f"{USAGE}; b gets-error a {BAD}", 60, ["key-usage", "all-cut-off"], id="c reaches nobody"),
+        pytest.param(f"{USAGE}; bc gets-error a {BAD}", 44, ["key-usage", "all-cut-off"], id="silence lasts longer"),
+        pytest.param(f"{CIPHER}; bc gets-error a {FAILED}", 60, ["no-shared-cipher"], id="ciphers"),
+    ],
+)
+def test_silence_is_an_effect_only_if_the_nodes_reach_each_other(errors, end_s, kinds, tmp_path: Path) -> None:
+    steps = f"{every_two_seconds('abc asks {term}', 10, 60)}; {every_two_seconds(errors, 14, end_s)}".split("; ")
+    steps.sort(key=lambda it: int(it.split()[0]))
+
+    found = diagnosed("; ".join(["0 abc voters 10 11 12", *steps]), tmp_path)
+
+    assert [it.kind for it in found.findings] == kinds
+
+
+def test_one_file_is_enough_to_find_that_no_cipher_suite_fits(tmp_path: Path) -> None:
+    errors = every_two_seconds(f"{CIPHER}; a gets-error b {FAILED}", 10, 30)
+
+    assert [it.kind for it in diagnosed(f"0 a voters 10 11 12; {errors}", tmp_path).findings] == ["no-shared-cipher"]

@@ -7,11 +7,15 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
-from raftlab.diagnose.playbook import kinds
-from raftlab.diagnose.windows import REPORT_DELAY, SAME_TROUBLE, SLACK, START_TIME
+from raftlab.diagnose.history import ANY_NODE
+from raftlab.diagnose.names import SignName
+from raftlab.diagnose.playbook import kinds, kinds_with
+from raftlab.diagnose.windows import JUST_BEFORE, REPORT_DELAY, SAME_TROUBLE, SLACK, START_TIME
 
 _TROUBLE_AFTER_A_START: Final = START_TIME + REPORT_DELAY
 """If a restart causes trouble, the first sign comes within this time after the start."""
+_ARRIVALS: Final[tuple[SignName, ...]] = ("higher-term", "late-answer", "refused-lease", "refused-term", "voted")
+"""These signs prove that a message of Raft has arrived."""
 
 
 def without_repeats(cases: list[Case]) -> list[Case]:
@@ -22,8 +26,34 @@ def without_repeats(cases: list[Case]) -> list[Case]:
     in_steps = {it.marks.get("refusal") for it in cases} | {it.marks.get("still_slow") for it in cases[:1]}
     rest = (it for it in rest if in_steps.isdisjoint(it.signs))
     losses = _losses_from_failed_starts(cases)
-    rest = (it for it in rest if it not in losses)
+    mains = [it for it in cases if it.kind == cases[0].kind]
+    rest = (it for it in rest if it not in losses and not _waits_because_of(mains, it))
     return cases[:1] + [it for it in rest if not _is_part_of(cases[0], it, stops_once=stops[it.node] == 1)]
+
+
+def _waits_because_of(mains: list[Case], case: Case) -> bool:
+    """Return whether a node misses answers only during the main trouble, although it reaches the silent nodes.
+
+    Then no firewall is to blame. A silent node that is down doesn't count, because it has its own finding.
+    """
+    if case.kind not in kinds_with("misses-answers"):
+        return False
+    if not any(it.start_us - JUST_BEFORE <= case.start_us and case.end_us <= it.end_us + JUST_BEFORE for it in mains):
+        return False
+    # Look at the middle of the case: a real partition also has contacts at its start and at its end.
+    history, from_us = case.history, (case.start_us + case.end_us - REPORT_DELAY) // 2
+    signs = (it for name in _contacts(mains[0]) for it in history.all(name, ANY_NODE, from_us, from_us + REPORT_DELAY))
+    links = {(it.node, it.peer) for it in signs if it.peer}
+    near = {node for link in links if case.node in link for node in link}
+    reached = {node for link in links if near.intersection(link) for node in link}
+    return bool(near) and all(it in reached or history.period("down", it, case.start_us) for it in case.election.silent)
+
+
+def _contacts(main: Case) -> tuple[SignName, ...]:
+    """Return the signs of this trouble in which one node reaches another node."""
+    if main.kind in (*kinds_with("refused-node"), *kinds()["own-certificate"].unless):
+        return "own-certificate", main.first.name  # A node can refuse only a connection that arrives.
+    return _ARRIVALS if main.kind in kinds_with("disturbs-elections") else ()
 
 
 def _losses_from_failed_starts(cases: list[Case]) -> set[Case]:
@@ -50,6 +80,8 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return main.start_us <= case.first.at_us <= main.end_us and not case.election.was_cut_off
         case "short-timeout", "returning-node" if case.first is main.marks.get("old_leader"):
             return not case.election.was_cut_off
+        case "one-way-network", "cut-off" if case.node == main.node:  # On a slow link, the same requests arrive later.
+            return main.start_us - JUST_BEFORE <= case.start_us and case.end_us <= main.end_us
         case "late-answers", "many-elections":
             return main.start_us - REPORT_DELAY <= case.start_us and case.end_us <= main.end_us + REPORT_DELAY
         case "returning-node", "many-elections" if main.has("failed"):

@@ -91,9 +91,10 @@ def add_refusing_client(case: Case) -> None:
 
 
 def find_cipher_error(case: Case) -> bool:
-    """Find a line in which the other end of a failed handshake says that no cipher suite fits."""
+    """Find a line in which the other end says that no cipher suite fits. If it has no file, ask the node's own file."""
     period = case.start_us - REPORT_DELAY, case.start_us + REPORT_DELAY
-    lines = case.history.all("connection-rejected", case.first.peer, *period)
+    node = case.first.peer if case.first.peer in case.history.files else case.first.node
+    lines = case.history.all("connection-rejected", node, *period)
     refusal = next((it for it in lines if "no cipher suite" in it.logged.error), None)  # not translated
     flags = {it: case.history.settings("cipher-suites", it, case.end_us) for it in case.others}
     # A repair must restart only the nodes that limit their suites.

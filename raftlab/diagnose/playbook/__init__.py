@@ -25,6 +25,7 @@ Trait = Literal[
     "alarm",  # etcd has raised an alarm.
     "bad-certificate",  # Other nodes refuse the node's certificate.
     "failed-elections",  # Nodes start elections, and nobody wins.
+    "misses-answers",  # The files show only that the node waits for answers. The main finding can explain this.
     "mixes-ids",  # A process has the ID of another node, so messages can reach the wrong process.
     "no-answer",  # The files show only that a node doesn't answer.
     "only-at-a-start",  # This error can happen only while a node starts.
@@ -35,6 +36,7 @@ Trait = Literal[
     "unseen-pause",  # No event shows when the pause begins.
     "wrong-address",  # The node doesn't listen at the address that the cluster has stored.
     # What else this can explain (see effects.yaml)
+    "disturbs-elections",  # Vote requests arrive, but their answers are late or missing.
     "explains-earlier-election",  # The trouble begins before its first sign, so it explains its own "new_leader".
     "reads-old-requests",  # When the node continues, it reads the vote requests that have waited for it.
     "still-connects",  # Only the connections to the node fail, and not those that it opens itself.

@@ -1162,7 +1162,7 @@ paused-together:  # Other kinds become this kind: see their `merges_into`.
     alone: *finds-no-majority
     first: "{?error}{first} gets no answer from {peer}."
 late-answers:
-  traits: [spares-the-node, can-return]
+  traits: [spares-the-node, can-return, disturbs-elections]
   symptom: true
   sign: search
   each: sign
@@ -1194,7 +1194,7 @@ late-answers:
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
     last_try: "{node} still has no leader, and asks for votes again."
 returning-node:
-  traits: [still-answers]
+  traits: [still-answers, disturbs-elections]
   sign: higher-term
   about: peer
   each: sign
@@ -1240,6 +1240,7 @@ stuck-followers:
     last: "{last} still ignores the requests of {node}."
     back: "{back} leads."
 one-way-network:
+  traits: [disturbs-elections]
   includes: unreachable
   symptom: true
   sign: refused-lease
@@ -1280,6 +1281,7 @@ lookup-fails:
   effect: "From {time} to {end}, {node} can't connect to <hosts:this node|these nodes>."
   steps: {lookup: "{node} gets this error: `{lookup.error}`."}
 cut-off:
+  traits: [misses-answers]
   symptom: true
   sign: search
   each: sign
@@ -1322,6 +1324,7 @@ new-voter-missing:
     back: *follows
     voter_crash: "{?voter_crash.seen}{voter_crash.observer} loses contact with {voter_crash}. Probably {voter_crash}'s process has crashed or was killed."
 all-cut-off:
+  traits: [misses-answers]
   symptom: true
   sign: search
   each: sign
@@ -1332,7 +1335,7 @@ all-cut-off:
   effect: *no-leader
   steps: *search-steps
 no-majority:
-  traits: [stops-writes, failed-elections]
+  traits: [stops-writes, failed-elections, misses-answers]
   symptom: true
   sign: search
   each: sign
@@ -1437,6 +1440,7 @@ connections-close:
   <<: *unstable
   headline: "Something closed the connections between {nodes} again and again."
 first-request-fails:
+  traits: [misses-answers]
   sign: started
   each: sign
   when: [find_failed_first_request]

@@ -425,3 +425,7 @@ patchdisk-35:
 - n2 was stopped with a signal, and then restarted.
 snapcut-35:
 - n2 was behind and needed a snapshot, but the snapshot didn't arrive.
+slowpair-35:  # The link between n1 and n2 has a delay of 6 s.
+- n2 started elections although the cluster had a leader. n2's higher term made the leader step down.
+slowpairprevote-35:
+- n2 could not hear leader n1, but its own messages reached n1.
