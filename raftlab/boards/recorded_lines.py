@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
 
 _ENVELOPE: Final = ("level", "ts", "caller", "logger", "msg")
+_WRITTEN_TIME: Final = re.compile(r'"ts":"[\d-]+T([\d:]+\.\d{3})\d*Z"')
 _NOISE: Final = ("prober detected", "failed to reach the peer URL")  # not translated
 """etcd repeats these warnings many times. They are left out, because they would hide the lines about Raft."""
 
@@ -67,8 +68,10 @@ def read_lines(files: tuple[Path, ...], end: str) -> tuple[Line, ...]:
             flights = lines[name].flights if name in lines else ()
             if isinstance(event, MessageReceived):
                 flights = _flights(event, cluster)
-            text = _readable(texts[origin.file].get(origin.line, ""), ids)
-            lines[name] = Line(name, time, event.node, text, _rows(cluster), flights)
+            text = texts[origin.file].get(origin.line, "")
+            if written := _WRITTEN_TIME.search(text):  # The importer can change a time, to keep the events in order.
+                time = written[1]
+            lines[name] = Line(name, time, event.node, _readable(text, ids), _rows(cluster), flights)
     return tuple(it for it in lines.values() if not it.text.startswith(_NOISE))
 
 

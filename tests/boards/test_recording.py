@@ -32,8 +32,12 @@ def test_the_summary_quotes_the_real_diagnosis() -> None:
 
     answer = repr(diagnosed(*sorted(ROOT.glob("lessons/22-*/second/*.gz"))))
 
-    assert len(sheet.rows) == 4
+    assert len(sheet.rows) == 3
     assert all(text in answer for text in (sheet.sentence, *(row[1].text for row in sheet.rows)))
+
+
+def test_a_line_keeps_its_time_although_the_previous_line_has_a_later_one() -> None:
+    assert at_step("unknown").boards[-1].move("pick", "n1:155")[0].picked.time == "07:24:44.229"
 
 
 def test_playing_shows_only_the_beats_so_far() -> None:
