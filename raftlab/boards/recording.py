@@ -167,9 +167,9 @@ class Recording(Board, frozen=True):
         nodes = (
             tr("{name}: {role}, term {term}", name=it.name, role=_ROLES[it.role], term=it.term or 0) for it in line.rows
         )
-        files = tr("You see the Raft lines of all log files. Press 1 to see only the first file.")
+        files = tr("You see the main lines of all log files. Press 1 to see only the first file.")
         if self.only:
-            files = tr("You see the Raft lines of {node}'s log file. Press 0 to see all files.", node=self.only)
+            files = tr("You see the main lines of {node}'s log file. Press 0 to see all files.", node=self.only)
         return Sheet(" · ".join(nodes), files, tuple(rows), cursor, act, tuple(moves))
 
     def _places(self) -> list[int]:

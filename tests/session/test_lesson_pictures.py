@@ -1086,7 +1086,7 @@ def test_the_hard_question_about_figure_8_ends_with_the_logs_that_its_answer_exp
 def test_joint_consensus_labels_the_voters_of_each_list() -> None:
     labels = {it.name: it.group for it in at("joint-consensus", 3).players[0].scene().after.rows}
 
-    assert [labels[it] for it in ("n1", "n3", "n5")] == ["old voter", "old and new", "new voter"]
+    assert [labels[it] for it in ("n1", "n3", "n5")] == ["old voter", "in both lists", "new voter"]
 
 
 @pytest.mark.parametrize(("step", "label"), [(7, "lease: 250 ms left"), (9, "lease: 36 ms left")])

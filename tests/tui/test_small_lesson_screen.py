@@ -71,7 +71,7 @@ async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different
         assert words_on(app).count("grant L1 3s") == 3
     async with showing(lambda: screen_at("uses", 6), SMALL) as (app, pilot):
         await pilot.press("s", "n")
-        assert words_on(app).count("check fails") == 3
+        assert words_on(app).count("✗file=alice") == 3
 
 
 async def test_after_a_wrong_answer_the_question_and_all_options_stay() -> None:

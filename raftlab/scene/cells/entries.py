@@ -49,6 +49,8 @@ def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette
             canvas.fill(x, y - 1, width, 1, palette.ends[term])
     else:
         ink, term_ink = palette.muted if cell.state == "lost" else palette.ink, palette.lines[term]
+        if painting.shows_only_terms and cell.state != "lost":
+            ink = term_ink  # A thin frame alone doesn't show where a term ends.
         canvas.frame(x, y, width + 1 if needs_gap else width, term_ink, high=high, dashed=True, lines=len(lines))
         if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
             heading += " "
@@ -78,7 +80,7 @@ def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
     if cells(text) > room and not cell.command and most == 1:
         text = re.sub(r"^(([+-]n)\d+) \2", r"\1,", text)  # "+n4 +n5" becomes "+n4,5".
     lines = _wrapped(text, room, most)
-    if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
+    if lines[-1].endswith("…") and not text.startswith(cell.text.rstrip("…")):  # A label is better than half a command.
         lines = _wrapped(cell.text, room, most)
     needs_gap = cells(text) == room and (not painting.places.high or cell.text in _SHORTER or not text.isascii())
     return _Labels(heading, tag, lines, indent, needs_gap)

@@ -39,18 +39,17 @@ def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation in which a small box shows a command's effect.
 
-    "if x==1 then x=2" becomes "x=2?". After the commit, it becomes "x=2" or "check fails".
+    "if x==1 then x=2" becomes "x=2?". After the commit, it becomes "x=2", or "✗x=2" if the check fails.
     """
     outcomes = outcomes_in(timeline)
 
     def labelled(cell: Cell) -> Cell:
         text, is_committed = re.sub(r"^lease | @\w+$", "", cell.command), cell.state == "committed"  # not translated
-        if is_committed and outcomes.get(cell.index) == "else":
-            text = tr("check fails")
-            return replace(cell, text=text, command=f"{text}: {cell.command}")
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
             earlier_effects, last_effect = found.groups()
             text = ("…" if earlier_effects else "") + last_effect + ("" if is_committed else "?")
+        if is_committed and outcomes.get(cell.index) == "else":
+            return replace(cell, text=cut(f"✗{text}", _LONGEST_LABEL), command=f"✗ {cell.command}")
         if " @" in cell.command and not text.endswith("?"):
             text += "…"  # Otherwise the key would seem to have no lease.
         return replace(cell, text=cut(text, _LONGEST_LABEL))

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _JOINT_LABELS: Final = {
     (True, False): tr("old voter"),
     (False, True): tr("new voter"),
-    (True, True): tr("old and new"),
+    (True, True): tr("in both lists"),
 }
 """The key says whether a node is among the old voters, and whether it is among the new voters."""
 
