@@ -32,7 +32,7 @@ def apply_committed(step: Step) -> None:
     node = step.node
     first = node.last_applied + 1
     entries = node.log.between(first, node.commit_index)
-    assert len(entries) == node.commit_index - node.last_applied, f"{node.name} lacks entries that it has committed"
+    assert len(entries) == node.commit_index - first + 1, f"{node.name} has committed entries that it doesn't have"
     results = step.rules.execute(step, entries)
     if len(results) == 1:
         step.emit(EntryApplied(step.now_us, node.name, step.cause, "apply_committed", first, results[0]))

@@ -66,7 +66,7 @@ def change_of_voters(cluster: Cluster, node: Node, entry: Entry) -> str:
         return MEMBERS
     if old.outgoing:
         return tr_as("entry", "new")
-    if {*old.learners} != {*new.learners} and {*old.voters} == {*new.voters}:
+    if {*old.learners} != {*new.learners} and {*old.voters} - {*new.learners} == {*new.voters}:
         return LEARNER
     changes = [f"{'+' if it in new.voters else '-'}{short_name(it)}" for it in {*old.voters} ^ {*new.voters}]
     return tr_as("entry", "new") if len(changes) > 2 else " ".join(sorted(changes)) or MEMBERS

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.widths import cut
-from raftlab.language import tr, tr_as
+from raftlab.language import tr_as
 from raftlab.scene.acts.director import Act
 from raftlab.scene.story.explanations.lessons import outcomes_in
 
