@@ -257,13 +257,15 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
     if shown.failed and not shown.first:
         print_failure(shown)
+    is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
     if shown.answer:
-        is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
         print_answer(
             shown.answer, with_facts=shown.failed or is_only_recording, offers_page=offers_page, has_failed=shown.failed
         )
     files = shown.answer.files if shown.answer else ()
-    if files and shown.went_wrong and not shown.first:
+    if files and (shown.went_wrong or is_only_recording) and not shown.first:
         say(tr("To step through the run: {command}", command=shlex.join(["raftlab", "debug", *files])))
+        if not shown.went_wrong:
+            say()  # The limits of the check follow.
     if shown.stem and os.path.isfile(page := shown.stem + PORCUPINE):
         say(tr("To see what the test did: {command}", command=shlex.join(["raftlab", "check", *files, page])))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import sys
 from collections.abc import Iterator
@@ -132,6 +133,12 @@ def print_failure(run: Run) -> None:
         say(
             tr("From the output in {file}:", file=run.stem + OUTPUT), *(f"  {it}" for it in run.output.splitlines()), ""
         )
+    if run.result == "timeout" and re.search(r"\.go:\d+  \S+  \[Lock\]", run.output):
+        advice = tr(
+            "The goroutines with `[Lock]` wait for a lock. Look for a missing `Unlock`. Also look for code that has "
+            "the lock while it waits for a channel, an RPC or a lock."
+        )
+        say(*wrapped(advice), "")
     if run.panics_in_recorder:
         advice = tr(
             "The panic happens while the recorder reads your state. Check the indexes in your function `raftlab()`. "

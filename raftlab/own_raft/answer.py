@@ -18,7 +18,7 @@ from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
-from raftlab.own_raft.facts import facts, missing_commit
+from raftlab.own_raft.facts import conflict, facts, missing_commit
 from raftlab.own_raft.notes import election_hints, false_assumption, notes_on
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
@@ -65,7 +65,7 @@ class Answer(Struct, frozen=True):
     missing_commit: str = ""  # This hint is only for a run whose test is known to have failed.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
-    has_no_deletion: bool = False  # This is true if there is only one cluster, and none of its nodes deletes an entry.
+    has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
 
     @property
     def file(self) -> str:
@@ -118,7 +118,7 @@ def check(*paths: Path | str) -> Answer:
         has_hint=bool(unrest or hints),
         is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
-        has_no_deletion=shows_all_entries and not any(it.deleted for it in states),
+        has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
     )
 
 
@@ -130,7 +130,7 @@ def limits(answers: Sequence[Answer]) -> str:
     )
     return sentences(
         tr("This doesn't prove that your Raft is correct. Many bugs appear only in some runs."),
-        untested if all(it.has_no_deletion for it in answers) else "",
+        untested if all(it.has_no_conflict for it in answers) else "",
     )
 
 

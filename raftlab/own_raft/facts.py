@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from itertools import groupby, pairwise
+from itertools import combinations, groupby, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, sentences, tr, tr_count
 
@@ -41,12 +42,27 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
             node=wins[-1].node,
             term=wins[-1].term,
         ),
-        _last_terms(events, max(it.term for it in wins) + 1, len(logs), has_clock),
+        _last_terms(events, max(it.term for it in wins) + 1, sorted(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
-        tr("The logs end with these entries: {entries}.", entries=listed(ends)),
+        tr("The logs end with these entries: {entries}.", entries=listed(ends))
+        if any(it.last_index != 0 for it in logs.values())
+        else tr("At the end, all logs are empty."),
+        conflict(logs, wins[-1].node),
     )
     hint = _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
     return hint, numbers
+
+
+def conflict(logs: Mapping[str, Log], leader: str | None = None) -> str:
+    """Return a sentence about the first conflict between two logs, or "". Compare the leader's log first."""
+    for node, other in combinations(sorted(logs, key=lambda it: (it != leader, it)), 2):
+        for entry in logs[node]:
+            if (rival := logs[other].entry(entry.index)) and rival.term != entry.term:
+                text = tr(
+                    "The logs conflict: entry {index} has term {term} on {node}, but term {other_term} on {other}."
+                )
+                return text.format(index=entry.index, term=entry.term, node=node, other_term=rival.term, other=other)
+    return ""
 
 
 def missing_commit(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
@@ -89,13 +105,15 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
     """Return a hint if the last leader stores entries, and a running node in its term gets none of them."""
     commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
     terms = {it.node: it.term for it in events if type(it) is e.TermAdvanced}
-    is_down = {it.node: type(it) is e.NodeCrashed for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
-    ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term and not is_down.get(name)}
+    down = _down_at_end(events)
+    ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term and name not in down}
     behind = sorted(name for name, term in ends.items() if term is not UNKNOWN and term < win.term)
     log = logs[str(win.node)]
     has_committed = log.term_at(commit) == win.term
     has_three_entries = log.term_at(max(0, log.last_index - 2)) == win.term  # Fewer entries can still be on their way.
     if not (has_committed or has_three_entries):
+        if _has_repaired_a_log(events):
+            return ""
         # Keep only the nodes that must refuse the leader's first entry, because they lack the entry before it.
         before = next((it.index - 1 for it in log if it.term == win.term), 0)
         behind = [it for it in behind if before and logs[it].term_at(before) != log.term_at(before)]
@@ -115,18 +133,42 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
     )
 
 
-def _last_terms(events: Sequence[e.Event], first: int, nodes: int, has_clock: bool) -> str:
+def _down_at_end(events: Sequence[e.Event]) -> set[str | None]:
+    last = {it.node: it for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
+    return {node for node, it in last.items() if type(it) is e.NodeCrashed}
+
+
+def _has_repaired_a_log(events: Sequence[e.Event]) -> bool:
+    """Return whether a node gets an entry from an older term. To send it, a leader must lower `nextIndex`."""
+    terms: dict[str | None, int] = {}
+    for event in events:
+        if type(event) is e.TermAdvanced:
+            terms[event.node] = event.term
+        elif any(it.term < terms.get(event.node, 0) for it in appended_by(event)):
+            return True
+    return False
+
+
+def _last_terms(events: Sequence[e.Event], first: int, nodes: Sequence[str], has_clock: bool) -> str:
     """Return sentences about the terms from `first` on, which have no winner. Return "" if there is no such term."""
     last = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
     if last <= first:
         return tr("raftlab sees no winner in term {term}.", term=last) if last == first else ""
     text = tr("raftlab sees no winner in terms {first} to {last}.", first=first, last=last)
     starts = (it for it in events if type(it) is e.BecameCandidate and it.term >= first)
-    if has_clock and (count := _close_elections(starts, nodes)) >= _IN_A_ROW:
+    if has_clock and (count := _close_elections(starts, len(nodes))) >= _IN_A_ROW:
         advice = tr(
             "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
             "each node chooses a new random timeout for each election, from a wide range.",
             count=count,
+        )
+        return sentences(text, advice)
+    reached = {it.node for it in events if type(it) is e.TermAdvanced and it.term >= first}
+    if last - first >= _IN_A_ROW and (silent := sorted(set(nodes).difference(reached, _down_at_end(events)))):
+        advice = tr(
+            "The recording has no line from {nodes} in these terms. If your test doesn't cut off or crash nodes, look "
+            "for a deadlock.",
+            nodes=listed(silent),
         )
         return sentences(text, advice)
     return text

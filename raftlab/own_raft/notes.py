@@ -174,8 +174,8 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     records_snapshots = any(it.log.snapshot_index for it in states)
     if _looks_like_snapshot(state) and not stores_deleted_again and not records_snapshots:
         yield tr(
-            "The log of {node} loses its first entries, as it does after a snapshot. If {node} takes a snapshot here, "
-            "record the field `first`. docs/own-raft.md explains how to record snapshots.",
+            "If your code takes snapshots, check whether {node} takes a snapshot here. Then the field `first` must be "
+            "the first index after the snapshot. docs/own-raft.md explains how to record snapshots.",
             node=state.node,
         )
     looks_like_restart = state.role is FOLLOWER and state.commit <= state.log.snapshot_index

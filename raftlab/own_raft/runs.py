@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.own_raft.answer import Answer, Finding, check
-from raftlab.own_raft.processes import Process, go_panic, last_lines
+from raftlab.own_raft.processes import Process, go_panic, go_stacks, last_lines
 from raftlab.own_raft.suites import Tests, was_skipped
 from raftlab.signals import without_signals
 
@@ -31,7 +31,7 @@ class Run(Struct):
     answer: Answer | None = None
     error: str = ""  # why the recording can't be read
     result: str = ""  # "passed", "failed", "timeout", "skipped", or "" if raftlab didn't run the test
-    output: str = ""  # the last lines that the test has printed, or the start of its panic
+    output: str = ""  # the last lines that the test has printed, the start of its panic, or its goroutines
     stem: str = ""  # the path of the run's files, without their endings
 
     @property
@@ -134,6 +134,8 @@ def _finish(run: Run, result: str) -> Run:
     run.result, run.output = result, last_lines(Path(run.stem + OUTPUT))
     if result == "failed":
         run.output = go_panic(Path(run.stem + OUTPUT)) or run.output
+    if result == "timeout":
+        run.output = go_stacks(Path(run.stem + OUTPUT)) or run.output
     if result == "passed" and was_skipped(run.test, last_lines(Path(run.stem + OUTPUT), 1000)):
         run.result = "skipped"
     if (recording := Path(run.stem + RECORDING)).is_file() and recording.stat().st_size:

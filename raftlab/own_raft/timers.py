@@ -73,6 +73,9 @@ def _disturbance_by_term(events: Iterable[e.Event]) -> dict[int, Disturbance | N
             leaders[event.node], disturbed[event.term] = (position, event), None
         elif type(event) is e.BecameCandidate:
             rivals.setdefault(event.term, (position, event))
+        elif type(event) is e.VoteGranted and (first := rivals.get(event.term)):
+            if (first[0], first[1].node) == (position - 1, event.node):
+                rivals[event.term] = position, first[1]  # The picture should include the candidate's own vote.
         elif type(event) is e.NodeRestarted:
             leaders.clear()
         elif type(event) is e.BecameFollower:

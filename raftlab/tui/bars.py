@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from rich.cells import cell_len
 
-from raftlab.language import tr
 from raftlab.scene.cells import BOLD, UNDERLINE
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
@@ -54,10 +53,6 @@ class TitleLine(Cells):
         return canvas
 
 
-_OTHER_TAB = tr("shift+tab: other tab")
-"""In a narrow window, only this key opens another tab."""
-
-
 class TabLine(Cells):
     """A row of tabs. A click on a tab calls `choose` with the tab's name."""
 
@@ -88,9 +83,6 @@ class TabLine(Cells):
     def draw(self) -> Canvas:
         theme = self.word_colours
         canvas = self.blank(theme.ground)
-        hint_x = self.size.width - cell_len(_OTHER_TAB) - 1
-        if self.screen.has_class("-narrow") and all(x + cell_len(self._names[it]) < hint_x for it, x in self._places()):
-            canvas.text(hint_x, 0, _OTHER_TAB, theme.muted)
         for name, left in self._places():
             is_front = name == self._front
             ink = theme.ink if is_front else theme.muted

@@ -641,3 +641,18 @@ def test_edited_points_for_gradescope_get_a_copy() -> None:
 
     assert "r.old-1" in raftlab("check good --gradescope r").stderr
     assert Path("r.old-1").read_text() == edited
+
+
+@pytest.mark.skipif(not shutil.which("go"), reason="go is not installed")
+def test_a_go_test_with_a_deadlock_shows_where_it_waits() -> None:
+    Path("go.mod").write_text("module a\n")
+    Path("a_test.go").write_text(
+        'package a\nimport ("sync"; "testing"; "time")\n'
+        'func TestA(t *testing.T) { go time.Sleep(time.Hour); println("hello"); var mu sync.Mutex; mu.Lock()\n'
+        "mu.Lock() }\n"
+    )
+
+    text = " ".join(raftlab("check --timeout 3 -- go test").stdout.split())
+
+    for part in ("didn't end in time", "hello", "a_test.go:4 TestA [Lock] 1 goroutine", "missing `Unlock`"):
+        assert part in text

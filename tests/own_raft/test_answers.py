@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.cli import main
 from raftlab.cli.check_text import offer_debugger, print_answer
-from raftlab.core.errors import TraceError
+from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.diagnose import diagnose
 from raftlab.own_raft.answer import check, limits
 from raftlab.scene.cells.drawing import CellDrawing
@@ -19,6 +19,7 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session import open_traces
+from raftlab.session.clock import parse_place
 from raftlab.view.describe import describe
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, UNREST, recording
 from tests.own_raft.recordings import by_timer, from_engine, write
@@ -855,3 +856,47 @@ def test_a_new_term_can_stay_unsaved_until_the_node_votes_or_stores(path, later,
 def test_a_forgotten_term_without_a_vote_can_be_safe(path):
     assert "This loss is safe if" in said(path, f"{ELECTED}; c term=1; c down=true; c boot=1 down=false term=0")
     assert "This loss is safe if" not in said(path, f"{ELECTED}; b term=2 vote=none; b boot=1 term=0")
+
+
+_ALONE = ";".join(f"c term={term} role=candidate vote=c" for term in range(2, 12))
+_THIRD = "b log=12; b term=3 role=candidate; c term=3; b role=leader; b log=123"
+
+
+@pytest.mark.parametrize(
+    ("changes", "right", "wrong"),
+    [
+        (f"{SECOND}; a log=111; b log=122", "conflict: entry 2 has term 2 on b, but term 1 on a.", "never conflict"),
+        (f"{SECOND}; a log=111", "never conflict", "logs conflict"),
+        (ELECTED, "all logs are empty", "no entry on"),
+        (ELECTED, "To step through the run: raftlab debug", "deadlock"),
+        (f"{ELECTED}; {_ALONE}", "no line from a and b in these terms", "from c"),
+        (f"{ELECTED}; {_ALONE}; a down=true; b down=true", "no winner", "deadlock"),
+        (f"{SECOND}; c log=1; {_THIRD}", "entry 3 on b", "nextIndex"),
+        (f"{SECOND}; {_THIRD}", "nextIndex", "deadlock"),
+        (f"{STORED}; a commit=1; b commit=1; b log=", "If your code takes snapshots", "first entries"),
+    ],
+)
+def test_the_hints_fit_the_recording(path, changes, right, wrong):
+    text = said(path, changes)
+
+    assert right in text
+    assert wrong not in text
+
+
+def test_a_disturbing_candidate_is_shown_with_its_own_vote(path):
+    path.write_text(recording(UNREST))
+    timeline = open_traces([str(path)]).timeline
+
+    assert timeline.state(diagnose(timeline).findings[0].main).nodes["b"].voted_for == "b"
+
+
+@pytest.mark.parametrize(("text", "line"), [("line 4", 4), ("run.jsonl:6", 6), ("第 4 行", 4), ("line 7", 6)])
+def test_the_debugger_goes_to_the_last_event_up_to_a_line(path, text, line):
+    path.write_text(recording(f"{ELECTED}; a; a log=1"))
+    timeline = open_traces([str(path)]).timeline
+
+    position = parse_place(text, timeline)
+
+    assert timeline.origin(position).line == line < timeline.origin(position + 1).line
+    with pytest.raises(RaftlabError, match="Type a file and a line"):
+        parse_place("other.jsonl:4", timeline)

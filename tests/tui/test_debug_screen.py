@@ -149,6 +149,13 @@ async def test_a_narrow_window_shows_the_list_or_the_picture() -> None:
         assert "majority" in words_on(app)
         assert "why" in words_on(app)
 
+        await pilot.press("tab")
+        assert app.screen.tabs.front == "node"
+
+        await pilot.press("shift+tab", "shift+tab")
+        await pilot.pause()
+        assert "1.026 n4 commits" in words_on(app)
+
         await pilot.press("shift+tab")
         await pilot.pause()
         assert "event  460, CommitAdvanced" in words_in(app, "#detail")

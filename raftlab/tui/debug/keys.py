@@ -80,7 +80,7 @@ DEBUG_KEYS: list[BindingType] = [
     *group(
         tr_as("key", "see"),
         shown(
-            "tab", "do('tabs.turn', 1)", tr_as("key", "view"), tr("next view (narrow window: show or hide the picture)")
+            "tab", "do('tabs.turn', 1)", tr_as("key", "view"), tr("next view (narrow window: also the list of events)")
         ),
         hidden("shift+tab", "do('tabs.turn', -1)", tr("previous view, such as `why` or `node`")),
         hidden("t", "do('tabs.diagram')", tr("show the space-time diagram")),

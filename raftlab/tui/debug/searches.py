@@ -133,5 +133,12 @@ class Searches:
             "clock": tr("the number of an event, or a time: 19:50:36.070, or 2.5s since the first event"),
         }
         hint = hints.get(timeline.header.unit, tr("the number of an event"))
+        if timeline.header.is_own_raft:
+            has_times = timeline.header.has_real_times
+            hint = (
+                tr("an event (12), a line (line 7), or a time (2.5s)")
+                if has_times
+                else tr("an event (12) or a line (line 7)")
+            )
         prompt = Prompt(tr("go to"), hint=hint, check=lambda text: parse_place(text, timeline))
         prompt.ask(self.screen, lambda text: self.screen.seek(parse_place(text, timeline)))

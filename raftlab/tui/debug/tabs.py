@@ -66,12 +66,14 @@ class Tabs:
         self.screen.call_after_refresh(self.screen.update_views)
 
     def turn(self, way: int) -> None:
-        """Open the next or the previous tab. In a narrow window, `way` = 1 switches between list and picture."""
-        if way > 0 and self.screen.has_class("-narrow"):
-            self.screen.toggle_class("-picture")
-            self.screen.call_after_refresh(self.screen.update_views)
+        """Open the next or the previous tab. In a narrow window, the list of events is before the first tab."""
+        views: list[str | None] = [None, *self.names] if self.screen.has_class("-narrow") else [*self.names]
+        shows_list = None in views and not self.screen.has_class("-picture")
+        if name := views[(views.index(None if shows_list else self.front) + way) % len(views)]:
+            self.bring(name)
         else:
-            self.bring(self.names[(self.names.index(self.front) + way) % len(self.names)])
+            self.screen.remove_class("-picture")
+            self.screen.call_after_refresh(self.screen.update_views)
 
     def diagram(self) -> None:
         """Show or hide the space-time diagram."""
