@@ -97,7 +97,7 @@ def _late_sales(timeline: Timeline) -> list[Sale]:
 
 def ticket_labels(picture: Picture) -> dict[str, str]:
     """Return a label for the command of each sold ticket, in the order of the log. Include `uncollected`."""
-    labels = {it: tr("{ticket} (no answer)", ticket=_label(it)) for it in picture.uncollected}
+    labels = {it: tr("{ticket} (not told)", ticket=_label(it)) for it in picture.uncollected}
     labels |= {it: _label(it) for it in picture.tickets}
     return {it: labels[it] for it in (*picture.ticket_order, *labels) if it in labels}
 

@@ -780,7 +780,7 @@ def test_an_arrow_outstays_its_step_only_while_its_receiver_waits_for_the_entry(
 def test_tickets_without_an_answer_show_that_one_seat_is_sold_twice() -> None:
     picture = replace(scene(8).act(0).end, uncollected=("x=Ann", "x=Bob"))
     labels = [it.text for it in draw_tickets(picture, DARK) if isinstance(it, Text)]
-    assert labels == ["Sold tickets:", "Ann, seat x (no answer)", "Bob, seat x (no answer)"]
+    assert labels == ["Sold tickets:", "Ann, seat x (not told)", "Bob, seat x (not told)"]
 
 
 def test_two_bars_in_neighbouring_rows_share_one_title() -> None:

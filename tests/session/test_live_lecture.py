@@ -897,8 +897,8 @@ def test_a_caption_says_why_a_buyer_must_ask_again(scene: int, step: int, keys: 
 def test_a_committed_entry_without_an_answer_counts_as_an_uncollected_ticket(keys: str, uncollected: list[str]) -> None:
     frame = LectureDrawing(DARK).frame(acted(5, 1, keys).view())
 
-    labels = [it.text for it in frame.moving if isinstance(it, Text) and it.text.endswith(" (no answer)")]
-    assert labels == [f"{name} (no answer)" for name in uncollected]
+    labels = [it.text for it in frame.moving if isinstance(it, Text) and it.text.endswith(" (not told)")]
+    assert labels == [f"{name} (not told)" for name in uncollected]
 
 
 def test_after_a_repair_the_restores_row_order_to_their_places() -> None:

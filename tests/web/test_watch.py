@@ -439,4 +439,4 @@ def test_a_presented_run_with_a_broken_rule_has_a_label(address):
 
 
 def test_a_screen_reader_hears_of_a_ticket_whose_buyer_nobody_has_told():
-    assert "Ann, seat x (no answer)" in Reader("#/present/lecture?scene=9&step=3").view.text
+    assert "Ann, seat x (not told)" in Reader("#/present/lecture?scene=9&step=3").view.text
