@@ -15,20 +15,21 @@ if TYPE_CHECKING:
 def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     """Return the position of the state that the player's picture shows now. The animation begins after `first`."""
     show, number = player.show, player.beat
-    beat = show.beats[number]
+    beat, act = show.beats[number], show.act(number)
+    is_new_picture = player.at_ms >= show.transition_ms(number) / 2
     # An author's beat shows its result at once, and so does the picture of a client that has its answer.
-    if beat.kind in ("custom", "read.answer", "client.told") or player.at_ms >= show.result_ms(number):
+    has_result = beat.kind in ("custom", "read.answer", "client.told") or act.start != act.end == player.scene().nearer
+    if (is_new_picture and has_result) or player.at_ms >= show.result_ms(number):
         return _result_position(show, number)
     before = _result_position(show, number - 1) if number else first
     if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
         # The sentence says that a timer has run out, so the tables must show this moment.
         return max(before, _first_timeout(show.timeline, beat.position))
-    shows_old_picture = not show.moves(number) or player.at_ms < show.transition_ms(number) / 2
     # Timers jump only once in a beat. In the first picture of a win, the winner is still a candidate.
-    if has_timers or beat.kind == "elect.win" or shows_old_picture:
+    if has_timers or beat.kind == "elect.win" or not (is_new_picture and show.moves(number)):
         return before
     start = show.first_of(number)
-    if show.act(number).start.client and beat.is_about("client.", "read.ask"):
+    if act.start.client and beat.is_about("client.", "read.ask"):
         # While the request is on its way, the tables must show a client that waits, and not its answer.
         is_answer = isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
         start = beat.position - 1 if is_answer else beat.position
