@@ -60,9 +60,11 @@ class LectureActs:
         if beat.is_about("fault"):
             act = act.changed(_without_full_bars)
         start = self._fitted_to_beat(self._with_tickets(act.start, self._beats[number:]), beat)
-        if beat.is_about("fault"):  # A frame must not show a crash before it happens.
-            start = replace(start, frames=())
         end = self._fitted_to_beat(self._with_tickets(act.end, self._beats[number + 1 :]), beat)
+        if beat.is_about("fault"):
+            # A frame must not show a crash before it happens. A buyer with a ticket must not appear only to vanish.
+            buyers = tuple(it for it in start.waiting if it.is_waiting or it in end.waiting)
+            start = replace(start, frames=(), waiting=buyers)
         if self._old_voters:
             # When a leader steps down, the picture keeps its log for a later beat. So the leader keeps its list, too.
             stored = start if beat.is_about("down.term") else end

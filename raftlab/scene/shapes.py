@@ -109,10 +109,11 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
 
 
 def _carried(shape: Shape, own: dict[str, Shape], other: dict[str, Shape], part: float) -> Shape:
-    """Move a sign, such as a crown, with its node. The node has gone this `part` of the way from `own` to `other`."""
+    """Move a sign with its node, and a vote with its bar. These have gone `part` of the way from `own` to `other`."""
     node, _, sign = shape.key.partition(" ")
-    start, end = own.get(f"{node} disc"), other.get(f"{node} disc")  # not translated
-    is_sign = sign.startswith(("badge", "ring", "crown", "dot", "term", "timer"))
+    carrier = " ".join(shape.key.split()[:3]) + " slot 0" if node == "bar" else f"{node} disc"  # not translated
+    start, end = own.get(carrier), other.get(carrier)
+    is_sign = node == "bar" or sign.startswith(("badge", "ring", "crown", "dot", "term", "timer"))
     if is_sign and isinstance(start, Circle | Box) and type(end) is type(start):
         return moved([shape], (end.x - start.x) * part, (end.y - start.y) * part)[0]
     return shape

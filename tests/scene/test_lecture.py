@@ -17,7 +17,7 @@ from raftlab.scene.acts.director import Act
 from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture_details import with_answer, with_buyers_of
-from raftlab.scene.shapes import Box, Shape, Text
+from raftlab.scene.shapes import Box, Shape, Text, between
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite
 from raftlab.scene.tickets import draw_tickets, ticket_labels
@@ -950,3 +950,24 @@ def test_the_checkpoints_in_the_notes_agree_with_the_plan() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
     for before in (4, 7, 9):
         assert f"should begin at minute {ceil(sum(it.minutes for it in parts[:before]))}." in parts[before].notes
+
+
+def test_no_buyer_appears_just_before_the_leader_crashes() -> None:
+    assert not scene(9).act(steps(scene(9), "fault")[0]).start.waiting
+
+
+@pytest.mark.parametrize("number", [2, 4, 9, 10])
+def test_after_a_key_the_caption_of_a_win_appears_at_once(number: int) -> None:
+    show = scene(number)
+    for step in steps(show, "elect.win"):
+        assert show.scene(step, 0, by_key=True).sentence == show.beats[step].caption
+
+
+def test_votes_stay_in_their_bar_while_it_moves() -> None:
+    show = scene(5)
+    step = steps(show, "elect.win")[0]
+    before, after = (Drawing(DARK).painting(it).shapes() for it in (show.act(step).end, show.act(step + 1).start))
+
+    tops = [it.y for it in between(before, after, 0.4) if isinstance(it, Box) and it.key.startswith("bar ")]
+
+    assert max(tops) - min(tops) < 2
