@@ -45,6 +45,15 @@ class _Branch(NamedTuple):
         return self.show.beats[: self.action.beat + 1]
 
 
+class Bookmark(NamedTuple):
+    """A beat of a run, and the earlier runs from which the user's actions have led to it."""
+
+    lane: Lane
+    show: Show
+    beat: int
+    before: tuple[_Branch, ...]
+
+
 class Player:
     """Plays the beats of one cluster.
 
@@ -341,8 +350,14 @@ class Player:
             self._presses = left.presses
         return True
 
-    def leave_actions(self) -> bool:
-        """Go back to the moment before the first action. Return False if there was none."""
+    def leave_actions(self) -> Bookmark | None:
+        """Go back to the moment before the first action. Return where the player was, or None if nobody has acted."""
+        left = Bookmark(self.lane, self.show, self.beat, tuple(self._before))
         del self._before[1:]
         self._ahead.clear()
-        return self.undo()
+        return left if self.undo() else None
+
+    def return_to(self, left: Bookmark) -> None:
+        """Bring back the actions that `leave_actions` has just undone."""
+        self.lane, self.show, self._before = left.lane, left.show, list(left.before)
+        self.go(left.beat)

@@ -1228,3 +1228,17 @@ def test_in_a_poll_one_click_back_undoes_one_click() -> None:
     press(it, "pageup")
 
     assert it.player.scene().lit == 0
+
+
+@pytest.mark.parametrize("key", ["pagedown", "home"])
+def test_page_up_brings_back_the_changes_that_the_last_key_has_undone(key: str) -> None:
+    it = lecture()
+    it.part.lecture = "A lecture"
+    press(it, "pagedown", "w", "w")
+    it.player.go_to_end()
+    before = it.view(), it.player.actions
+
+    press(it, key, "pageup")
+    assert (it.view(), it.player.actions) == before
+    press(it, key, "pagedown", "pageup", "pageup")
+    assert not it.player.has_acted

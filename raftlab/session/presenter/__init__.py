@@ -154,12 +154,14 @@ class Presenter:
         """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", "f5", or a character."""
         is_early = key in NEXT and self._reaction_left_ms > 0 and self.top is self.story
         closes_help = key in ("escape", *HELP) and self.reply.shows_help
-        numbered_part = self.reply.longer_numbers.get(key)
+        numbered_part, undone = self.reply.longer_numbers.get(key), self.reply.undone
         self.reply, self._reaction_left_ms = Reply(), 0
         if is_early or closes_help:
             return
         if numbered_part:
             self.open_part(numbered_part)
+        elif undone and key in BACK:
+            self.player.return_to(undone)
         elif key in BLACK and not self.top.takes_every_key:
             self.layers.append(BlackScreen(self))
         else:

@@ -49,7 +49,7 @@ class Story(Layer):
             if not (player.back_in_question() or player.back()):
                 presenter.leave_backwards()
         elif key == "home" and self._is_what_if:
-            presenter.reply.has_undone_actions = player.leave_actions()
+            presenter.reply.undone = player.leave_actions()
         elif key == "home":
             player.go(0)
         elif key == "end" and isinstance(player, RealPlayer):
@@ -104,8 +104,8 @@ class Story(Layer):
     def _end_actions(self) -> None:
         """Return to the prepared steps. If the part is live, or the teacher hasn't acted, leave the part."""
         presenter = self.presenter
-        if not presenter.part.is_live and presenter.player.leave_actions():
-            presenter.reply.has_undone_actions = True
+        if not presenter.part.is_live and (left := presenter.player.leave_actions()):
+            presenter.reply.undone = left
         else:
             presenter.leave_forwards()
 
@@ -175,7 +175,7 @@ class Story(Layer):
     def _with_remarks(self, scene: Scene) -> Scene:
         """Say that the teacher's actions are undone. Or name the part that explains why an old entry must wait."""
         presenter = self.presenter
-        if presenter.reply.has_undone_actions:
+        if presenter.reply.undone:
             scene = replace(scene, sentence=tr("We undo your change, and return to the story."), reason=scene.sentence)
         if scene.reason == OLD_ENTRY:
             for number, part in enumerate(presenter.planned, 1):
