@@ -165,7 +165,7 @@ def _stuck(known: Evidence) -> list[str]:
 def can_test_writes(known: Evidence) -> bool:
     """Return whether one test write reaches the right cluster, and shows that the clients' writes work."""
     is_refused = any(it.kind in kinds_with("refuses-clients") for it in known.outcomes)
-    mixed = (it for it in known.outcomes if it.kind in kinds_with("mixes-ids") or it.has("mismatch"))
+    mixed = (it for it in known.outcomes if it.kind in kinds_with("mixes-ids"))
     if not all(map(known.has_ended, mixed)):
         return False  # If two processes confirm entries with one ID, a write can crash one of them.
     return known.history.is_etcd and not (is_refused or _stuck(known) or _restored_alone(known))

@@ -201,7 +201,7 @@ class Evidence:
         series_us, quiet_us = case.last.at_us - case.first.at_us, self.history.end_us - case.last.at_us
         if case.kind in kinds_with("series") and quiet_us < series_us:
             return False  # The files end too soon to show that the series has stopped.
-        if case.kind == "unreachable" and case.node in self.history.gone():
+        if case.kind in ("unreachable", "other-id") and case.node in self.history.gone():
             return True
         continues = case.kind == "paused" or (case.kind == "paused-follower" and case.has("wakes"))
         return continues or case.is_back or self.outcomes[case].state in (State.WORKS_AGAIN, State.UNDONE)

@@ -142,7 +142,8 @@ def _is_removed_later(case: Case) -> bool:
     history, node = case.history, case.node
     is_fatal = bool(kinds()[case.kind].until) and case.has("exits")
     removal = history.first("removed", node, case.last.at_us if is_fatal else case.start_us)
-    return (is_fatal or case.kind in ("unreachable", "connection-broke")) and bool(removal) and node in history.gone()
+    is_silent = case.kind in ("unreachable", "connection-broke", "other-id")
+    return (is_fatal or is_silent) and bool(removal) and node in history.gone()
 
 
 def _shown_us(case: Case) -> int:

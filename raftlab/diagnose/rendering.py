@@ -59,8 +59,8 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             continue
         lines += ["", also] if number else [finding.headline]
         add(finding.effect)
-        add("" if number else diagnosis.ending)
         add("" if number else diagnosis.remarks)
+        add("" if number else diagnosis.ending)
         if number >= _IN_FULL:
             add(see)
             continue
@@ -89,7 +89,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
     for number, finding in enumerate(diagnosis.findings):
         headline = tr("Also found: {headline}", headline=finding.headline) if number else finding.headline
         parts += [f"{'##' if number else '#'} {_escaped(headline)}", _escaped(finding.effect)]
-        parts += [] if number else [_escaped(diagnosis.ending), _escaped(diagnosis.remarks)]
+        parts += [] if number else [_escaped(diagnosis.remarks), _escaped(diagnosis.ending)]
         places = [it.replace("`", "'") for it in _places(finding)]
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))

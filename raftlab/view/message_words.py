@@ -65,6 +65,16 @@ def message_parts(message: m.Message | None) -> tuple[str, str]:
     return name, words
 
 
+def message_name(message: m.Message | None) -> str:
+    """Return what a message is. For a reply, also name the request: "an answer to PreVote"."""
+    if message is None or not is_reply(message):
+        return message_parts(message)[0]
+    request = type(message).__name__.removesuffix("Reply")  # not translated
+    if isinstance(message, m.RequestVoteReply) and message.granted:  # A refusal can have a higher term.
+        request = by_term(message.term, tr("RequestVote for term {term}"), request)
+    return tr("an answer to {request}", request=request)
+
+
 def entry_text(entry: Entry) -> str:
     """Return the short text that a picture shows in an entry, such as "x=9", "no-op", "config" or "joint"."""
     if entry.kind == "config":

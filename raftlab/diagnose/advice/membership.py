@@ -25,12 +25,13 @@ def with_third_voter(known: Evidence, main: Finding) -> Finding:
 
 
 def with_removals(known: Evidence, main: Finding) -> Finding:
-    """If an added voter has never answered, add the advice to remove it. Without this, the repair is incomplete."""
+    """If an added voter has never answered, advise to correct its URL or to remove it. Don't repeat a removal."""
     if main.kind == "new-voter-missing" and known.ending.no_leader:
         return main  # While there is no leader, this kind has its own advice about the voter.
     unused = ({"new_voter": node, "new_id": node, "url": url} for node, url in known.unused_voters().items())
-    removals = (filled(it, values) for values in unused for it in known.system.advice.get("unused-voter", ()))
-    new = [it for it in removals if it.text and not main.has_command(it.command)]
+    left = (it for it in unused if not main.has_command(f"member remove {it['new_id']}"))  # not translated
+    actions = (filled(it, values) for values in left for it in known.system.advice.get("unused-voter", ()))
+    new = [it for it in actions if it.text]
     return replace(main, do_first=(*main.do_first, *new))
 
 

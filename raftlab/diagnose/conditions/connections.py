@@ -113,10 +113,15 @@ def is_the_writer(case: Case) -> bool:
     return all(it.node == case.node for it in case.signs)
 
 
-def add_other_id(case: Case) -> None:
-    """Add the first connection that failed because the process at the node's address has another ID."""
-    if case.mark("mismatch", next((it for it in case.signs if it.logged.other_id), None)):
-        case.marks.pop("back", None)  # A later connection can reach the same wrong process.
+def find_other_id(case: Case) -> bool:
+    """Find the first connection that failed because the process at the node's address has another ID."""
+    if not case.mark("mismatch", next((it for it in case.signs if it.logged.other_id), None)):
+        return False
+    has_failed = find_failed_connection(case)
+    case.first = case.marks["first"] = case.marks["mismatch"]  # Earlier errors can come from a normal stop.
+    case.start_us = case.first.at_us
+    case.marks.pop("back", None)  # A later connection can reach the same wrong process.
+    return has_failed and not case.history.about("wrong-id", case.node)
 
 
 def add_lost_connection(case: Case) -> None:

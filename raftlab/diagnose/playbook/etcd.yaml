@@ -153,16 +153,18 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Look at the state of all nodes.
       command: &status etcdctl --endpoints=EACH_NODE endpoint status -w table  # `--cluster` fails if there is no leader.
       reason: This command changes nothing. It shows the leader, the terms and the alarms.
-    - text: "{?has_log_files}Give raftlab the log files of all nodes. Each file must include the same 5 minutes."
+    - &all-files
+      text: "{?has_log_files}Give raftlab the log files of all nodes. Each file must include the same 5 minutes."
   leader-unknown:
     - text: Check whether the cluster has a leader now.
       command: *status
       reason: If there is a leader, its row has `true` in the column `IS LEADER`.
   unused-voter:
-    - text: "Somebody added voter {new_voter} with the URL `{url}`, but the files show no connection to it. If you don't need {new_voter}, remove it when the cluster has a leader."
-      command: "etcdctl member remove {new_id}"
-      reason: The cluster counts this voter when it calculates the majority.
-    - text: "{?!url}Somebody added voter {new_voter}, but the files show no connection to it. If you don't need {new_voter}, remove it when the cluster has a leader."
+    - text: "Somebody added voter {new_voter} with the URL `{url}`, but the files show no connection to it. Check this URL. If it is wrong, correct it when the cluster has a leader."
+      command: "etcdctl member update {new_id} --peer-urls=PEER_URL"
+      reason: "If you need {new_voter} and it isn't running, start it with `--initial-cluster-state=existing`."
+    - text: "{?!url}Somebody added voter {new_voter}, but the files show no connection to it. Check that it is running."
+    - text: "If you don't need {new_voter}, remove it when the cluster has a leader."
       command: "etcdctl member remove {new_id}"
       reason: The cluster counts this voter when it calculates the majority.
   two-voters:
@@ -189,19 +191,27 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cut: *on-purpose
   swapped:
     - text: "Don't delete any data, and don't remove a node. Check the mounts and `--data-dir` of {nodes}. Also check whether somebody has moved their files."
-      reason: Writes can work for a while. But a node can crash when it gets a message that was meant for the other node. If you can, stop the clients until the repair is done.
-    - text: Find out which node owns each data directory.
+      reason: &can-crash Writes can work for a while. But a node can crash when it gets a message that was meant for the other node. If you can, stop the clients until the repair is done.
+    - &owners
+      text: Find out which node owns each data directory.
       command: |-
         etcdctl --endpoints=EACH_NODE endpoint status -w table
         etcdctl --endpoints=EACH_NODE member list -w table
       reason: The first table shows the ID that each running process has read from its data directory. Find this ID in the second table. The column `PEER ADDRS` shows the owner's address. Ignore the names and client URLs there, because they can be swapped too.
-    - text: If each node has its own data, correct the addresses. Check port forwards, proxies, DNS names and `--listen-peer-urls`.
+    - &addresses
+      text: If each node has its own data, correct the addresses. Check port forwards, proxies, DNS names and `--listen-peer-urls`.
     - text: "{?are_needed}Do this step only if the directories are swapped: stop {nodes}, and copy each data directory. Move the directories back, or correct `--data-dir`. Then start each node with its own data and its own address."
       risk: "Risk: without {nodes}, there is no majority, so nobody can write. Announce this downtime first."
     - text: "{?!are_needed}Do this step only if the directories are swapped: stop {nodes}, and copy each data directory. Move the directories back, or correct `--data-dir`. Then start each node with its own data and its own address."
       risk: &stops-writes "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
     - text: Print both tables again. For each ID, compare `ENDPOINT` in the first table with `PEER ADDRS` in the second table. Both addresses must belong to the same node.
-      reason: It is normal that the two addresses differ. `ENDPOINT` is the node's address for clients, and `PEER ADDRS` is its `--initial-advertise-peer-urls`.
+      reason: For example, one node can use `HOST:2379` for clients (`ENDPOINT`), and `HOST:2380` for other nodes (`PEER ADDRS`).
+  other-id:
+    - text: Don't delete any data. Check that each node has started with its own data directory and its own address.
+      reason: *can-crash
+    - *owners
+    - *addresses
+    - *all-files
   second-process:
     - text: "{?error}The second process has stopped. Don't start it again with this data, and don't remove {node}."
       reason: "Perhaps this process is another node with a copy of {node}'s data. Then give that node its own data back. If its own data is gone, you must replace that node."
@@ -824,9 +834,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: The file `memory.max` shows the limit of a container. If this file is missing, look for a limit in the settings of etcd's service or container. Don't delete any data.
     - text: "{?exits}{?!back}If {node} is still down, start it with its old data."
   new-voter-missing:
-    - text: "The cluster got a leader again at {back.time}. Run the command below, and check that each listed voter is running."
+    - text: "{?back}Check that each voter is running. The command below lists them."
       command: etcdctl member list -w table
-      reason: If a voter will never start, remove it with `etcdctl member remove`. Next time, use `--learner` when you add a node.
+      reason: "The cluster got a leader again at {back.time}. Next time, use `--learner` when you add a node."
     - text: "{?!back}{?only_stopped}Start {also_silent} with <also_silent:its|their> old data."
       starts: [also_silent]
     - text: "{?!back}Somebody also added {also_silent}, and the files show no answer from it. Start it at `{also_url}` with `--initial-cluster-state=existing`."

@@ -151,7 +151,6 @@ advice:
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
     - text: "{?has_recovered}Read {node}'s log file at {earliest} and shortly before. Look for a stop, a restart or a pause."
       reason: "At {back.time}, {back} was connected to {node} again."
-    - text: "{?mismatch}Don't delete any data. Check that {node} has started with its own data directory and its own address."
     - text: "{?!has_recovered}Check that {node} is running, and read the end of its log file."
     - *network
     - text: "{?no_answer}If {node} is running but doesn't answer, count its open files. Compare this number with the limit for open files."

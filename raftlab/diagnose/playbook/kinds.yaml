@@ -1161,6 +1161,18 @@ paused-together:  # Other kinds become this kind: see their `merges_into`.
       - "{also_wakes} writes to its log file again."
     alone: *finds-no-majority
     first: "{?error}{first} gets no answer from {peer}."
+other-id:  # Only the log file of the wrong process shows whose ID it has: see `wrong-id` and `swapped`.
+  traits: [mixes-ids]
+  until: works-again
+  sign: unreachable
+  about: peer
+  when: [find_other_id]
+  includes: unreachable
+  unless: [node]
+  headline: "{mismatch} found a process with another ID at {node}'s address."
+  together: "The processes at the addresses of {nodes} had the wrong IDs."
+  effect: "The files show this at {mismatch.time}. Perhaps a node started with a wrong data directory, or two nodes swapped their directories or addresses."
+  steps: {mismatch: "{mismatch} finds a process with another ID at {node}'s address."}
 late-answers:
   traits: [spares-the-node, can-return, disturbs-elections]
   symptom: true
@@ -1192,7 +1204,7 @@ late-answers:
     first_try: "From this time on, {node} asks for votes at least {tries}."
     lost_majority: &gives-up "{node} steps down, because no majority answers."
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
-    last_try: "{node} still has no leader, and asks for votes again."
+    last_try: "{node} still has no leader, and asks for votes."
 returning-node:
   traits: [still-answers, disturbs-elections]
   sign: higher-term
@@ -1299,7 +1311,7 @@ cut-off:
       - "{node}'s connection to {failed.peer} fails: `{failed.error}`."
     back: *follows
     new_leader: *leads
-    last_try: &asks-again "{node} still has no leader, and asks for votes again."
+    last_try: &asks-again "{node} still has no leader, and asks for votes."
 new-voter-missing:
   traits: [stops-writes, spares-the-node]
   includes: unreachable
@@ -1398,7 +1410,7 @@ snapshot-fails:
   headline: "{node} was behind and needed a snapshot, but the snapshot didn't arrive."
   steps:  # Both ends can log the same failure, so the number of lines would mislead.
     first: ["{first} can't send the snapshot to {first.peer}: `{error}`.", *logs]
-    last: "{last} also logs a failed snapshot at this time."
+    last: "{last} logs another error about a snapshot."
 learner-not-ready:
   about: peer
   add: [add_promotion]
@@ -1461,15 +1473,14 @@ unreachable:
   about: peer
   each: win
   when: [find_failed_connection]
-  add: [add_lost_connection, add_other_id, add_time_of_the_error]
+  add: [add_lost_connection, add_time_of_the_error]
   unless: [node]
-  headline: ["{mismatch} found a process with another ID at {node}'s address.", "{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
+  headline: ["{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
   effect:
     - "{?tls}The files show a connection problem at {time}. The error comes from TLS."
-    - "The files show this other ID at {mismatch.time}. A node's ID is stored in its data directory. So perhaps {node} started with a wrong directory, or two nodes swapped their directories or addresses."
     - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
-  steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], mismatch: "{mismatch} finds a process with another ID at {node}'s address.", link_lost: "{link_lost} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
+  steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], link_lost: "{link_lost} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
   headline: "etcd refused a membership change, to protect the cluster's majority."

@@ -13,7 +13,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP
 from raftlab.language import tr
 from raftlab.view.describe import describe
-from raftlab.view.message_words import message_parts
+from raftlab.view.message_words import message_name
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -126,7 +126,7 @@ def words_of_event(timeline: Timeline, position: int, corrections: Corrections) 
     """Return the sentence for the event at `position`. For an "unseen" message, name the message."""
     event = corrected_event(timeline, position, corrections)
     if isinstance(event, MessageDropped) and event.reason == "unseen" and event.cause is not None:
-        message, _ = message_parts(getattr(timeline.event(event.cause), "message", None))
+        message = message_name(getattr(timeline.event(event.cause), "message", None))
         text = tr("No log line shows whether {node} got {message} from {sender}.")
         return text.format(node=event.node, message=message, sender=event.sender)
     return words_of(event)

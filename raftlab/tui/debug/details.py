@@ -109,7 +109,7 @@ def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
     for number, step in enumerate(main.steps, 1):
         text = f"{number}  {step.when}  {step.text}  {line_name(view.timeline, step.file, step.line)}"
         lines.append((Piece(text, "ink", BOLD if step.event == view.position else 0),))
-    lines += [*_muted(sentences(main.effect, found.ending, found.remarks)), ()]
+    lines += [*_muted(sentences(main.effect, found.remarks, found.ending)), ()]
     lines += [line for later in advice[1:] for line in later]
     lines += _muted(found.write_test) if found.write_test else []
     for other in others:

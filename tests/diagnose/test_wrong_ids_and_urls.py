@@ -1,0 +1,57 @@
+"""A wrong ID or a wrong URL lasts longer than the outage, so the answer must not hide it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_markdown, as_text
+from raftlab.diagnose.finding import Diagnosis
+from raftlab.session import open_traces
+from raftlab.session.debug.view import words_of_event
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+
+@pytest.mark.parametrize("file", ["swap-34/n1", "swapleads-35/n3", "swapalone-35/e2", "copyhalf-35/n1"])
+def test_another_id_is_the_main_finding_of_a_single_file(file: str) -> None:
+    found = diagnosed(OUTAGES / f"{file}.log.gz")
+
+    assert "ID" in found.headline
+    assert found.findings[0].has_command("member list")
+    assert not found.write_test
+
+
+def test_the_advice_corrects_a_new_voters_url_before_it_removes_the_voter() -> None:
+    text = as_text(diagnosed(OUTAGES / "addleaderkill-34"), 500)
+
+    assert text.count("member remove") == 1
+    assert text.index("member update") < text.index("member remove")
+
+
+@pytest.mark.parametrize("render", [lambda it: as_text(it, 900), as_markdown])
+def test_the_final_state_comes_after_the_earlier_periods(render: Callable[[Diagnosis], str]) -> None:
+    found = diagnosed(OUTAGES / "killloop-34")
+
+    assert render(found).index(found.remarks) < render(found).index(found.ending)
+
+
+@pytest.mark.parametrize(
+    "words", ["got an answer to PreVote", "got an answer to RequestVote for term 2", "n1's commit index or log end."]
+)
+def test_the_debugger_says_what_the_files_leave_open(words: str) -> None:
+    timeline = open_traces([str(OUTAGES / "addrepair-35")]).timeline
+
+    assert any(words in words_of_event(timeline, it, ()) for it in range(len(timeline)))
+
+
+def test_an_earlier_refused_connection_does_not_show_a_wrong_id(tmp_path: Path) -> None:
+    wrong = "; ".join(f"17 a warns failed to dial {it} on stream Message (to field mismatch)" for it in "bc")
+    write_logs(f"0 a voters 10 11 12; 1 a leads 2; 10 a is-refused b; 10 a is-refused c; {wrong}", tmp_path / "logs")
+
+    main = diagnosed(tmp_path / "logs").findings[0]
+
+    assert main.nodes == ("b", "c")
+    assert ":17." in main.effect
