@@ -1536,6 +1536,10 @@ def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
     assert slow.part < limit.part < fast.part
 
 
+def test_a_skipped_request_has_its_label_without_a_table_of_sessions() -> None:
+    assert "#2 skipped" in repr(last_scenes("exactly-once", 8))
+
+
 def test_no_table_tells_whether_a_snapshot_has_the_request_numbers() -> None:
     assert "#2" not in repr(at("exactly-once", 8).tables())
 

@@ -44,7 +44,6 @@ _DETAILS_FOR_TABLES: Final = (
     ("keys", without_pale_nodes),
     ("clocks", with_leases),
     ("hears", with_broken_links),
-    ("sessions", with_request_numbers),
     ("disks", with_unsaved_entries),
     ("remembers", with_unsaved_entries),
 )
@@ -69,7 +68,10 @@ def add_details(
     for kind, detail in _DETAILS_FOR_TABLES:
         if any(it.kind == kind for it in step.tables):
             show.add_detail(detail)
-    if any(it.kind in ("keys", "revisions") for other in lesson.steps for it in other.tables):
+    kinds_in_lesson = {it.kind for other in lesson.steps for it in other.tables}
+    if "sessions" in kinds_in_lesson:
+        show.add_detail(with_request_numbers)
+    if kinds_in_lesson & {"keys", "revisions"}:
         show.add_detail(with_short_commands)
         explain_results(show.timeline, show.beats)
     if any(it.kind == "commits" for it in step.tables) and not hides_commits:
