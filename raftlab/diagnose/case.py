@@ -112,6 +112,10 @@ class Case:
         """Return a value that is equal for two cases of the same trouble. One kind can cover many different errors."""
         return self.kind, separating_value(kinds()[self.kind], self.first)
 
+    def is_during(self, other: Case, slack_us: int) -> bool:
+        """Return whether this case begins and ends during another case, or at most `slack_us` outside it."""
+        return other.start_us - slack_us <= self.start_us and self.end_us <= other.end_us + slack_us
+
     def placeholders(self) -> dict[str, Any]:
         """Return the values of the first sign and the details that are set. `values_of` adds all other values."""
         values = replace(self.first, logged=self.logged).placeholders()

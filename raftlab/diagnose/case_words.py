@@ -40,8 +40,6 @@ _MAJORITY: Final = (
     tr("{?needed}{?both}With 2 voters, a majority needs both."),
     tr("A majority is {needed} of the {size} voters."),
 )
-_PLAIN_RESTARTS: Final = (("crashed", "back"), ("rolling-restart", "back"), ("returning-node", "nearby_restart"))
-"""These steps of the playbook say only that a node restarts. Other kinds use the same steps."""
 _LEADERLESS: Final = ("leaderless", "nobody_leads", "alone_for", "length")
 """In an effect, these values say how long there was no leader."""
 _OTHER_LENGTH: Final = ("paused-leader", "killed", "stopped")
@@ -153,13 +151,14 @@ def _case_to_show(known: Evidence, cases: list[Case], ended: list[Case]) -> Case
 def _steps(known: Evidence, case: Case, values: dict[str, Any]) -> list[ProofStep]:
     """Return the steps for the marks of a case, the most important one first. A step "…_begins" uses `start_us`."""
     by_event: dict[int, ProofStep] = {}
-    restarts = [kinds()[kind].steps[mark] for kind, mark in _PLAIN_RESTARTS]
-    for mark, choices in kinds()[case.kind].steps.items():
+    kind = kinds()[case.kind]
+    for mark, choices in kind.steps.items():
         sign = case.marks.get(cast(Mark, mark.removesuffix("_begins")))
         if sign and len(by_event) < MOST_STEPS and (text := fill(choices, values)):
             at_us = sign.start_us if mark.endswith("_begins") else sign.at_us
             step = replace(known.step(text, sign, at_us), mentions=shown_values(choices, values))
-            by_event.setdefault(sign.position, replace(step, is_plain_restart=first_known(choices, values) in restarts))
+            is_last = isinstance(choices, str) or not first_known(choices[:-1], values)
+            by_event.setdefault(sign.position, replace(step, is_plain_restart=is_last and mark == kind.only_restart))
     steps = list(by_event.values())
     if sign := case.warning():
         text = fill(tr("{node} logs this message: `{text}`."), {**sign.placeholders(), "node": sign.node})

@@ -380,3 +380,12 @@ def test_the_advice_uses_a_flags_old_value(flag: str, steps: str, words: str, is
     (tmp_path / "a.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in rows))
 
     assert (words in as_text(diagnosed(tmp_path), 500)) == is_shown
+
+
+def test_the_restart_of_a_killed_node_with_a_new_flag_is_one_step(tmp_path: Path) -> None:
+    outage = "5 c warns snapshot count = 5; 20 ab reads-eof c; 20.01 c warns snapshot count = 9; 20.2 c starts 2"
+    write_logs(f"healthy; {outage}", tmp_path / "logs")
+
+    steps = [it.text for it in diagnosed(tmp_path / "logs").findings[0].steps if "restarts" in it.text]
+
+    assert steps == ["c restarts with `--snapshot-count=9`. Before, the value was `5`."]

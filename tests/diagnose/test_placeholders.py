@@ -120,3 +120,11 @@ def test_the_list_add_has_exactly_the_functions_named_add() -> None:
 )
 def test_an_action_has_the_purpose_of_its_command(purpose: str, words: str) -> None:
     assert [it.text for it in all_advice() if (it.purpose == purpose) != bool(re.search(words, it.command))] == []
+
+
+def test_only_restart_names_exactly_the_steps_that_say_nothing_else() -> None:
+    steps = ((name, mark, texts(it)[-1]) for name, kind in kinds().items() for mark, it in kind.steps.items())
+
+    plain = {(name, mark) for name, mark, text in steps if re.fullmatch(r"\S+ restarts\.", text)}
+
+    assert plain == {(name, it.only_restart) for name, it in kinds().items() if it.only_restart}

@@ -22,23 +22,29 @@ def without_repeats(cases: list[Case]) -> list[Case]:
     """Return the first case, and each other case that says something new."""
     stops = Counter(it.node for it in cases if it.kind == "stopped")
     overloaded = {it.node for it in cases if it.kind == "overloaded"}
-    rest = (it for it in cases[1:] if not (it.kind == "heartbeat-late" and it.is_small_delay and it.node in overloaded))
     in_steps = {it.marks.get("refusal") for it in cases} | {it.marks.get("still_slow") for it in cases[:1]}
-    rest = (it for it in rest if in_steps.isdisjoint(it.signs))
     losses = _losses_from_failed_starts(cases)
     mains = [it for it in cases if it.kind == cases[0].kind]
-    rest = (it for it in rest if it not in losses and not _waits_because_of(mains, it))
-    return cases[:1] + [it for it in rest if not _is_part_of(cases[0], it, stops_once=stops[it.node] == 1)]
+    kept = cases[:1]
+    for case in cases[1:]:
+        comes_from_load = case.kind == "heartbeat-late" and case.is_small_delay and case.node in overloaded
+        is_effect = comes_from_load or case in losses or _waits_because_of(mains, case)
+        is_step = not in_steps.isdisjoint(case.signs)
+        if not (is_effect or is_step or _is_part_of(cases[0], case, stops_once=stops[case.node] == 1)):
+            kept.append(case)
+    return kept
 
 
 def _waits_because_of(mains: list[Case], case: Case) -> bool:
-    """Return whether a node misses answers only during the main trouble, although it reaches the silent nodes.
+    """Return whether a node misses answers only during the main trouble, and no partition separates the nodes.
 
-    Then no firewall is to blame. A silent node that is down doesn't count, because it has its own finding.
+    The files don't show every contact. For example, n1 misses the answers of n2 and n3. The files show only that
+    n1 reaches n2, and that n2 reaches n3. Then all three nodes are still in the same part of the network.
+    A silent node that is down doesn't count, because it has its own finding.
     """
     if case.kind not in kinds_with("misses-answers"):
         return False
-    if not any(it.start_us - JUST_BEFORE <= case.start_us and case.end_us <= it.end_us + JUST_BEFORE for it in mains):
+    if not any(case.is_during(it, JUST_BEFORE) for it in mains):
         return False
     # Look at the middle of the case: a real partition also has contacts at its start and at its end.
     history, from_us = case.history, (case.start_us + case.end_us - REPORT_DELAY) // 2
@@ -51,7 +57,7 @@ def _waits_because_of(mains: list[Case], case: Case) -> bool:
 
 def _contacts(main: Case) -> tuple[SignName, ...]:
     """Return the signs of this trouble in which one node reaches another node."""
-    if main.kind in (*kinds_with("refused-node"), *kinds()["own-certificate"].unless):
+    if main.kind in kinds_with("refused-tls"):
         return "own-certificate", main.first.name  # A node can refuse only a connection that arrives.
     return _ARRIVALS if main.kind in kinds_with("disturbs-elections") else ()
 
@@ -83,7 +89,7 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
         case "one-way-network", "cut-off" if case.node == main.node:  # On a slow link, the same requests arrive later.
             return main.start_us - JUST_BEFORE <= case.start_us and case.end_us <= main.end_us
         case "late-answers", "many-elections":
-            return main.start_us - REPORT_DELAY <= case.start_us and case.end_us <= main.end_us + REPORT_DELAY
+            return case.is_during(main, REPORT_DELAY)
         case "returning-node", "many-elections" if main.has("failed"):
             # The old leader still looks for a new one. The failed connection is a better hint than the timeouts.
             follows_soon = 0 <= case.start_us - main.end_us < SAME_TROUBLE

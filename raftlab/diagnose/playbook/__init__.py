@@ -30,6 +30,7 @@ Trait = Literal[
     "no-answer",  # The files show only that a node doesn't answer.
     "only-at-a-start",  # This error can happen only while a node starts.
     "pause",  # The node's process doesn't run for a while.
+    "refused-tls",  # A TLS connection arrives, and one side refuses it.
     "removal",  # The finding already says that somebody has removed a node.
     "restart",  # Somebody stops or kills the node.
     "series",  # Several leaders have the same trouble, one after another.
@@ -143,6 +144,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     traits: tuple[Trait, ...] = ()
     includes: str = ""
     merges_into: str = ""
+    only_restart: str = ""
 
 
 class System(Struct, frozen=True, forbid_unknown_fields=True):

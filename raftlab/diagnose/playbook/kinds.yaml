@@ -24,6 +24,7 @@
 # steps:    Each mark of the case (see names.py) can have a sentence. Put the most important first: at most 4 are shown.
 #           The site shows the time of the first step in front of the headline, so this step must fit the headline.
 #           If the headline names several nodes, the site also shows when the last node gets the trouble.
+# only_restart: The last sentence of this step says only that a node restarts. A step about new flags can replace it.
 #
 # values/__init__.py says where each {value} is defined, and what it means.
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
@@ -158,6 +159,7 @@ empty-disk:
       - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts without the error."
       - "{node} starts, this time without the error."
 old-data:
+  only_restart: start
   includes: restored
   until: works-again
   sign: entries-missing
@@ -348,6 +350,7 @@ new-instead-of-join:
     lost_majority: "{lost_majority} steps down, because no majority answers."
     first: "{peer} ignores {node}."
 cluster-id-mismatch:
+  only_restart: start
   traits: [data-can-differ]
   until: works-again
   sign: other-cluster
@@ -387,7 +390,8 @@ forced-new-cluster:
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {forced_out} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
   steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", expelled: ["{expelled} gets the message that it was removed, and stops. The same happens to {also_expelled}.", "{expelled} gets the message that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
-  traits: [refused-node, still-answers, bad-certificate, refused-by-all]
+  only_restart: start
+  traits: [refused-tls, refused-node, still-answers, bad-certificate, refused-by-all]
   includes: no-majority
   until: works-again
   about: peer
@@ -407,7 +411,8 @@ certificate-expired:
     stop: *stops
     last: "The files show this problem at least {times}."
 certificate-early:
-  traits: [refused-node, still-answers, bad-certificate]
+  only_restart: start
+  traits: [refused-tls, refused-node, still-answers, bad-certificate]
   until: works-again
   about: peer
   add: [add_rejected_connections]
@@ -429,6 +434,7 @@ tls-internal:
   effect: *refuse
   steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The files show this problem at least {times}."}
 plain-http:
+  only_restart: start
   traits: [explained, still-answers, refused-by-all]
   includes: trusts-nobody
   until: works-again
@@ -436,7 +442,8 @@ plain-http:
   headline: "{node} used plain HTTP, but {others} expected TLS."
   steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
 trusts-nobody:
-  traits: [refused-node]
+  only_restart: start
+  traits: [refused-tls, refused-node]
   includes: no-majority
   until: works-again
   symptom: true
@@ -449,7 +456,8 @@ trusts-nobody:
   effect: "The files show this at {first.time}. Perhaps the cause is {node}'s own CA file or its clock."
   steps: *tls-steps
 tls-rejected:
-  traits: [refused-node, still-answers, bad-certificate]
+  only_restart: start
+  traits: [refused-tls, refused-node, still-answers, bad-certificate]
   until: works-again
   about: odd-one
   each: error
@@ -459,6 +467,7 @@ tls-rejected:
   effect: *refuse
   steps: *tls-steps
 key-usage:
+  traits: [refused-tls]
   about: cluster
   each: address
   add: [add_certificate_owner, add_all_owners]
@@ -469,18 +478,20 @@ key-usage:
     owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
     last: "The files show this problem at least {times}."
 certificate-revoked:
+  traits: [refused-tls]
   headline: "{node} refused a revoked certificate."
   together: "{nodes} refused revoked certificates."
   effect: *refuse
   steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: "The files show this problem at least {times}."}
 name-not-allowed:
+  traits: [refused-tls]
   headline: "{node} refused certificates, because they contained names that were not allowed."
   together: "{nodes} refused certificates, because these certificates contained names that were not allowed."
   effect: *refuse
   steps: {<<: *line-steps, stop: *stops}
 no-shared-cipher:
   includes: rolling-restart
-  traits: [refused-node]
+  traits: [refused-tls, refused-node]
   until: works-again
   symptom: true
   sign: own-certificate
@@ -490,7 +501,8 @@ no-shared-cipher:
   headline: "TLS connections between {others} failed: the two ends found no cipher suite that both can use."
   steps: {first: "{first} connects to {peer}, and gets `{error}`.", refusal: "{refusal} refuses a connection: `{refusal.error}`."}
 own-certificate:
-  traits: [refused-node]
+  only_restart: start
+  traits: [refused-tls, refused-node]
   includes: no-majority
   until: works-again
   symptom: true
@@ -585,6 +597,7 @@ discovery:
   together: "{nodes} could not use the discovery service."
   steps: &error-steps {first: ["{first} gets this error: `{error}`.", *logs], last: *again}
 http-proxy:
+  only_restart: start
   traits: [explained]
   until: works-again
   headline: "{node} tried to use an HTTP proxy, but could not connect to the proxy."
@@ -723,6 +736,7 @@ no-access:
   effect: *start-fails
   steps: *fatal-steps
 aborted:
+  only_restart: back
   add: [add_time_until_restart]
   headline: "{node} was ended by the signal {signal}."
   effect: "This happens at {time} or later."
@@ -861,6 +875,7 @@ all-ended:
     back: "{node} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
 majority-lost:
+  only_restart: back
   traits: [needs-only-a-start, stops-writes, spares-the-node]
   sign: down
   each: sign
@@ -885,6 +900,7 @@ majority-lost:
     back: ["{unblocked} is no longer blocked, and loads its data.", "{back} restarts."]
     last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
+  only_restart: back
   traits: [stops-writes, removal]
   sign: removed
   when: [find_step_down_after_removal]
@@ -1006,6 +1022,7 @@ not-listening:
     - "{others} could not connect to {node}."
   steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", still_logs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
+  only_restart: back
   sign: down
   each: sign
   when: [done_by_raftlab]
@@ -1014,6 +1031,7 @@ crashed:
   effect: ["{node} was down from {time} to {back.time}.", "{node} is down from {time} until the trace ends."]
   steps: {first: "{node} crashes.", new_leader: *leads, back: *restarts}
 killed:
+  only_restart: back
   traits: [needs-only-a-start, restart, spares-the-node]
   merges_into: leaders-killed
   sign: down
@@ -1069,6 +1087,7 @@ repeated-transfers:
     first: "{first} starts to transfer its leadership to {peer}."
     last: "{first} is still the leader, and tries again."
 stopped:
+  only_restart: back
   traits: [needs-only-a-start, restart, spares-the-node]
   merges_into: rolling-restart
   sign: down
@@ -1094,6 +1113,7 @@ stopped:
     next_leader: "{next_leader} leads term {next_leader.term}."
     back: [*as-new-node, *restarts]
 rolling-restart:  # Other kinds become this kind: see their `merges_into`.
+  only_restart: back
   traits: [explained, restart, spares-the-node]
   headline:
     - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
@@ -1206,6 +1226,7 @@ late-answers:
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
     last_try: "{node} still has no leader, and asks for votes."
 returning-node:
+  only_restart: nearby_restart
   traits: [still-answers, disturbs-elections]
   sign: higher-term
   about: peer
@@ -1313,6 +1334,7 @@ cut-off:
     new_leader: *leads
     last_try: &asks-again "{node} still has no leader, and asks for votes."
 new-voter-missing:
+  only_restart: nearby_restart
   traits: [stops-writes, spares-the-node]
   includes: unreachable
   until: works-again
@@ -1452,6 +1474,7 @@ connections-close:
   <<: *unstable
   headline: "Something closed the connections between {nodes} again and again."
 first-request-fails:
+  only_restart: first
   traits: [misses-answers]
   sign: started
   each: sign
