@@ -15,7 +15,7 @@ import tempfile
 import weakref
 from collections import deque
 from contextlib import ExitStack, suppress
-from itertools import count, takewhile
+from itertools import count, pairwise, takewhile
 from pathlib import Path
 from threading import RLock
 from typing import IO, TYPE_CHECKING, Final
@@ -143,10 +143,11 @@ class KeptLogs:
         for copy in self._growing.values():
             copy.open_new_file(self._growing.values())
         self._left_out &= others.keys() - changed.keys()
-        for path, lines in sorted(changed.items(), key=lambda it: (name_order(it[0]), it[0])):
-            if not lines:
+        order = _oldest_first(files) if changed else []
+        for place, path in enumerate(order):
+            if not (lines := changed.get(path)):
                 continue
-            is_known = self._merge_if_known(path, lines) or self._merge_if_missed(path, lines, files)
+            is_known = self._merge_if_known(path, lines) or self._merge_if_missed(path, lines, order[:place])
             if path in present and path not in self._rotated:
                 self._add_file(path, is_known)
             self._has_new_rotated_file |= not is_start and unrotated(path) != path
@@ -194,14 +195,14 @@ class KeptLogs:
                 return True
         return False
 
-    def _merge_if_missed(self, path: Path, lines: list[bytes], files: set[Path]) -> bool:
+    def _merge_if_missed(self, path: Path, lines: list[bytes], earlier: list[Path]) -> bool:
         """If a copy has the previous rotated file, insert these lines after that file. Return whether this worked.
 
         After two quick rotations, raftlab has seen no line of the file in the middle.
         """
         log = unrotated(path)
-        older = (it for it in files if unrotated(it) == log and name_order(it) < name_order(path))
-        previous = next(filter(None, map(self._log_lines, sorted(older, key=name_order, reverse=True))), None)
+        older = (it for it in reversed(earlier) if unrotated(it) == log and name_order(it) != name_order(path))
+        previous = next(filter(None, map(self._log_lines, older)), None)
         if not (previous and (copy := self._growing.get(log)) and previous[-1] in _lines(copy.path)):
             return False
         _insert(copy.path, previous[-1], lines)
@@ -223,6 +224,24 @@ class KeptLogs:
         hashes = [list(map(hash, _lines(copy))) for copy in copies]
         ends = {*map(hash, self._ends), *(lines[-1] for lines in hashes if lines)}
         return {line: line in ends for lines in hashes for line in lines}
+
+
+def _oldest_first(files: set[Path]) -> list[Path]:
+    """Sort the files of each log by age. n1.log.2 is older than n1.log.1, unless the files' times show the opposite.
+
+    Only the times of plain files count, because compression can give an old file a new time.
+    """
+    order = sorted(files, key=lambda it: (name_order(it), it))
+    rotated: dict[Path, list[Path]] = {}
+    for path in order:
+        if unrotated(path) != path:
+            rotated.setdefault(unrotated(path), []).append(path)
+    swaps: dict[Path, Path] = {}
+    for log, usual in rotated.items():
+        times_ns = [_written_ns(it) for it in reversed(usual) if _is_plain_text(it)]
+        if len(times_ns) > 1 and all(a < b for a, b in pairwise([*times_ns, _written_ns(log)])):
+            swaps.update(zip(usual, reversed(usual), strict=True))
+    return [swaps.get(it, it) for it in order]
 
 
 def _file_state(path: Path) -> tuple[int, int, int]:

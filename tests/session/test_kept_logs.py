@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import resource
 from contextlib import closing
 from pathlib import Path
@@ -184,3 +185,20 @@ def test_two_logs_with_the_same_last_line_keep_their_own_lines(tmp_path: Path) -
 
     for log in logs:
         assert kept.copies()[log].read_text() == f"the same line\nunread {log.stem}\nnew {log.stem}\n"
+
+
+@pytest.mark.parametrize("numbers", ["321", "123"])
+def test_quick_rotations_lose_no_file_in_either_direction(numbers: str, tmp_path: Path) -> None:
+    log = tmp_path / "n1.log"
+    write(log, "1")
+    os.utime(log, (1, 1))
+    with closing(KeptLogs([log], "etcd")) as kept:
+        kept.catch_up([log])
+
+        for second, number in enumerate(numbers, 2):
+            log.rename(f"{log}.{number}")
+            write(log, str(second))
+            os.utime(log, (second, second))
+        kept.catch_up([log])
+
+        assert kept.copies()[log].read_text() == "1\n2\n3\n4\n"
