@@ -6,7 +6,6 @@ import os
 import shlex
 import sys
 from pathlib import Path
-from typing import Any
 
 import click
 
@@ -110,8 +109,9 @@ class _WithTestCommand(click.Command):
 @format_option
 @with_verdict()
 def command(
-    files: tuple[str, ...], gradescope: Path | None, strict: bool, html: Path | None, form: str, **others: Any
-) -> None:
+    *, files: tuple[str, ...], test_command: list[str], names: tuple[str, ...], times: int | None, jobs: int | None,
+    timeout: int, output: Path | None, gradescope: Path | None, strict: bool, html: Path | None, form: str,
+) -> None:  # fmt: skip
     """Check your own Raft, and show the first broken rule.
 
     First add a recorder to your code: see `raftlab adapter --help`.
@@ -119,11 +119,9 @@ def command(
     Exit code 1 means that a rule is broken or a test has failed. Exit code 2 means that raftlab can't do the check.
     For example, the tests don't start, no test records anything, or raftlab can't read a recording.
     """
-    options = RunOptions(**others)
-    test_command, jobs = options.test_command, options.jobs or cores()
     if bool(files) == bool(test_command) or test_command[:1] == [""]:
         raise click.UsageError(tr("Give a recording's path, or a command after `--`: raftlab check -n 20 -- go test"))
-    if files and (options.times or options.names or options.output):
+    if files and (times or names or output):
         raise click.UsageError(
             tr(
                 "-n, --test and --output need a test command. Write `--` before it: `raftlab check -n 20 -- pytest`. "
@@ -137,9 +135,10 @@ def command(
         pages = [it for it in files if _is_porcupine_page(it)]  # These pages have client histories.
         files = tuple(it for it in files if it not in pages)
         if test_command:
+            options = RunOptions(test_command, names, times or 1, jobs, timeout, output)
             runs, stop_code = run_command(options, is_graded=bool(gradescope))
         elif any(map(os.path.isdir, files)):
-            students = _check_students(files, jobs, only_one=bool(gradescope))
+            students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
             runs = [Run(", ".join(it.files), it) for it in check_all(files)]
@@ -152,7 +151,7 @@ def command(
         if gradescope and not stop_code:
             write_gradescope(gradescope, runs, strict)
         if html and runs:
-            say(write_pages(html, students or {"report": runs}, jobs), err=True)
+            say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
         if form != "json":
             _print(students or by_test(runs), pages, stop_code, offers_page=not html)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import sys
 from collections.abc import Iterator
@@ -44,7 +43,7 @@ class RunOptions(NamedTuple):
 
     test_command: list[str]
     names: tuple[str, ...]
-    times: int | None
+    times: int
     jobs: int | None
     timeout: int
     output: Path | None
@@ -55,7 +54,7 @@ def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int
 
     If the first run of each test records nothing, skip the repetitions. With `is_graded`, never skip them.
     """
-    command, times, jobs, folder = options.test_command, options.times or 1, options.jobs, options.output
+    jobs, folder = options.jobs, options.output
     runs: list[Run] = []
     stop_code = 0
     with _reporting_early_stop(runs), ExitStack() as cleanup, ExitStack() as reservation:
@@ -63,18 +62,19 @@ def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int
         cleanup.callback(shutil.rmtree, scratch, ignore_errors=True)
         if folder:
             reservation.enter_context(_reserved(folder, scratch))
-        tests = find_tests(command, options.names, Path(scratch))
-        total = len(tests) * times
-        if jobs is None and total > 1 and (reason := why_not_together(command)):
+        tests = find_tests(options.test_command, options.names, Path(scratch))
+        total = len(tests) * options.times
+        if jobs is None and total > 1 and (reason := why_not_together(options.test_command)):
             say(
                 reason,
                 tr("So raftlab runs one test at a time. If your tests share no ports and no files, use `-j 4`."),
                 err=True,
             )
             jobs = 1
+        jobs = jobs or cores()
         try:
             _progress(runs, total)
-            with closing(run_tests(tests, times, jobs or cores(), options.timeout, Path(scratch))) as running:
+            with closing(run_tests(tests, options.times, jobs, options.timeout, Path(scratch))) as running:
                 for run in running:
                     runs.append(run)
                     _progress(runs, total)
@@ -133,7 +133,7 @@ def print_failure(run: Run) -> None:
         say(
             tr("From the output in {file}:", file=run.stem + OUTPUT), *(f"  {it}" for it in run.output.splitlines()), ""
         )
-    if run.result == "timeout" and re.search(r"\.go:\d+  \S+  \[Lock\]", run.output):
+    if run.waits_for_lock:
         advice = tr(
             "The goroutines with `[Lock]` wait for a lock. Look for a missing `Unlock`. Also look for code that has "
             "the lock while it waits for a channel, an RPC or a lock."

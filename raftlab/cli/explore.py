@@ -121,7 +121,7 @@ def command(
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question
-    from raftlab.trace.writer import TraceWriter, keep_others
+    from raftlab.trace.writer import TraceWriter, check_replaceable
 
     off = tuple(dict.fromkeys(off))
     usual = default_limits(off) if model == "engine" else reference.LIMITS
@@ -148,7 +148,7 @@ def command(
     if graph:
         Mark.GRAPH.check(Path(graph))
     if trace:
-        keep_others(trace, is_simulation=True)
+        check_replaceable(trace, is_simulation=True)
     failure = work(exploration, question, Resources(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
     written = None

@@ -339,7 +339,7 @@ class Cluster:
     def leaders(self) -> list[Node]:
         """Return the running and paused leaders. The highest term comes first, and unknown terms come last."""
         found = [node for node in self.nodes.values() if node.role is LEADER and node.status in (UP, PAUSED)]
-        if len(found) > 1:
+        if len(found) > 1:  # This test only saves time: usually there is one leader.
             found.sort(key=lambda node: -1 if node.current_term is UNKNOWN else node.current_term, reverse=True)
         return found
 

@@ -5,7 +5,7 @@ The same scenario with the same seed gives exactly the same trace on every compu
 
 from __future__ import annotations
 
-from typing import Final
+from typing import Final, Literal
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -25,6 +25,9 @@ TOPICS: Final = (  # not translated
 )  # fmt: skip
 """The topics of scenarios, in the order in which you would teach them."""
 
+Diagram = Literal["roles", "newer-log"]
+"""The drawings that a lecture can show. `scene.drawing.painting` draws them."""
+
 
 class StoryLine(Struct, frozen=True):
     """An author's instruction for one beat of a scenario or a lecture. A beat is one picture with its caption.
@@ -41,7 +44,7 @@ class StoryLine(Struct, frozen=True):
     `mark` lists commands. The entries with these commands get a red frame. A node's name marks its last entry.
     With `timers`, the picture shows the election timers. Each of a lecture's `frames` is a label and some nodes.
     With `bars` and `at_us`, a bar counts the voters that a leader reaches.
-    `diagram` names a drawing that covers the logs: "roles" or "newer-log".
+    `diagram` names a drawing that covers the logs.
 
     `check` is a query that must be true at this beat. The query checks that the author's words still match the run.
 
@@ -65,7 +68,7 @@ class StoryLine(Struct, frozen=True):
     bars: bool = False
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     on_its_way: bool = False
-    diagram: str = ""
+    diagram: Diagram | None = None
 
 
 class Scenario(Struct, frozen=True):

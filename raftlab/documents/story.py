@@ -16,9 +16,9 @@ beats:
 
 from __future__ import annotations
 
-from typing import Final
+from typing import Final, cast, get_args
 
-from raftlab.core.scenario import StoryLine
+from raftlab.core.scenario import Diagram, StoryLine
 from raftlab.documents.kinds import write_duration, write_list, write_mapping, write_text
 from raftlab.documents.yaml_reader import Reader
 from raftlab.language import tr
@@ -53,7 +53,7 @@ def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
     mark = fields["mark"].texts() if "mark" in fields else ()
     flags = ("timers", "bars", "on_its_way")
     timers, bars, on_its_way = (key in fields and fields[key].boolean() for key in flags)
-    diagram = fields["diagram"].choice(("roles", "newer-log")) if "diagram" in fields else ""
+    diagram = cast(Diagram, fields["diagram"].choice(get_args(Diagram))) if "diagram" in fields else None
     frames = tuple(map(_frame, fields["frames"].items())) if "frames" in fields else ()
     return StoryLine(
         **words, at_us=at_us, message=message, options=options, right=right, mark=mark, timers=timers, bars=bars,

@@ -244,6 +244,7 @@ def is_quorum(step: Step, names: Collection[str]) -> bool:
     if config.outgoing:
         return bool(step.rules.is_joint_quorum(step, names))
     half = len(config.voters) // 2
+    # The first test only saves time: with too few names, we needn't build a set.
     return len(names) > half and len({*names}.intersection(config.voters)) > half
 
 

@@ -14,17 +14,10 @@ from raftlab.core.errors import RaftlabError
 from raftlab.files.writing import STANDARD_OUTPUT
 from raftlab.language import tr
 
-NOTES_ENDING: Final = ".notes.yaml"
-_NOTES: Final = re.compile(re.escape(NOTES_ENDING) + r"(\.(edited|damaged|deleted)-\d+)?$")
 _OTHER_KIND: Final = tr(
     "{path}: this file doesn't look like an earlier output of this command. So raftlab doesn't "
     "replace it. Choose another name"
 )
-
-
-def is_notes(path: Path | str) -> bool:
-    """Return whether this is the name of the debugger's notes, or of a backup of them."""
-    return bool(_NOTES.search(str(path)))
 
 
 def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None]) -> None:

@@ -29,7 +29,7 @@ def whole_file(
 ) -> Iterator[IO[bytes]]:
     """Yield a temporary file to write to. If the `with` block ends without an error, rename the file to `path`.
 
-    A replaced file keeps its permissions, and a new file gets `mode`.
+    A replaced file keeps its permissions. A new file gets `mode`, without the bits of the umask.
     Standard output, pipes and devices get the data directly.
     `check` raises a RaftlabError if the file at `path` must stay. It runs just before the rename, because another
     program can create the file while raftlab works. By default, every file stays. To replace an earlier output, pass

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 import os
-import re
 import signal
 import subprocess
 import sys
 import time
-from collections import Counter
 from contextlib import suppress
-from functools import cache
 from pathlib import Path
 from typing import Final
 
 from raftlab.core.errors import RaftlabError
-from raftlab.language import tr, tr_count
+from raftlab.language import tr
 
 _MOST_OUTPUT_BYTES: Final = 1 << 30
 _STACKS_S: Final = 3
@@ -86,35 +83,3 @@ def last_lines(output: Path, count: int = 12, most_bytes: int = 4000) -> str:
     with output.open("rb") as file:
         file.seek(max(0, output.stat().st_size - most_bytes))
         return "\n".join(file.read().decode(errors="replace").expandtabs(4).rstrip().splitlines()[-count:])
-
-
-def go_stacks(output: Path) -> str:
-    """Return the last lines of a Go test before SIGQUIT, and where its goroutines were in the user's code. Or ""."""
-    printed, found, stacks = last_lines(output, 1 << 20, 1 << 25).partition("SIGQUIT: quit\n")  # not translated
-    if not found:
-        return ""
-    places: Counter[str] = Counter()
-    is_own = cache(
-        lambda file: Path(file).name != "raftlab.go" and os.path.realpath(file).startswith(os.getcwd() + "/")
-    )
-    for state, stack in re.findall(r"(?m)^goroutine .*?\[([^],\n]+).*\n((?:.+\n?)+)", stacks):
-        for function, file, line in re.findall(r"(?m)^(?:\S*/)?[^.\s]+\.(\S+)\(.*\n +(/[^\0\n]+):(\d+)", stack):
-            if is_own(file):
-                reason = "Lock" if re.search(r"Mutex\)\.R?Lock\(", stack) else state  # not translated
-                places[f"{Path(file).name}:{line}  {function}  [{reason}]"] += 1
-                break
-    # The goroutine that has a lock can be alone in its place. So a long list leaves out those that wait for a lock.
-    locks = [it for it, _ in places.most_common() if it.endswith("[Lock]")]  # not translated
-    chosen = locks[:5] + [it for it in places if it not in locks][:10]
-    rows = (f"{it}  " + tr_count("{count} goroutine", "{count} goroutines", places[it]) for it in chosen)
-    return "\n".join([*printed[-4000:].splitlines()[-12:], "...", *rows])
-
-
-def go_panic(output: Path) -> str:
-    """Return the message of a Go panic and its innermost calls, without Go's own calls. Or return ""."""
-    text = last_lines(output, 10_000, 1 << 20)
-    found = re.search(r"(?m)^(panic: .*\n)(?:.*\n){1,5}?goroutine .*\n((?:.+\n?)+)", text)
-    if not found:
-        return ""
-    calls = re.sub(r"(?m)^(testing\.|runtime\.|panic\().*\n.*\n?", "", found[2])
-    return "\n".join(it[:300] for it in (found[1] + calls).splitlines()[:11])

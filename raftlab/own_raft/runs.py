@@ -15,7 +15,8 @@ from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.own_raft.answer import Answer, Finding, check
-from raftlab.own_raft.processes import Process, go_panic, go_stacks, last_lines
+from raftlab.own_raft.go_output import go_panic, go_timeout
+from raftlab.own_raft.processes import Process, last_lines
 from raftlab.own_raft.suites import Tests, was_skipped
 from raftlab.signals import without_signals
 
@@ -33,6 +34,7 @@ class Run(Struct):
     result: str = ""  # "passed", "failed", "timeout", "skipped", or "" if raftlab didn't run the test
     output: str = ""  # the last lines that the test has printed, the start of its panic, or its goroutines
     stem: str = ""  # the path of the run's files, without their endings
+    waits_for_lock: bool = False  # whether a goroutine in the user's code waited for a lock at the timeout
 
     @property
     def first(self) -> Finding | None:
@@ -135,7 +137,8 @@ def _finish(run: Run, result: str) -> Run:
     if result == "failed":
         run.output = go_panic(Path(run.stem + OUTPUT)) or run.output
     if result == "timeout":
-        run.output = go_stacks(Path(run.stem + OUTPUT)) or run.output
+        run.output, goroutines = go_timeout(Path(run.stem + OUTPUT))
+        run.waits_for_lock = any(it.waits_for_lock for it in goroutines)
     if result == "passed" and was_skipped(run.test, last_lines(Path(run.stem + OUTPUT), 1000)):
         run.result = "skipped"
     if (recording := Path(run.stem + RECORDING)).is_file() and recording.stat().st_size:

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.core.model import Config
+    from raftlab.core.scenario import Diagram
 
 COLUMNS: Final = 5
 """A picture normally shows at most this many entries of each log."""
@@ -318,7 +319,7 @@ class Picture(Struct, frozen=True):
     config: Config | None = None  # During joint consensus, this has the old and the new voters.
     is_from_log_files: bool = False  # If true, a node can be down although no log line has reported this yet.
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
-    diagram: str = ""  # This is "roles", "newer-log", or "" for no diagram.
+    diagram: Diagram | None = None
     only_ends: bool = False
     has_rows_only: bool = False  # If true, no bar or client will appear, so the logs can use their room.
     refused: tuple[str, ...] = ()

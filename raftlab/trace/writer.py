@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import gzip
 import os
-import re
 import zlib
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, cast
 
+import msgspec
+
 from raftlab.core.errors import RaftlabError
-from raftlab.files import NOTES_ENDING, STANDARD_OUTPUT, is_notes, whole_file
+from raftlab.files import JSON_ERRORS, STANDARD_OUTPUT, is_notes, whole_file
+from raftlab.files.note_paths import path_beside, path_in_user_folder
 from raftlab.language import tr
 from raftlab.trace.codec import BLOCK, TraceHeader, encode_block, encode_header
 
@@ -24,16 +26,17 @@ if TYPE_CHECKING:
 
 
 _BEGINNING = b'{"raftlab_trace"'
+_MOST_HEADER_BYTES = 1 << 24
 
 
 def _start(path: str, size: int) -> bytes:
-    """Return the first bytes of a file, which can be compressed. Return no bytes if raftlab can't read the file."""
+    """Return at most `size` bytes of a file's first line, or no bytes after an error. The file can be compressed."""
     try:
         with open(path, "rb") as file:
-            start = file.read(size)
+            start = file.readline(size)
         if start.startswith(b"\x1f\x8b"):
             with gzip.open(path) as packed:
-                start = packed.read(size)
+                start = packed.readline(size)
     except (OSError, EOFError, zlib.error):
         return b""
     return start
@@ -44,7 +47,7 @@ def is_ours(path: str) -> bool:
     return _start(path, len(_BEGINNING)) == _BEGINNING
 
 
-def keep_others(path: Path | str, *, is_simulation: bool) -> None:
+def check_replaceable(path: Path | str, *, is_simulation: bool) -> None:
     """Raise RaftlabError if this file has content and isn't a trace. A typo must not overwrite a user's log file.
 
     A simulation also doesn't replace the trace of a real cluster, because nobody can make that trace again.
@@ -55,12 +58,14 @@ def keep_others(path: Path | str, *, is_simulation: bool) -> None:
         raise RaftlabError(tr("{path}: the debugger keeps its notes under this name. Choose another name", path=path))
     if str(path) in STANDARD_OUTPUT or not file.is_file() or not file.stat().st_size:
         return
-    if not is_ours(str(file)):
+    try:  # `decode_header` would refuse the traces of other versions.
+        header = msgspec.json.decode(_start(str(file), _MOST_HEADER_BYTES), type=TraceHeader)
+    except JSON_ERRORS:
         raise RaftlabError(
             tr("{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name", path=path)
-        )
-    if not re.match(_BEGINNING + rb':\d+,"source":', _start(str(file), 40)):
-        for notes in (f"{it}{NOTES_ENDING}" for it in (path, file.resolve())):
+        ) from None
+    if header.is_simulation:
+        for notes in (path_beside(Path(path)), path_beside(file.resolve()), path_in_user_folder(file)):
             if os.path.isfile(notes):
                 text = tr(
                     "{path}: this trace has a file for notes ({notes}), so raftlab doesn't replace it. "
@@ -76,7 +81,7 @@ class TraceWriter:
     """Writes a trace file inside a `with` block. It packs the file with gzip if the name ends in .gz.
 
     If the file exists already, the new trace replaces it when the `with` block ends. After an error, the old file is
-    still there. `is_checked` means that the caller has called `keep_others` before its own long work.
+    still there. `is_checked` means that the caller has called `check_replaceable` before its own long work.
 
     Raises:
         RaftlabError: The file has content, and isn't a trace.
@@ -86,7 +91,7 @@ class TraceWriter:
     def __init__(self, path: Path | str, header: TraceHeader, *, is_checked: bool = False) -> None:
         self._header = header
         self._can_go_back = str(path) not in STANDARD_OUTPUT
-        check = partial(keep_others, is_simulation=header.is_simulation)
+        check = partial(check_replaceable, is_simulation=header.is_simulation)
         if not is_checked:
             check(path)
         self._whole = whole_file(path, check)

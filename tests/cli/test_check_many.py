@@ -656,3 +656,23 @@ def test_a_go_test_with_a_deadlock_shows_where_it_waits() -> None:
 
     for part in ("didn't end in time", "hello", "a_test.go:4 TestA [Lock] 1 goroutine", "missing `Unlock`"):
         assert part in text
+
+
+@pytest.mark.parametrize(
+    ("folder", "shown"),
+    [("6.5840/raft", "a.go:4  Start  [Lock]  1 goroutine"), ("/elsewhere", "/elsewhere/a.go:4")],
+    ids=["-trimpath", "no own code"],
+)
+def test_goroutines_are_shown_although_their_paths_lack_this_folder(folder, shown, monkeypatch) -> None:
+    Path("go.mod").write_text("module 6.5840\n")
+    Path("raft").mkdir()
+    monkeypatch.chdir("raft")
+    Path("stacks").write_text(
+        "SIGQUIT: quit\n\ngoroutine 6 [semacquire]:\nsync.(*Mutex).Lock(...)\n\tsync/mutex.go:90\n"
+        f"6.5840/raft.Start(0x0?)\n\t{folder}/a.go:4 +0x72\n\n" + "rax 0x0\n" * 21
+    )
+
+    text = raftlab("check --timeout 1 -- tail -n 99 -f stacks").stdout
+
+    assert shown in text
+    assert ("`Unlock`" in text) == ("[Lock]" in shown)

@@ -19,7 +19,7 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session import open_traces
-from raftlab.session.clock import parse_place
+from raftlab.session.places import parse_place
 from raftlab.view.describe import describe
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, UNREST, recording
 from tests.own_raft.recordings import by_timer, from_engine, write
@@ -900,3 +900,5 @@ def test_the_debugger_goes_to_the_last_event_up_to_a_line(path, text, line):
     assert timeline.origin(position).line == line < timeline.origin(position + 1).line
     with pytest.raises(RaftlabError, match="Type a file and a line"):
         parse_place("other.jsonl:4", timeline)
+    with pytest.raises(RaftlabError, match="`line 7`"):
+        parse_place("row 4", timeline)

@@ -9,12 +9,14 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from raftlab.core.errors import TraceError
+from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import is_notes
+from raftlab.files.note_paths import path_beside, path_in_user_folder
 from raftlab.session.notes import Note, Notes, open_notes
-from raftlab.session.notes.file import path_beside, path_in_user_folder
 from raftlab.session.notes.placing import what_of
 from raftlab.trace import Timeline
+from raftlab.trace.codec import VERSION, TraceHeader
+from raftlab.trace.writer import TraceWriter
 from tests import stories
 from tests.tui.screens import recorded
 
@@ -573,3 +575,16 @@ def test_damaged_notes_of_a_later_file_are_reported(tmp_path: Path) -> None:
     path_beside(tmp_path / "n2.log").write_text("[")
 
     assert open_notes([str(tmp_path / "n1.log"), str(tmp_path / "n2.log")]).problem
+
+
+@pytest.mark.parametrize(
+    ("rest", "reason"), [("", "a file for notes"), (',"unit":"clock","source":"etcd-log"', "isn't from a simulation")]
+)
+def test_a_trace_with_notes_in_the_user_folder_is_not_replaced(rest: str, reason: str, tmp_path: Path) -> None:
+    trace = tmp_path / "a.trace"
+    trace.write_text('{"raftlab_trace":1' + rest + "}\n")
+    path_in_user_folder(trace).parent.mkdir(parents=True)
+    path_in_user_folder(trace).touch()
+
+    with pytest.raises(RaftlabError, match=reason), TraceWriter(trace, TraceHeader(VERSION)):
+        pass

@@ -7,9 +7,10 @@ import pytest
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import BecameCandidate, CommitAdvanced
 from raftlab.scene.cells import BOLD
-from raftlab.session.clock import parse_place, round_times, row_time, scale_time, short_time
+from raftlab.session.clock import round_times, row_time, scale_time, short_time
 from raftlab.session.debug.event_index import LEVELS, EventIndex
 from raftlab.session.debug.text_search import TextSearch
+from raftlab.session.places import parse_place
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.query import Query

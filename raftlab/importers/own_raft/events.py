@@ -122,8 +122,9 @@ class _Trace:
             term = state.log.snapshot_term if violation.invariant == "Snapshot Term" else 0
             lacks_vote = state.previous.role is CANDIDATE and state.vote not in (None, state.node)
             self.emit(
-                e.InvariantBroken, last, violation.invariant, text, tuple(proofs), violation.index, term, lacks_vote
-            )
+                e.InvariantBroken, last, invariant=violation.invariant, text=text, proofs=tuple(proofs),
+                index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote,
+            )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 
     def _add_commit(self, state: State, index: int) -> None:
@@ -157,26 +158,28 @@ class _Trace:
             self.emit(e.BecameLeader, cause, term)
 
     def _add_log(self, state: State, commit: int) -> int:
-        """Add the events for a changed log. Return the commit index that the node has after them."""
-        old, log, added = state.previous.log, state.log, state.added
-        last_kept, needs_snapshot = 0, state.has_new_snapshot
+        """Add the events for a changed log. Return the commit index that the node has after them.
+
+        A snapshot usually comes after the deleted entries. But a wrong Raft can go back to an older snapshot:
+
+            before: snapshot up to 2,      3:c, 4:d
+            after:  snapshot up to 1, 2:b, 3:X, 4:d
+
+        Here the snapshot comes first, because it makes room for entry 2.
+        """
+        old, log, last_kept = state.previous.log, state.log, _last_kept(state)
+        is_snapshot_first = last_kept > 0 and log.snapshot_index < old.snapshot_index
+        added = tuple(it for it in state.added if it.index > last_kept) if last_kept else state.added
+        if is_snapshot_first:
+            commit = self._add_snapshot(state, commit, keeps_entries=True)
         if state.deleted is not None and not state.restarted:
-            # A wrong Raft can replace an entry, and keep later entries. The line lists these again.
-            replaces = added and added[0].index <= state.deleted.index
-            same = (it.index for it in added if replaces and it == old.entry(it.index))
-            last_kept = max(same, default=0)
-            if last_kept and log.snapshot_index < old.snapshot_index:  # The older snapshot makes room for old entries.
-                commit, needs_snapshot = self._add_snapshot(state, commit, keeps_entries=True), False
-            for is_kept, group in groupby(added, lambda it: it == old.entry(it.index)):
-                if not is_kept and (new := tuple(group))[-1].index < last_kept:
-                    self.emit(e.EntriesAppended, self._entries.get((new[-1].index, new[-1].term)), new, in_place=True)
+            self._replace_in_place(state, last_kept)
             if last_kept < old.last_index:
                 self.emit(e.LogTruncated, None, max(state.deleted.index, last_kept + 1), old.last_index)
-            added = tuple(it for it in added if it.index > last_kept)
         elif state.deleted is not None or log.snapshot_index < old.snapshot_index:
             last = added[0].index - 1 if added else log.last_index
             self.emit(e.NodeObserved, None, last_index=last, last_term=log.term_at(last) or (UNKNOWN if last else 0))
-        if needs_snapshot:
+        if state.has_new_snapshot and not is_snapshot_first:
             commit = self._add_snapshot(state, commit, keeps_entries=last_kept > 0)
         if added:
             last_added, position = added[-1], len(self.events)
@@ -189,6 +192,12 @@ class _Trace:
         if log.last_term is UNKNOWN and log.last_index > log.snapshot_index:
             self.emit(e.NodeObserved, None, last_index=log.last_index)
         return commit
+
+    def _replace_in_place(self, state: State, last_kept: int) -> None:
+        """Add the events for the changed entries before the index `last_kept`."""
+        for is_kept, group in groupby(state.added, lambda it: it == state.previous.log.entry(it.index)):
+            if not is_kept and (new := tuple(group))[-1].index < last_kept:
+                self.emit(e.EntriesAppended, self._entries.get((new[-1].index, new[-1].term)), new, in_place=True)
 
     def _add_snapshot(self, state: State, commit: int, *, keeps_entries: bool) -> int:
         """Add the events for a new snapshot. Return the commit index that the node has after them."""
@@ -204,3 +213,13 @@ class _Trace:
             self._add_commit(state, commit)
         self.emit(e.SnapshotTaken, None, index, term)
         return commit
+
+
+def _last_kept(state: State) -> int:
+    """Return the index of the last old entry that a line lists again when it replaces an entry. Or return 0.
+
+    A wrong Raft can replace an entry, and keep later entries.
+    """
+    if state.deleted is None or state.restarted or not state.added or state.added[0].index > state.deleted.index:
+        return 0
+    return max((it.index for it in state.added if it == state.previous.log.entry(it.index)), default=0)

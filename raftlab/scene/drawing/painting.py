@@ -53,6 +53,8 @@ class Painting(Layout):
     def shapes(self) -> list[Shape]:
         """Return the shapes of the picture, from the background to the foreground."""
         picture = self.picture
+        if picture.diagram == "newer-log":  # Beside the nodes, the examples would look like their logs.
+            return draw_newer_logs(self.theme, self.places.width / 2, self.places.top + 75)
         found = _frames(self) + draw_columns(self) + _partition_lines(self) + _links(self)
         found += draw_rival_requests(self) + draw_arrows(self)
         for row in picture.rows:
@@ -60,8 +62,6 @@ class Painting(Layout):
         if picture.check is not None and picture.check.index in self.columns:
             found += draw_check(self, picture.check)
         found += _clients(self) + draw_bars(self) + draw_last_terms(self)
-        if picture.diagram == "newer-log":  # Beside the nodes, the examples would look like their logs.
-            return draw_newer_logs(self.theme, self.places.width / 2, self.places.top + 75)
         if picture.diagram == "roles":
             found += draw_roles(self.theme, self.places.log_x + 305, self.places.top + 75)
         if picture.without_terms:  # A node's term is a text on a dot.

@@ -23,6 +23,7 @@ from raftlab.scene.marks import Marks
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from raftlab.core.scenario import Diagram
     from raftlab.scene.acts.director import Flight
     from raftlab.scene.kinds import Kind
     from raftlab.scene.picture import Bar, Check
@@ -78,7 +79,7 @@ class Look(Struct):
     compares_logs: bool = False  # The caption compares logs, so no node is dimmed.
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()  # the label and the nodes of each frame in a lecture
     has_timers: bool = False  # The picture shows the election timers.
-    diagram: str = ""  # This is "roles", "newer-log", or "" for no diagram.
+    diagram: Diagram | None = None
     shows_reach: bool = False  # A bar shows how many nodes the leader reaches.
     shows_only_nodes: bool = False  # The picture has no bar, no highlight and no client.
     is_side_by_side: bool = False  # The picture appears beside another cluster's picture.

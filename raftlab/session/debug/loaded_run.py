@@ -17,11 +17,12 @@ from raftlab.language import tr
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import UNTOLD
 from raftlab.scene.reach import members
-from raftlab.session.clock import position_at, short_time
+from raftlab.session.clock import short_time
 from raftlab.session.debug.diagnosed_picture import with_remarks
 from raftlab.session.debug.log_state import with_nodes, with_voters, with_whole_line
 from raftlab.session.debug.source_lines import LONGEST_LINE, line_of
 from raftlab.session.debug.view import corrected_event, with_corrections
+from raftlab.session.places import position_at
 from raftlab.session.time_of_day import typed_time_us
 
 if TYPE_CHECKING:

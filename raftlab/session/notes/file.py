@@ -7,7 +7,6 @@ file, and never overwrites it. If somebody else deletes a note from a writable f
 from __future__ import annotations
 
 import errno
-import hashlib
 import os
 from contextlib import suppress
 from pathlib import Path
@@ -16,7 +15,7 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
-from raftlab.files import NOTES_ENDING, change_file, free_name, read_text_file, set_aside, whole_file
+from raftlab.files import change_file, free_name, read_text_file, set_aside, whole_file
 from raftlab.language import tr
 from raftlab.session.notes.note import SEPARATOR, Note, NoteSet, merged, plain_text, texts_of
 
@@ -90,24 +89,6 @@ class NotesFile:
             os.chmod(file.name, self.path.stat().st_mode & 0o777)
             file.write(content)
         return backup.name
-
-
-def path_beside(trace: Path) -> Path:
-    """Return the path of the notes beside a trace."""
-    whole = trace if trace.name not in ("", "..") else Path(os.path.realpath(trace))
-    return whole.with_name(whole.name + NOTES_ENDING)
-
-
-def path_in_user_folder(trace: Path) -> Path:
-    """Return the path for notes in the user's data directory. The name has a hash of the trace's path."""
-    from platformdirs import user_data_dir
-
-    chosen = os.environ.get("RAFTLAB_STATE_DIR")
-    directory = Path(chosen) if chosen else Path(user_data_dir("raftlab", appauthor=False))
-    whole = Path(os.path.realpath(trace))
-    digest = hashlib.sha256(os.fsencode(whole)).hexdigest()[:10]
-    name = os.fsencode(whole.name)[:230].decode(errors="ignore")  # A file's name can have at most 255 bytes.
-    return directory / "notes" / f"{name}-{digest}{NOTES_ENDING}"
 
 
 def is_read_only(file: Path) -> bool:

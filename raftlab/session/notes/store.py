@@ -16,8 +16,9 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
+from raftlab.files.note_paths import path_beside, path_in_user_folder
 from raftlab.language import tr
-from raftlab.session.notes.file import NotesFile, as_yaml, is_read_only, path_beside, path_in_user_folder, read_notes
+from raftlab.session.notes.file import NotesFile, as_yaml, is_read_only, read_notes
 from raftlab.session.notes.note import Key, Note, NoteSet, joined, merged, plain_text
 from raftlab.session.notes.placing import fits, place_of
 

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-from raftlab.session.clock import parse_place
 from raftlab.session.debug.breakpoints import checked_query
 from raftlab.session.debug.text_search import TextSearch
+from raftlab.session.places import parse_place
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
 

@@ -75,7 +75,7 @@ class TimeScale(Cells):
             return None
         canvas, overview = self.blank(), view.event_index.overview
         palette = self.palette
-        self._legend_width = LEGEND_WIDTH if "!" in self._faults(view).values() else 0
+        self._legend_width = LEGEND_WIDTH if any(mark.kind == "broken" for mark in overview.marks) else 0
         canvas.text(1, 1, "─" * (self._scale_width - 2), palette.faint)
         for span in overview.spans:
             if span.term is not None:

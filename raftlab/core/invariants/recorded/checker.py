@@ -65,11 +65,19 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
         if state.commit != old.commit:
             commits.check_commit_index(state)
             disks.check_commit(state)
-    if found.proven() and Assumption.VOTES in assumptions and (learners := _possible_learners(states)):
+    if found.proven() and Assumption.VOTES in assumptions:
+        _check_without_learners(states, assumptions, found)
+    return Verdict(found.proven(), found.assumptions, disks.forgiven, elections.late_votes)
+
+
+def _check_without_learners(states: Sequence[State], assumptions: set[Assumption], found: Findings) -> None:
+    """Check again without the nodes that can be learners. Drop the violations that come only from counting them."""
+    if learners := _possible_learners(states):
         of_voters = check_states([it for it in states if it.node not in learners], assumptions)
+        # A check that loses an assumption skips some rules. So its silence counts only if it has kept
+        # all assumptions of the first check, and could decide each majority.
         if of_voters.assumptions >= {*found.assumptions, Assumption.MAJORITIES}:
             found.allow_learners(learners, of_voters.violations)
-    return Verdict(found.proven(), found.assumptions, disks.forgiven, elections.late_votes)
 
 
 def _possible_learners(states: Sequence[State]) -> set[str]:

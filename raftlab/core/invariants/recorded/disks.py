@@ -37,7 +37,7 @@ class Disks:
         """Report a node that has changed its term, vote or log without saving the change."""
         old, node = state.previous, state.node
         if old.unsaved and self._unsaved_terms.get(node) is not old:
-            return  # The mark can belong to an earlier change.
+            return  # `unsaved` can still be true from an earlier change.
         if state.has_only_new_term or (old.unsaved and _saved(state) == _saved(old)):
             self._unsaved_terms[node] = state  # It is safe to save a new term just before the next message.
             return

@@ -1,0 +1,98 @@
+"""Find the useful parts in the output of a Go test: a panic, or the goroutines after a timeout."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections import Counter
+from contextlib import suppress
+from functools import cache
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from raftlab.language import tr_count
+from raftlab.own_raft.processes import last_lines
+
+_STACK: Final = re.compile(r"(?m)^goroutine .*?\[([^],\n]+).*\n((?:.+\n?)+)")
+"""Matches "goroutine 6 [chan send]:" and the calls below it."""
+_CALL: Final = re.compile(r"(?m)^(?:\S*/)?[^.\s]+\.(\S+)\(.*\n +([^\0\n]+):(\d+)")
+"""Matches "6.5840/raft.(*Raft).Start(0x0)" and its next line, "    /src/raft/raft.go:12"."""
+
+
+class Goroutine(NamedTuple):
+    """A goroutine's innermost call in the user's code. `state` says what it waits for, such as "chan send"."""
+
+    file: str
+    line: int
+    function: str
+    state: str
+    waits_for_lock: bool
+
+
+def go_timeout(output: Path) -> tuple[str, list[Goroutine]]:
+    """Return what to show of a test's output after its timeout, and the goroutines in the user's code."""
+    printed, found, stacks = last_lines(output, 1 << 20, 1 << 25).partition("SIGQUIT: quit\n")  # not translated
+    if not found:
+        return last_lines(output), []
+    goroutines = _goroutines(stacks)
+    rows = _rows(goroutines) or _raw_rows(stacks)
+    return "\n".join([*printed[-4000:].splitlines()[-12:], "...", *rows]), goroutines
+
+
+def _goroutines(stacks: str) -> list[Goroutine]:
+    folder, trimmed, found = os.getcwd() + "/", _trimmed_folder(), []
+
+    @cache
+    def is_own(file: str) -> bool:
+        is_here = os.path.realpath(file).startswith(folder) if os.path.isabs(file) else file.startswith(trimmed)
+        return is_here and Path(file).name != "raftlab.go"
+
+    for state, stack in _STACK.findall(stacks):
+        for function, file, line in _CALL.findall(stack):
+            if is_own(file):
+                waits = bool(re.search(r"Mutex\)\.R?Lock\(", stack))
+                reason = "Lock" if waits else state  # not translated
+                found.append(Goroutine(Path(file).name, int(line), function, reason, waits))
+                break
+    return found
+
+
+def _trimmed_folder() -> str:
+    """Return what `go test -trimpath` calls the current folder, such as "6.5840/raft/" in the module "6.5840"."""
+    here = Path.cwd()
+    for root in (here, *here.parents):
+        with suppress(OSError):
+            if module := re.search(r'(?m)^module\s+"?([^\s"]+)', (root / "go.mod").read_text("utf-8", "replace")):
+                return f"{module[1] / here.relative_to(root)}/"
+    return "./"
+
+
+def _rows(goroutines: list[Goroutine]) -> list[str]:
+    counts = Counter(goroutines)
+    # The goroutine that has a lock can be alone in its place. So a long list leaves out those that wait for a lock.
+    waiting = [it for it, _ in counts.most_common() if it.waits_for_lock]
+    return [
+        f"{it.file}:{it.line}  {it.function}  [{it.state}]  "
+        + tr_count("{count} goroutine", "{count} goroutines", counts[it])
+        for it in waiting[:5] + [it for it in counts if not it.waits_for_lock][:10]
+    ]
+
+
+def _raw_rows(stacks: str) -> list[str]:
+    """Return the last lines of the stacks, without the registers that follow them."""
+    lines = _without_go_calls("".join(it[0] for it in _STACK.finditer(stacks))).splitlines()
+    return [it[:300] for it in lines[-24:]]
+
+
+def _without_go_calls(stack: str) -> str:
+    return re.sub(r"(?m)^(testing\.|runtime\.|panic\().*\n.*\n?", "", stack)
+
+
+def go_panic(output: Path) -> str:
+    """Return the message of a Go panic and its innermost calls, without Go's own calls. Or return ""."""
+    text = last_lines(output, 10_000, 1 << 20)
+    found = re.search(r"(?m)^(panic: .*\n)(?:.*\n){1,5}?goroutine .*\n((?:.+\n?)+)", text)
+    if not found:
+        return ""
+    calls = _without_go_calls(found[2])
+    return "\n".join(it[:300] for it in (found[1] + calls).splitlines()[:11])

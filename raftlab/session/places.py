@@ -1,0 +1,65 @@
+"""Parse a place in a trace that a user types: an event's number, a time, or a line of a recording."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.errors import RaftlabError
+from raftlab.language import sentences, tr
+from raftlab.session.time_of_day import typed_time_us
+
+if TYPE_CHECKING:
+    from raftlab.trace import Timeline
+
+_LINE: Final = re.compile(r"(?i)(?:line|第) *(\d{1,12}) *行?")
+"""Matches "line 7", in English or in Chinese."""
+_FILE_AND_LINE: Final = re.compile(r"(?i)(.*[^\d:]|.*\.[a-z].*): *(\d{1,12}) *行?")
+"""Matches "run.jsonl:7" and "run.jsonl.1:7", but not a time such as "19:50"."""
+
+
+def parse_place(text: str, timeline: Timeline) -> int:
+    """Parse an event's number, a time or a line of a recording. Return the position of the last event up to there.
+
+    Raises:
+        RaftlabError: the text names no place, the time is ambiguous, or the trace has no times.
+    """
+    with suppress(ValueError):
+        return max(-1, min(int(text), len(timeline) - 1))
+    line_advice = ""
+    if timeline.header.is_own_raft:
+        if found := _LINE.fullmatch(text.strip()):
+            return _position_of_line("", int(found[1]), timeline)
+        if found := _FILE_AND_LINE.fullmatch(text.strip()):
+            return _position_of_line(found[1], int(found[2]), timeline)
+        line_advice = tr("Or type a line, such as `line 7`.")
+    unit = timeline.header.unit
+    if unit == "step":
+        raise RaftlabError(sentences(tr("These logs have no times. Type the number of an event."), line_advice))
+    if (position := position_at(text, timeline)) is not None:
+        return position
+    advice = tr("Type the number of an event, or a time such as 2.5s or 250ms.")
+    if unit == "clock":
+        advice = tr("Type the number of an event, or a time such as 19:50:36.070 or 2.5s (after the start).")
+    raise RaftlabError(sentences(tr("{text!r} is neither an event nor a time.", text=text), advice, line_advice))
+
+
+def _position_of_line(file: str, line: int, timeline: Timeline) -> int:
+    """Return the position of the last event up to a line. `file` can be "" if the recording has only one file."""
+    origins = {at: it for at in range(len(timeline)) if (it := timeline.origin(at))}
+    files = {it.file for it in origins.values()}
+    named = [it for it in files if not file or f"/{it}".endswith(f"/{file}")]
+    if len(named) != 1:
+        raise RaftlabError(
+            tr("Type a file and a line, such as `{file}:{line}`.", file=min(files, default=""), line=line)
+        )
+    return max((at for at, it in origins.items() if it.file == named[0] and it.line <= line), default=-1)
+
+
+def position_at(text: str, timeline: Timeline) -> int | None:
+    """Return the position of the last event up to a typed time, or None if `text` is not a valid time here."""
+    if timeline.header.unit != "step":
+        with suppress(ValueError):
+            return timeline.index_at(typed_time_us(text, timeline))
+    return None
