@@ -83,7 +83,10 @@ class _WithLimits(click.Command):
     "--model",
     type=click.Choice(["engine", "tla", "tla-symmetry"]),
     default="engine",
-    help=tr("Choose what to check: raftlab's own rules (the default), or the TLA+ specification of Raft."),
+    help=tr(
+        "`engine` checks raftlab's Raft code (the default). `tla` checks the TLA+ specification of Raft. "
+        "`tla-symmetry` is like `tla`, but merges states that differ only in the names of the nodes."
+    ),
 )
 @click.option(
     "--graph",
@@ -245,7 +248,7 @@ def _print_text(result: Result, trace: str | None) -> None:
     if result.progress.runs is not None:
         say(tr("In total, raftlab has simulated {runs:,} runs for this search.", runs=result.progress.runs))
     elif not result.found:
-        counts = tr("So two searches with the same limits can count different numbers of states.")
+        counts = tr("Some searches also remember earlier events, so the same limits can give different counts.")
         say(sentences(ABOUT_STATES, counts), result.progress.words())
     if trace and not is_stream(trace):
         name = f"./{trace}" if trace.startswith(("-", "=")) else trace  # "-" begins an option, and zsh expands "=".

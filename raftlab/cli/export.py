@@ -102,6 +102,8 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     """Write a trace, or the run of a scenario, to a file that you can share. The ending of FILE chooses the format."""
     path = Path(output)
     ending = path.suffix.lower()
+    if ending in (".png", ".gif", ".mp4"):
+        raise RaftlabError(tr("{file}: to write this kind of file, use `raftlab show` with `--export`", file=output))
     if ending not in FORMATS:
         text = tr("{file}: raftlab can't write this kind of file. Use one of these endings: {endings}")
         raise RaftlabError(text.format(file=output, endings=", ".join(FORMATS)))

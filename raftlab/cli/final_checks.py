@@ -13,6 +13,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.language import shown, tr
 from raftlab.sim.campaign import LINEARIZABILITY
 from raftlab.sim.liveness import LIVENESS, LateWrites, breaks_only_liveness
+from raftlab.view.clauses import followed_by
 from raftlab.view.command_words import parameter_value
 from raftlab.view.history_words import histories_line
 
@@ -81,6 +82,8 @@ class FinalChecks:
     def lines(self) -> list[str]:
         """Return lines of text about the client histories. If the liveness check has passed, add a line about it."""
         lines = [histories_line(self._verdicts, self._history.left_out(), len(self._history.serializable))]
+        if {it.outcome for it in self._verdicts} == {CheckOutcome.LINEARIZABLE}:
+            lines[0] = followed_by(lines[0], tr("No checked answer was wrong"))
         if self._writes is not None and self._writes.lives:
             lines.append(f"{shown(LIVENESS)}: {self._writes.words()}")
         return [*lines, *self.doubts()]

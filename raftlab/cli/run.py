@@ -91,6 +91,9 @@ def command(
         end_us = parse_duration(until) if until is not None else (scenario.end_us or _DEFAULT_END_US)
     except ValueError as error:
         raise click.UsageError(str(error)) from None
+    if until and until.isdigit() and 0 < end_us < 1000:
+        hint = tr("A time without a unit is in microseconds. For seconds, write `--until {count}s`.", count=end_us)
+        say(hint, err=True)
     scenario = replace(scenario, end_us=end_us)
     header = header_of(scenario)
     summary, checks, clocks = Summary(), FinalChecks(scenario), LeaseClocks(scenario)

@@ -140,10 +140,9 @@ class Scenario(Struct, frozen=True):
         if missing:
             raise ScenarioError(
                 tr(
-                    "scenario {name!r} needs {missing}, but a cluster of size {count} has only {nodes}",
+                    "scenario {name!r} needs {missing}, but this setting gives it only {nodes}. Remove the setting",
                     name=self.name,
                     missing=", ".join(missing),
-                    count=count,
                     nodes=", ".join(nodes),
                 )
             )

@@ -94,7 +94,7 @@ def _after_lost_majority(known: Evidence, findings: Sequence[Finding], gap: Peri
     if not loss or gap.to_us >= known.history.end_us:
         return ""
     return tr(
-        "The cluster seems to have had no majority or no leader for about {length}, from {time} to {end}.",
+        "For about {length}, from {time} to {end}, probably no leader had a majority.",
         length=known.span(gap.to_us - loss.from_us),
         time=known.time(loss.from_us),
         end=known.time(gap.to_us),

@@ -64,7 +64,7 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
     until = kinds()[case.kind].until if "works-again" in system.advice else ""
     if until == "works-again" and (repair := _repair(case)):
         return repair
-    if case.has("other_refusal"):
+    if case.has("other_refusal") or case.has("own_id"):
         return CaseOutcome(State.NOTHING_TO_SAY)
     if not until and "undone" in system.advice and undoing(case) and (case.is_back or _repair(case)):
         return CaseOutcome(State.UNDONE)

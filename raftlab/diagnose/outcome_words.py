@@ -16,6 +16,8 @@ def how_it_ended(known: Evidence, case: Case) -> str:
     """Return sentences that say if the trouble of one case has ended."""
     if case.is_back:
         return ""  # A step or the effect already says it.
+    if start := case.marks.get("own_id"):
+        return tr("At {time}, {node} restarts with its own ID.", time=known.time(start.at_us), node=case.node)
     if other := case.marks.get("other_error"):
         text = tr("At {time}, a later start of {node} fails with another error.")
         return fill(text, {"time": known.time(other.at_us), "node": other.node})

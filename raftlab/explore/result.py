@@ -12,10 +12,7 @@ if TYPE_CHECKING:
     from raftlab.explore.search import Search
     from raftlab.trace import Timeline
 
-ABOUT_STATES: Final = tr(
-    "The search counts states. A state is the cluster at one moment, with the facts about its past that this search "
-    "needs."
-)
+ABOUT_STATES: Final = tr("The search counts states. A state is the cluster at one moment.")
 
 
 class Progress(Struct, frozen=True):

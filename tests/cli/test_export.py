@@ -89,6 +89,7 @@ def test_json_names_what_broke_in_the_range(tmp_path: Path) -> None:
             ["-o", "story"],
             "story: raftlab can't write this kind of file. Use one of these endings: .mmd",
         ),
+        (["-o", "a.png"], "use `raftlab show` with `--export`"),
         (["-o", "story.json", "--from", "99999"], "there is no event in this range"),
         (
             ["-o", "story.json", "--from", "20", "--to", "10"],

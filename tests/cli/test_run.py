@@ -98,3 +98,10 @@ script:
 
 def test_a_clock_inside_the_drift_is_not_blamed() -> None:
     assert "clock-drift" not in run("lease-and-drift", "--off", "lease-without-drift", code=1)
+
+
+@pytest.mark.parametrize(("until", "warns"), [("5", True), ("5ms", False), ("5000", False), ("0", False)])
+def test_a_tiny_time_without_a_unit_gets_a_hint(until: str, warns: bool) -> None:
+    result = CliRunner().invoke(main, ["run", "split-vote", "--until", until])
+
+    assert (result.exit_code, "For seconds, write" in result.stderr) == (0, warns)

@@ -576,7 +576,7 @@ def test_a_node_moves_to_a_wrong_address_only_if_nothing_else_gives_a_majority()
 
 
 def test_a_node_restarts_at_its_new_address_after_the_cluster_has_stored_it() -> None:
-    assert "this command. Then restart the node with this address" in as_text(diagnosed(OUTAGES / "newips-35"), 500)
+    assert "new address. Then restart the node with this address" in as_text(diagnosed(OUTAGES / "newips-35"), 500)
 
 
 CRC = "fails walpb: crc mismatch"

@@ -167,7 +167,7 @@ def said(outage: str, folder: Path) -> str:
         (f"{PLACE}; 9 c starts 2; 10 c warns {UPDATE}", "listens there", False),
         (f"10 {DAMAGED}", "member remove c --endpoints=RUNNING_NODE &&", True),
         (f"5 b stops; 10 {DAMAGED}; 11 c starts 2", "member remove", False),
-        (f"5 b stops; 10 {DAMAGED}; 11 c starts 2", "Don't remove c yet", True),
+        (f"5 b stops; 10 {DAMAGED}; 11 c starts 2", "Don't remove c before that", True),
     ],
 )
 def test_steps_and_advice_fit_the_trouble(outage: str, words: str, is_said: bool, tmp_path: Path) -> None:

@@ -17,7 +17,7 @@ def test_two_paused_nodes_give_one_duration_and_advice_about_both(tmp_path: Path
 
     assert found.remarks == "It seems that nobody could write for about 7 s, from 02:00:10 to 02:00:17."
     assert "For 6 s" not in found.findings[0].effect
-    assert "would have started an election" in found.headline
+    assert "started no election" in found.headline
     assert "a and b share" in found.findings[0].do_first[0].text
 
 
@@ -50,7 +50,7 @@ def test_a_node_is_not_cut_off_while_the_other_nodes_are_paused() -> None:
     found = diagnosed(OUTAGES / "twofrozen-34")
 
     (main,) = found.findings
-    assert "Perhaps n2 was paused, too" in main.headline
+    assert "n2 started no election, so perhaps it was paused, too" in main.headline
     assert found.remarks == "It seems that nobody could write for about 8 s, from 13:51:15 to 13:51:23."
     assert main.steps[1].when == "13:51:16"
     assert "no answer from n1 and n2" in main.steps[1].text

@@ -25,7 +25,7 @@ _STOPS_WRITES: Final = (
     tr("Risk: the majority needs every voter. While a voter is down, nobody can write."),
 )
 _START_NOW: Final = tr("Start {nodes} with <nodes:its|their> old data.")
-NEEDS_A_MAJORITY: Final = tr("A membership change works only if the cluster has a majority.")
+NEEDS_A_MAJORITY: Final = tr("To remove or add a node in a later step, you need a majority.")
 _EARLY_ACTIONS: Final = 2
 """If one of this many first actions already starts the nodes, the advice needs no extra action for that."""
 

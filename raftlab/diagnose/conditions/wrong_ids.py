@@ -10,6 +10,7 @@ from pathlib import PurePath
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
+from raftlab.diagnose.outcome import comeback
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import REPORT_DELAY, SLACK
 
@@ -104,9 +105,14 @@ def add_start_of_the_copy(case: Case) -> None:
 
 
 def add_running_copy(case: Case) -> None:
-    """If the copy can still be running, add whether the majority needs it."""
-    ending = state_at_the_end(case.history)
-    if case.node not in ending.down:
+    """If the copy can still be running, add whether the majority needs it.
+
+    If the copy is gone but the owner is still down, add the node's start with its own ID.
+    """
+    ending, node = state_at_the_end(case.history), case.history.newest_name(case.node)
+    if case.has("owner_panic") and case.logged.owner in ending.down and comeback(case.history, node, case.last.at_us):
+        case.mark("own_id", case.history.last("started", node))
+    elif case.node not in ending.down:
         # The copy has just started, so its own list of voters can be incomplete.
         voters = set(case.history.voters(ending.leader))
         is_owner_down = case.logged.owner in voters.intersection(ending.down)

@@ -224,7 +224,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl --endpoints=EACH_NODE endpoint status -w table
         etcdctl member list -w table
       reason: "The first table shows the ID that each process really has. The second table shows the ID and the address that each node should have. If {node} answers with {owner}'s ID, it has {owner}'s data or a copy of it. If an address in the second table is wrong, correct it with `etcdctl member update`."
-    - text: "{?!copy_can_run}List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
+    - text: "{?!own_id}{?!copy_can_run}List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
       command: etcdctl member list -w table
       reason: "Correct a wrong address with `etcdctl member update`. If all addresses are right, {node} probably has a copy of {owner}'s data."
     - text: "{?can_be_swapped}If {owner} has {node}'s data, the two data directories are swapped. Then stop both nodes, start each with its own data, and skip all later steps."
@@ -236,7 +236,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?owner_can_be_down}Check that {owner} is running. If it is down, start it with its old data."
     - text: "{?owner_can_be_down}If {owner} crashes with `tocommit` at its start, restart the leader. Then start {owner} again."
       reason: "The leader has probably mixed up the two processes with this ID. So it expects entries that {owner} doesn't have. A restart makes the leader forget this. Writes pause during this restart."
-    - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
+    - text: "{?!own_id}If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
       purpose: add-node
       command: &add-again |-
@@ -337,7 +337,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         purpose: start-if-down
         starts: [also_down]
         reason: By default, etcd refuses to add a voter while another voter is down.
-      - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
+      - text: "{?is_needed}Start each other node that is still down. Don't remove {node} before that: too few voters would be running."
         wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
         purpose: save-snapshot
@@ -345,6 +345,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           etcdctl endpoint health --cluster
           etcdctl snapshot save FILE
         reason: "An error about {node} is normal here."
+      - text: "{?is_needed}When all other nodes are healthy, remove {node}. Add it again with an empty directory."
+        wipes: true
+        reason: *start-again
       - text: "{?enough}{?!is_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
         purpose: add-node
@@ -760,7 +763,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       starts: [also_down]
     - text: "If the cluster has no leader, restart {nodes} with the addresses that the cluster has stored. Don't delete any data."
       reason: *address-flags
-    - text: If the cluster has a leader and the addresses in the flags are right, correct one node at a time. Store the node's address with this command. Then restart the node with this address, and wait until it is healthy.
+    - text: If the cluster has a leader and you want the new addresses, change one node at a time. This command tells the cluster the node's new address. Then restart the node with this address, and wait until it is healthy.
       stops: [nodes]
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the addresses that you want to use.
@@ -919,8 +922,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
-    - text: "{?cause_unknown}Find out why {node} started elections."
-      reason: "Check the network from the leader to {node}. Also check whether {node}'s CPU or disk was too busy."
+    - text: "{?cause_unknown}{?!was_cut_off}Find out why {node} started elections."
+      reason: &why-alone "Check the network between {node} and the other nodes. Also check whether {node}'s CPU or disk was too busy."
+    - {text: "{?cause_unknown}{?was_cut_off}Find out why {node} lost contact.", reason: *why-alone}
   log-behind:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
       reason: &only-copy "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."

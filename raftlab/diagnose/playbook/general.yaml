@@ -29,7 +29,7 @@ advice:
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
       command: df -h; dmesg | tail
-    - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
+    - text: "{?is_needed}Start each other node that is still down. Don't remove {node} before that: too few voters would be running."
     - text: "{?!is_needed}If the other nodes have a leader, remove {node}. Then add it again with an empty directory."
       reason: "If there is no leader, delete nothing. Perhaps this node has the only copy of some entries."
   dns: &dns

@@ -893,7 +893,7 @@ majority-lost:
     - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
     - "From about {time} on, nobody can write."
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without it, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
@@ -969,7 +969,7 @@ paused:
   add: [add_blame_of_the_disk, add_quiet_followers]
   unless: [node, paused]
   headline:
-    - "{node} was probably paused for about {took}. Perhaps {quiet_followers} <quiet_followers:was|were> paused, too: a running follower would have started an election."
+    - "{node} was probably paused for about {took}. In that time, {quiet_followers} started no election, so perhaps <quiet_followers:it was|they were> paused, too."
     - "{node} was probably paused for about {took}, and {new_leader} replaced it as the leader."
     - "{node} was probably paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."

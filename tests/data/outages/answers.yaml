@@ -120,9 +120,9 @@ pause2-34:
 pause2-35:
 - n1 and n2 were probably paused at the same time.
 hostpause-34:
-- "n1 was probably paused for about 11.9 s. Perhaps n2 was paused, too: a running follower would have started an election."
+- "n1 was probably paused for about 11.9 s. In that time, n2 started no election, so perhaps it was paused, too."
 allpaused-34:
-- "n2 was probably paused for about 7.8 s. Perhaps n1 and n3 were paused, too: a running follower would have started an election."
+- "n2 was probably paused for about 7.8 s. In that time, n1 and n3 started no election, so perhaps they were paused, too."
 slowfollowers-35:
 - The disks of n2 and n3 became slow at the same time.
 switch-35:
@@ -325,7 +325,7 @@ nofilestays-34:
 - n3 could not reach n2.
 - n3 was stopped with a signal, and then restarted.
 twofrozen-34:
-- "n1 was probably paused for about 7.8 s. Perhaps n2 was paused, too: a running follower would have started an election."
+- "n1 was probably paused for about 7.8 s. In that time, n2 started no election, so perhaps it was paused, too."
 diskhang-35:
 - n2 lost its role as the leader, and its requests stayed slow or timed out.
 authon-35:
