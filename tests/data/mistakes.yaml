@@ -59,8 +59,8 @@
   new: "if node.reads and node.role is LEADER:\n        if node.role is LEADER:"
   why: A client reads at a follower that still has to apply entries up to the read index. After it has applied them, it doesn't answer.
 - file: raftlab/engine/progress.py
-  old: match_index = max(match_index, old.match_index)
-  new: match_index = max(match_index, 0)
+  old: "if match_index < old.match_index:"
+  new: "if match_index < 0:"
   why: 'After a refusal (state probe) a late confirmation of an older message arrives: the leader lowers matchIndex (Monotonic Match).'
 - file: raftlab/engine/variants/elections.py
   old: return request.last_log_index >= step.node.commit_index
