@@ -14,7 +14,7 @@ from msgspec import Struct
 from raftlab.core import messages as m
 from raftlab.core.events import MessageReceived
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, CRASHED, LEADER
+from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.picture import Role, Row
@@ -98,10 +98,11 @@ def _rows(cluster: Cluster) -> tuple[Row, ...]:
     rows = []
     for node in sorted(cluster.nodes.values(), key=lambda it: it.name):
         term = terms.get(node.name)
-        role: Role = "candidate" if node.role is CANDIDATE else "follower"
+        role: Role = "candidate" if node.role in (CANDIDATE, PRE_CANDIDATE) else "follower"
         if node.role is LEADER:
             role = "leader" if term == newest else "old"
-        rows.append(Row(node.name, role, "crashed" if node.status is CRASHED else "up", term))
+        is_pre = node.role is PRE_CANDIDATE
+        rows.append(Row(node.name, role, "crashed" if node.status is CRASHED else "up", term, is_pre_candidate=is_pre))
     return tuple(rows)
 
 

@@ -18,7 +18,7 @@ from raftlab.core.errors import CommandError, TraceError
 from raftlab.core.widths import wrap
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act
-from raftlab.scene.picture import Picture
+from raftlab.scene.picture import Picture, Row
 from raftlab.scene.sheet import Box, Sheet
 
 if TYPE_CHECKING:
@@ -164,9 +164,7 @@ class Recording(Board, frozen=True):
             moves += ["line " + each.name] * len(own_rows)
         cursor = self._places().index(self.at)
         # A small screen has no room for the picture, so the sentence repeats each node's role and term.
-        nodes = (
-            tr("{name}: {role}, term {term}", name=it.name, role=_ROLES[it.role], term=it.term or 0) for it in line.rows
-        )
+        nodes = (tr("{name}: {role}, term {term}", name=it.name, role=_role(it), term=it.term or 0) for it in line.rows)
         files = tr("You see the main lines of all log files. Press 1 to see only the first file.")
         if self.only:
             files = tr("You see the main lines of {node}'s log file. Press 0 to see all files.", node=self.only)
@@ -224,6 +222,10 @@ class Recording(Board, frozen=True):
 
     def again(self, start: Self) -> Self:
         return replace(self, picked=None) if start.is_open else start
+
+
+def _role(row: Row) -> str:
+    return tr("pre-candidate") if row.is_pre_candidate else _ROLES[row.role]
 
 
 def _row(line: Line) -> tuple[Box, ...]:

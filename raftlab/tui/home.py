@@ -207,7 +207,7 @@ class HomeScreen(Screen[None]):
 
         name = self._lessons[self._current].name
         with suppress(RaftlabError):  # Show no preview. The user sees the error when they open the lesson.
-            show = preview(name, self._progress.lesson(name).at)
+            show = preview(name, self._progress.lesson(name).at, self._progress)
             if show.board is None:
                 self._cluster.show(Sheet(), show.players[0].scene())
             else:

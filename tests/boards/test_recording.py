@@ -40,6 +40,10 @@ def test_a_line_keeps_its_time_although_the_previous_line_has_a_later_one() -> N
     assert at_step("unknown").boards[-1].move("pick", "n1:155")[0].picked.time == "07:24:44.229"
 
 
+def test_a_pre_candidate_is_no_follower() -> None:
+    assert "n2: pre-candidate" in at_step("unknown").boards[-1].move("open", "n2:91")[0].sheet().sentence
+
+
 def test_playing_shows_only_the_beats_so_far() -> None:
     sheets = [it.sheet() for it in at_step("repair").boards[-1].move("play", "n3:184")]
 

@@ -13,6 +13,7 @@ from raftlab.cli.progress import command
 from raftlab.core.errors import CommandError, LessonError
 from raftlab.session.lesson.check import check_lesson
 from raftlab.session.lesson.play import LessonPlay
+from raftlab.tui.home import HomeScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.exam import questions, result_sheet
@@ -130,6 +131,17 @@ async def test_keys_lead_from_the_proof_to_a_report(tmp_path: Path, monkeypatch:
 
     assert "2 of 16" in it.boards[-1].sheet().sentence
     assert "<h1>Ada</h1>" in (tmp_path / "raftlab-report-2.html").read_text("utf-8")
+
+
+async def test_the_home_screen_shows_the_real_result_of_the_exam() -> None:
+    progress = Progress.open()
+    LessonPlay(*open_lesson("final-exam"), progress, "price").answer("sixty")
+    progress.move_to("final-exam", "summary")
+    async with showing(HomeScreen) as (app, pilot):
+        await pilot.press("end")
+        app.screen.show_cluster()
+
+        assert "1 of 16" in words_on(app)
 
 
 @pytest.mark.parametrize(("answer", "look"), [("2", "filled"), ("1", "dashed")])

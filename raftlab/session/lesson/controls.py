@@ -50,9 +50,12 @@ class ShownOption(NamedTuple):
     is_marked_right: bool
 
 
-def preview(name: str, at: str | None) -> LessonShow:
+def preview(name: str, at: str | None, progress: Progress | None = None) -> LessonShow:
     """Return the picture of a step, to show in the list of lessons. The learner's progress doesn't change."""
-    play = LessonPlay(*open_lesson(name), Progress(), at)
+    copy = Progress()
+    if progress is not None:  # An exam's last step shows the learner's result.
+        copy.lesson(name).add(progress.lesson(name))
+    play = LessonPlay(*open_lesson(name), copy, at)
     if play.step.plays_by_itself:
         play.conclude()
     return LessonShow(play)
