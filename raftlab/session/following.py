@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
+from statistics import mode
 from time import monotonic
 from typing import TYPE_CHECKING, Final
 
@@ -55,6 +56,7 @@ class Following:
         # Only real systems rotate their log files. If another kind of file starts again, a new run has begun.
         self._rotates = not self.is_raftlab_trace and header.has_real_times and not header.is_own_raft
         self._kept = KeptLogs((Path(it.file) for it in opened.files if self._rotates and it.kind != "unknown"), kind)
+        self._first_files = {it.file for it in opened.files}
         self._catch_up()
         self._states = self._file_states()
         self._rest_until = 0.0
@@ -88,6 +90,8 @@ class Following:
         copies = self._kept.copies()
         try:
             found = open_traces(self.paths, self.kind, copies=copies)
+            if self._has_misplaced_file(found.timeline):  # Fewer events are better than invented events.
+                found = open_traces(self.paths, self.kind)
         except TraceError:
             # A new file may have caused the error.
             self._kept.suspect_others(Path(it.file) for it in self.opened.files)
@@ -102,6 +106,23 @@ class Following:
     def close(self) -> None:
         """Delete the copies of the log files now. Without this call, Python deletes them at its normal exit."""
         self._kept.close()
+
+    def _has_misplaced_file(self, timeline: Timeline) -> bool:
+        """Return whether a new file has events from the middle of the same node's copy. It can belong in a gap."""
+        joined = self._kept.joined_logs()
+        new = {str(log) for log, copy in self._kept.copies().items() if copy} - self._first_files
+        if not (joined and new):
+            return False
+        positions: dict[str, list[int]] = {}
+        for position in range(len(timeline)):
+            if origin := timeline.origin(position):
+                positions.setdefault(origin.file, []).append(position)
+        writers = {file: mode(timeline.event(at).node for at in its) for file, its in positions.items()}
+        return any(
+            writers[log] == writers[file] and positions[log][0] < positions[file][0] < positions[log][-1]
+            for log in joined & positions.keys()
+            for file in new & positions.keys()
+        )
 
     def _catch_up(self) -> None:
         if self._rotates:

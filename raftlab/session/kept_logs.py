@@ -10,6 +10,7 @@ before raftlab reads them, and leave no sign of this. So `may_lack_lines` is tru
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import tempfile
 import weakref
@@ -30,13 +31,14 @@ from raftlab.importers.source import HEAD_BYTES, Source
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
+    from collections.abc import Callable, Container, Iterable, Iterator
 
 _PIECE: Final = 1 << 20
 _TEXT_TEST_BYTES: Final = 64
 """A file counts as binary if it has a zero byte among this many bytes, after the zeros at its beginning."""
 _TAIL_BYTES: Final = 4096
 """raftlab remembers the last bytes that it has read, up to this many. If they change, a rotation has happened."""
+_TIME: Final = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d[.,\d]*)")
 
 
 class KeptLogs:
@@ -99,7 +101,12 @@ class KeptLogs:
     def may_lack_lines(self) -> bool:
         """Return whether raftlab has seen a rotation. The files can't prove that it has lost no lines."""
         with self._lock:
-            return self._has_new_rotated_file or any(it.was_rotated for it in self._growing.values())
+            return self._has_new_rotated_file or bool(self.joined_logs())
+
+    def joined_logs(self) -> set[str]:
+        """Return the log files whose copies can consist of several files, with gaps between them."""
+        with self._lock:
+            return {str(log) for log, copy in self._growing.items() if copy.was_rotated}
 
     def suspect_others(self, good: Iterable[Path]) -> None:
         """Mark the files that are not in `good`. If the user deletes a marked file, raftlab stops using its copy."""
@@ -196,14 +203,19 @@ class KeptLogs:
         return False
 
     def _merge_if_missed(self, path: Path, lines: list[bytes], earlier: list[Path]) -> bool:
-        """If a copy has the previous rotated file, insert these lines after that file. Return whether this worked.
+        """Insert a rotated file where its times fit, or else after the previous file. Return whether this worked.
 
         After two quick rotations, raftlab has seen no line of the file in the middle.
         """
         log = unrotated(path)
+        if not (copy := self._growing.get(log)):
+            return False
+        if not _file_state(log)[1]:  # The new file is still missing or empty.
+            self._mark_end(copy.path)
+        copied = list(_lines(copy.path))
         older = (it for it in reversed(earlier) if unrotated(it) == log and name_order(it) != name_order(path))
-        previous = next(filter(None, map(self._log_lines, older)), None)
-        if not (previous and (copy := self._growing.get(log)) and previous[-1] in _lines(copy.path)):
+        previous = _lines_before(lines, copied, self._ends) or next(filter(None, map(self._log_lines, older)), None)
+        if not (previous and previous[-1] in copied):
             return False
         _insert(copy.path, previous[-1], lines)
         self._ends.setdefault(lines[-1], set()).add(copy.path)
@@ -224,6 +236,20 @@ class KeptLogs:
         hashes = [list(map(hash, _lines(copy))) for copy in copies]
         ends = {*map(hash, self._ends), *(lines[-1] for lines in hashes if lines)}
         return {line: line in ends for lines in hashes for line in lines}
+
+
+def _lines_before(missed: list[bytes], copied: list[bytes], ends: Container[bytes]) -> list[bytes]:
+    """Return the lines of `copied` up to the end of a file after which the times of `missed` fit. Or return []."""
+    first, last = _first_time(missed), _first_time(reversed(missed))
+    for place in (number for number, line in enumerate(copied, 1) if line in ends):
+        if b"" < _first_time(reversed(copied[:place])) <= first <= last <= (_first_time(copied[place:]) or last):
+            return copied[:place]
+    return []
+
+
+def _first_time(lines: Iterable[bytes]) -> bytes:
+    """Return the first date and time in these lines in a form that sorts by age, or b""."""
+    return next((b"".join(it.groups()) for it in map(_TIME.search, lines) if it), b"")
 
 
 def _oldest_first(files: set[Path]) -> list[Path]:

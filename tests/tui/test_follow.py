@@ -312,3 +312,38 @@ async def test_the_title_warns_if_a_rotation_can_hide_lines(tmp_path: Path) -> N
         await pilot.pause()
 
         assert "lines can be missing" in words_on(app)
+
+
+@pytest.mark.parametrize("is_new_file_late", [False, True])
+@pytest.mark.parametrize("endings", [(".2", ".1"), (".2", ".3"), (".b", ".c")])
+def test_missed_files_invent_no_event_if_the_file_before_them_is_gone(
+    endings: tuple[str, str], is_new_file_late: bool, tmp_path: Path
+) -> None:
+    paths, rest = halves(tmp_path)
+    names, log = [str(tmp_path)], paths[0]
+    following = Following(names, None, open_traces(names))
+    lines = rest[0].splitlines(keepends=True)
+
+    log.unlink()
+    for ending, missed in zip(endings, (lines[:30], lines[30:60]), strict=True):
+        Path(f"{log}{ending}").write_bytes(b"".join(missed))
+    if is_new_file_late:
+        following.read()
+    grow(paths, [b"".join(lines[60:]), *rest[1:]])
+
+    expected = names if ".b" in endings else [str(path) for path in logs(COPY)]
+    assert list(following.read().timeline) == list(open_traces(expected).timeline)
+
+
+def test_an_older_file_or_another_node_takes_no_rotated_line_away(tmp_path: Path) -> None:
+    n1, *others = logs(COPY)
+    names, lines = [str(tmp_path)], n1.read_bytes().splitlines(keepends=True)
+    (log := tmp_path / n1.name).write_bytes(b"".join(lines[100:200]))
+    following = Following(names, None, open_traces(names))
+
+    log.write_bytes(b"".join(lines[200:]))
+    Path(f"{log}.1").write_bytes(b"".join(lines[:100]))
+    for other in others:
+        shutil.copy(other, tmp_path)
+
+    assert list(following.read().timeline) == list(open_traces([str(path) for path in logs(COPY)]).timeline)
