@@ -41,9 +41,9 @@
 - file: raftlab/importers/patterns/fields.py
   old: 'if text.lower() not in _NOBODY:'
   new: 'if text not in _NOBODY:'
-- file: raftlab/importers/folders.py
-  old: folders[:] = [it for it in folders if not it.startswith(".")]
-  new: folders[:] = list(folders)
+- file: raftlab/files/walking.py
+  old: (it for it in entries if not it.name.startswith("."))
+  new: entries
 - file: raftlab/importers/folders.py
   old: sorted(segments.pop(path.parent, ()))
   new: segments.pop(path.parent, ())

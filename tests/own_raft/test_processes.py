@@ -18,3 +18,16 @@ def test_a_test_times_out_although_raftlab_is_suspended(tmp_path: Path) -> None:
     process.stop()
 
     assert (printed, result) == ("", "timeout")
+
+
+def test_a_go_test_has_time_to_print_its_goroutines_after_its_timeout(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("raftlab.own_raft.processes._STACKS_S", 60)
+    monkeypatch.setattr("raftlab.own_raft.processes._GUARD", "open('pipe', 'w').write('{timeout_s}')")
+    monkeypatch.chdir(tmp_path)
+    os.mkfifo("pipe")
+
+    process = Process(["true", "-test.v"], tmp_path / "output", timeout_s=5)
+    kill_after_s = float(Path("pipe").read_text())
+    process.stop()
+
+    assert kill_after_s == 65

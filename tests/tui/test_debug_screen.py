@@ -480,3 +480,16 @@ async def test_crowded_symbols_on_the_time_scale_get_a_legend(tmp_path) -> None:
     async with showing(lambda: debugger(opened.timeline, opened), SMALL) as (app, _):
         assert "▼ now" in words_in(app, "#scale")
         assert "! broken" in words_in(app, "#scale")
+
+
+async def test_a_click_on_the_end_of_a_time_scale_with_a_legend_goes_to_the_last_event(tmp_path: Path) -> None:
+    (path := tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; b vote=c; a log=1; b log=1"))
+    timeline = open_traces([str(path)]).timeline
+    async with showing(lambda: debugger(timeline)) as (app, pilot):
+        app.screen.seek(0)
+        await pilot.pause()
+        legend = app.screen.query_one(TimeScale).draw().lines()[0].index("│")
+
+        await pilot.click(TimeScale, offset=(legend - 2, 1))
+
+        assert app.screen.session.position == len(timeline) - 1
