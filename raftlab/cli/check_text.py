@@ -52,7 +52,7 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
                 say(("    " if number else "  - ") + line)
         say()
     facts = (answer.missing_commit if has_failed else "", answer.advice, answer.facts) if with_facts else ()
-    for note in filter(None, (*facts, *answer.notes)):
+    for note in filter(None, (*answer.notes, *facts) if answer.is_undecided else (*facts, *answer.notes)):
         _paragraph(note)
         say()
     if with_facts and not first:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from operator import eq
 from pathlib import Path
 
 import click
@@ -33,7 +34,7 @@ from raftlab.view.clock_words import clock_sentences
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
     """Turn the logs of one cluster into a trace.
 
-    If an old trace of real logs seems to have events that the new one lacks, raftlab keeps a copy.
+    If the new trace doesn't repeat or continue the old one, raftlab keeps a copy of the old trace.
     """
     refuse_input(trace, (*files, kind))
     with progress_bar(tr("reading")) as progress:
@@ -81,40 +82,20 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
         sys.exit(1)
 
 
-def _times_by_writer(timeline: Timeline) -> dict[str | None, list[int]]:
-    """Return the times of the events from each node's log files. A file's first event normally names its node."""
-    writers: dict[str, str | None] = {}
-    times: dict[str | None, list[int]] = {}
-    for position, event in enumerate(timeline):
-        if origin := timeline.origin(position):
-            times.setdefault(writers.setdefault(origin.file, event.node), []).append(event.at_us)
-    return times or {None: [event.at_us for event in timeline]}
-
-
-def _covers(new_us: list[int], old_us: list[int]) -> bool:
-    """Return whether `new_us` has at least as many events between the first and the last time of `old_us`."""
-    return sum(old_us[0] <= it <= old_us[-1] for it in new_us) >= len(old_us)
-
-
 def _can_replace(path: Path, new: Timeline) -> bool:
-    """Return whether the trace at `path` is a simulation, or seems to have only events that `new` also has."""
+    """Return whether `new` begins with the whole trace at `path`."""
     try:
-        loader = TraceLoader(path)
-        if loader.timeline.header.is_simulation or not len(loader.timeline):
-            return True
-        old = loader.load()
+        old = TraceLoader(path).load()
     except TraceError:  # Perhaps a newer raftlab has written this trace.
         return not path.stat().st_size
-    times = _times_by_writer(new)
-    return (
-        len(new) >= (old.header.events or len(old))
-        and {*old.header.peer_urls.values()} <= {*new.header.peer_urls.values()}
-        and all(_covers(times.get(node, []), it) for node, it in _times_by_writer(old).items())
-    )
+    if len(old) < (old.header.events or 0):  # The file can have more events after a damaged place.
+        return False
+    headers = [replace(it.header, events=None, skipped={}, cut_short="") for it in (old, new)]
+    return not len(old) or (headers[0] == headers[1] and len(old) <= len(new) and all(map(eq, old, new)))
 
 
 def keep_other_recording(path: Path, new: Timeline) -> None:
-    """Copy the trace at `path` if it seems to have events that `new` lacks. Their log files might no longer exist."""
+    """Copy the trace at `path`, unless `new` begins with it. Its log files might no longer exist."""
     if is_stream(str(path)) or not path.exists() or _can_replace(path, new):
         return
     say_note(tr("{path} already had a trace. raftlab keeps that trace in {copy}", path=path, copy=keep_copy(path)))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import combinations, groupby, pairwise
+from itertools import combinations, dropwhile, groupby, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
@@ -164,13 +164,11 @@ def _last_terms(events: Sequence[e.Event], first: int, nodes: Sequence[str], has
         )
         return sentences(text, advice)
     reached = {it.node for it in events if type(it) is e.TermAdvanced and it.term >= first}
-    if last - first >= _IN_A_ROW and (silent := sorted(set(nodes).difference(reached, _down_at_end(events)))):
-        advice = tr(
-            "The recording has no line from {nodes} in these terms. If your test doesn't cut off or crash nodes, look "
-            "for a deadlock.",
-            nodes=listed(silent),
-        )
-        return sentences(text, advice)
+    if last - first >= _IN_A_ROW and (behind := set(nodes).difference(reached, _down_at_end(events))):
+        text = sentences(text, tr("raftlab doesn't see {nodes} reach these terms.", nodes=listed(sorted(behind))))
+        later = dropwhile(lambda it: type(it) is not e.TermAdvanced or it.term <= first, events)
+        if behind.difference(it.node for it in later):
+            return sentences(text, tr("If your test doesn't cut off or crash nodes, look for a deadlock."))
     return text
 
 

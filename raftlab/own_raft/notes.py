@@ -72,7 +72,8 @@ def notes_on(
             "The recording has only one node. If your cluster has more nodes, check the files of all nodes together."
         )
     elif assumption := false_assumption(recording):
-        yield _UNCHECKED[assumption]
+        doubt = recording.doubts.get(assumption)
+        yield sentences(_perhaps_broken(*doubt) if doubt else "", _UNCHECKED[assumption])
     if recording.violations:
         first, *later = recording.violations
         yield from _other_causes(first, recording)
@@ -102,6 +103,11 @@ def false_assumption(recording: Recording) -> Assumption | None:
     # A doubt about a majority would distract from a rule that is certainly broken.
     ignored = (Assumption.MAJORITIES, Assumption.ORDER) if recording.violations else ()
     return next((it for it in _UNCHECKED if it not in recording.assumptions and it not in ignored), None)
+
+
+def _perhaps_broken(rule: str, state: State) -> str:
+    place = f"{Path(state.file).name}:{state.line}"
+    return tr("Perhaps {node} breaks the rule {rule} at {place}.", node=state.node, rule=shown(rule), place=place)
 
 
 def _several_clusters(recording: Recording) -> str:

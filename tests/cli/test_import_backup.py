@@ -6,11 +6,14 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from tests.own_raft.lines import ELECTED, recording
 
 LOGS = Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap"
 
 
-@pytest.mark.parametrize(("first", "second", "is_kept"), [("3", "1", True), ("2", "1", True), ("3", "123", False)])
+@pytest.mark.parametrize(
+    ("first", "second", "is_kept"), [("3", "1", True), ("2", "1", True), ("3", "123", True), ("123", "123", False)]
+)
 def test_the_trace_of_another_node_is_kept(first: str, second: str, is_kept: bool, tmp_path: Path) -> None:
     for nodes in (first, second):
         CliRunner().invoke(main, ["import", *(f"{LOGS}/n{it}.log" for it in nodes), "-o", f"{tmp_path}/a.trace"])
@@ -44,3 +47,12 @@ def test_the_growth_of_two_files_hides_no_loss_in_the_third(lost: slice, tmp_pat
     import_lines(n1, n2, n3)
 
     assert (tmp_path / "a.trace.old-1").exists()
+
+
+@pytest.mark.parametrize(("second", "is_kept"), [("a log=1; b log=1", False), ("b log=1; a log=1", True)])
+def test_only_the_same_run_replaces_a_trace_without_a_copy(second: str, is_kept: bool, tmp_path: Path) -> None:
+    for changes in ("a log=1", second):
+        (tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; {changes}"))
+        CliRunner().invoke(main, ["import", f"{tmp_path}/run.jsonl", "-o", f"{tmp_path}/a.trace"])
+
+    assert (tmp_path / "a.trace.old-1").exists() == is_kept

@@ -151,11 +151,11 @@ def test_a_trace_does_not_take_the_name_of_a_notes_file() -> None:
     assert (result.exit_code, list(Path().glob("*.yaml"))) == (2, [])
 
 
-def test_import_keeps_the_trace_of_other_logs_but_replaces_a_part_of_the_same_logs() -> None:
+def test_import_keeps_the_trace_of_other_logs_but_replaces_that_of_the_same_logs() -> None:
     def imported(*logs: Path) -> str:
         return CliRunner().invoke(main, ["import", *map(str, logs), "-o", "a.trace"], catch_exceptions=False).stderr
 
-    imported(LOG)
+    imported(*sorted(LOG.parent.glob("n?.log")))
     assert "old-1" not in imported(*sorted(LOG.parent.glob("n?.log")))
     whole = Path("a.trace").read_bytes()
 

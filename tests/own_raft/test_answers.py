@@ -869,7 +869,8 @@ _THIRD = "b log=12; b term=3 role=candidate; c term=3; b role=leader; b log=123"
         (f"{SECOND}; a log=111", "never conflict", "logs conflict"),
         (ELECTED, "all logs are empty", "no entry on"),
         (ELECTED, "To step through the run: raftlab debug", "deadlock"),
-        (f"{ELECTED}; {_ALONE}", "no line from a and b in these terms", "from c"),
+        (f"{ELECTED}; {_ALONE}", "raftlab doesn't see a and b reach these terms. If your test", "see c"),
+        (f"{ELECTED}; {_ALONE}; a log=1; b log=1", "see a and b reach these terms", "deadlock"),
         (f"{ELECTED}; {_ALONE}; a down=true; b down=true", "no winner", "deadlock"),
         (f"{SECOND}; c log=1; {_THIRD}", "entry 3 on b", "nextIndex"),
         (f"{SECOND}; {_THIRD}", "nextIndex", "deadlock"),
@@ -890,7 +891,9 @@ def test_a_disturbing_candidate_is_shown_with_its_own_vote(path):
     assert timeline.state(diagnose(timeline).findings[0].main).nodes["b"].voted_for == "b"
 
 
-@pytest.mark.parametrize(("text", "line"), [("line 4", 4), ("run.jsonl:6", 6), ("第 4 行", 4), ("line 7", 6)])
+@pytest.mark.parametrize(
+    ("text", "line"), [("line 4", 4), ("run.jsonl:6", 6), ("./run.jsonl:6", 6), ("第 4 行", 4), ("line 7", 6)]
+)
 def test_the_debugger_goes_to_the_last_event_up_to_a_line(path, text, line):
     path.write_text(recording(f"{ELECTED}; a; a log=1"))
     timeline = open_traces([str(path)]).timeline
@@ -902,3 +905,28 @@ def test_the_debugger_goes_to_the_last_event_up_to_a_line(path, text, line):
         parse_place("other.jsonl:4", timeline)
     with pytest.raises(RaftlabError, match="`line 7`"):
         parse_place("row 4", timeline)
+
+
+def test_one_of_three_nodes_cannot_elect_itself(path):
+    path.write_text(recording("a term=1 role=candidate vote=a; a role=leader; b term=1; c term=1"))
+
+    assert [it.text for it in check(path).broken] == ["a leads term 1, but has only 1 of 3 votes."]
+
+
+@pytest.mark.parametrize(
+    ("changes", "nodes", "start"),
+    [
+        (f"{STORED}; a commit=1; d term=1", "abcd", "Perhaps a breaks the rule Election Quorum at run.jsonl:7."),
+        (
+            f"a n=0; {ELECTED}; a log=1; a commit=1; b log=1",
+            "abc",
+            "Perhaps a breaks the rule Quorum Commit at run.jsonl:9.",
+        ),
+    ],
+)
+def test_a_doubt_comes_first_and_names_the_rule_the_node_and_the_line(path, changes, nodes, start):
+    path.write_text(recording(changes, nodes))
+
+    text = " ".join(CliRunner().invoke(main, ["check", str(path)]).output.split())
+
+    assert f"perhaps a rule is broken {start}" in text

@@ -38,6 +38,7 @@ class Recording(Struct):
     assumptions: set[Assumption]
     forgiven: list[State]
     late_votes: list[State]
+    doubts: dict[Assumption, tuple[str, State]]
     files: list[FileReport]
     texts: dict[str, list[bytes]]  # the raw lines of each file
     has_clock: bool

@@ -24,6 +24,7 @@ class Verdict(NamedTuple):
     assumptions: set[Assumption]  # the assumptions that no state contradicts
     forgiven: list[State]  # the restarts that lose a change, which is allowed only because the crash came so soon
     late_votes: list[State]  # the votes that seem to answer a request from an older term
+    doubts: dict[Assumption, tuple[str, State]]  # the first rule and state that a false assumption leaves undecided
 
 
 def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdict:
@@ -67,12 +68,13 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
             disks.check_commit(state)
     if found.proven() and Assumption.VOTES in assumptions:
         _check_without_learners(states, assumptions, found)
-    return Verdict(found.proven(), found.assumptions, disks.forgiven, elections.late_votes)
+    return Verdict(found.proven(), found.assumptions, disks.forgiven, elections.late_votes, found.doubts)
 
 
 def _check_without_learners(states: Sequence[State], assumptions: set[Assumption], found: Findings) -> None:
     """Check again without the nodes that can be learners. Drop the violations that come only from counting them."""
-    if learners := _possible_learners(states):
+    learners = _possible_learners(states)
+    if learners and found.size - len(learners) > 1:  # A bug is much more likely than a cluster with only one voter.
         of_voters = check_states([it for it in states if it.node not in learners], assumptions)
         # A check that loses an assumption skips some rules. So its silence counts only if it has kept
         # all assumptions of the first check, and could decide each majority.

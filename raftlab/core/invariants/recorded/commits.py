@@ -127,7 +127,7 @@ class Commits:
             return
         if not found.proves_minority({it.node for it in found.next_states(state) if it.lacks(entry)}):
             if state.role is LEADER:
-                found.assumptions.discard(Assumption.MAJORITIES)
+                found.doubt(Assumption.MAJORITIES, "Quorum Commit", state)
             return
         text = stored(
             "{node} commits entry {index}, but the entry is on only {copies} of {size} nodes.",

@@ -182,7 +182,7 @@ class Elections:
             return
         needs = (Assumption.EVERY_CHANGE, Assumption.VOTERS, Assumption.VOTES)
         if not found.proves_minority(self._against(leader)):
-            found.assumptions.discard(Assumption.MAJORITIES)
+            found.doubt(Assumption.MAJORITIES, "Election Quorum", leader)
         elif leader.stays_leader and term > old.term and not leader.restarted:
             text = stored("{node} moves to term {term}, but doesn't step down.", node=node, term=term)
             still = stored("{node} is in term {term} now, but still acts as the leader.", node=node, term=term)

@@ -60,6 +60,7 @@ class Findings:
             if not state.dead:
                 self._by_node[state.node].append(state)
         self.size = len(self._by_node)  # the number of nodes
+        self.doubts: dict[Assumption, tuple[str, State]] = {}
         self._found: dict[tuple[str, tuple[Assumption, ...]], Violation] = {}
 
     def add(
@@ -80,6 +81,11 @@ class Findings:
         if key in self._found and self._found[key].is_harmless and not is_harmless:
             del self._found[key]  # The violations must stay in the order of their lines.
         self._found.setdefault(key, violation)
+
+    def doubt(self, assumption: Assumption, invariant: str, state: State) -> None:
+        """Give up an assumption, and remember that `state` perhaps breaks a rule."""
+        self.assumptions.discard(assumption)
+        self.doubts.setdefault(assumption, (invariant, state))
 
     def has(self, invariant: str, needs: tuple[Assumption, ...]) -> bool:
         """Return whether this rule already has a violation with exactly these needs. `add` keeps only the first."""
@@ -126,7 +132,7 @@ class Findings:
             counts_voters = Assumption.VOTERS in needs and self.assumptions.issuperset(needs)
             if counts_voters and invariant not in confirmed and violation.state.node not in learners:
                 del self._found[invariant, needs]
-                self.assumptions.discard(Assumption.NO_LEARNERS)
+                self.doubt(Assumption.NO_LEARNERS, invariant, violation.state)
 
     def proven(self) -> list[Violation]:
         """Return the first violation of each rule. Ignore violations that need a false assumption."""
