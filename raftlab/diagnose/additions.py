@@ -67,6 +67,7 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
     if finding.kind in ("short-timeout", "rare-heartbeats") or last.has("long_timeout"):
         return []  # These findings have steps that already name the cause.
     changes = [it for it in changes if not is_correction(known.history, it) and not _is_foreign(known, it, finding)]
+    changes = [it for it in changes if not _comes_too_late(known, it, finding)]
     if last.first.name == "down":  # Changes without a node are about authentication, and stop no node.
         changes = [it for it in changes if it.node]
     if finding.kind == "already-running" and not last.has("stop"):  # A second process is no restart.
@@ -89,6 +90,13 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
     if earlier := last.marks.get("earlier"):  # The finding for the earlier certificate error shows these changes.
         changes = [it for it in changes if it.node != last.node or it.sign.at_us > earlier.at_us]
     return changes
+
+
+def _comes_too_late(known: Evidence, change: Change, finding: Finding) -> bool:
+    """Return whether a node logs the trouble first, and then the command. Only one file counts: clocks can differ."""
+    first = next((it.first for it in known.outcomes if it.first.position == finding.main), None)
+    own = first and known.history.first(change.kind, first.node, change.sign.at_us - MOMENT, change.sign.at_us + MOMENT)
+    return bool(own and own.position > finding.main)
 
 
 def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep:

@@ -16,6 +16,7 @@ from raftlab.diagnose.additions import (
 )
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.advice.completion import completed
+from raftlab.diagnose.advice.repeats import without_repeats
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, joined_finding
 from raftlab.diagnose.cases import find_cases
@@ -142,7 +143,7 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     # The advice must be complete first: later headlines and steps name the nodes that its first action starts.
     main, *others = completed(known, findings)
     main = with_nodes_to_start(known, with_other_failed_starts(known, with_other_stop(known, main)))
-    findings = main, *others
+    findings = main, *(without_repeats(it, main) for it in others)
     state, writes = last_state(known, findings)
     endangers_data = known.ending.is_split or known.lacks_old_data() or known.lacks_old_majority(findings)
     can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)

@@ -53,9 +53,10 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         see = tr("See {places}.", places=", ".join(dict.fromkeys(_places(finding))))
         if number and finding.is_small_delay:
             places = zip(finding.steps, _places(finding), strict=True)
-            worst = ", ".join(place for step, place in places if step.event == finding.main)
+            worst, place = max(places, key=lambda it: it[0].event == finding.main)
+            delay = tr("At {time}: {quotation}", time=worst.when, quotation=worst.text) if worst.when else worst.text
             lines.append("")
-            add(sentences(also, tr("See {places}.", places=worst)))
+            add(sentences(also, delay, tr("See {places}.", places=place)))
             continue
         lines += ["", also] if number else [finding.headline]
         add(finding.effect)

@@ -158,9 +158,9 @@ def test_if_nobody_can_write_the_start_comes_before_the_search_for_the_reason(tm
         "0 bc voters 10 11 12; 1 bc follows a 2; 5 c stops; 10 b asks 3; 12 b asks 4; 14 b asks 5", tmp_path / "x"
     )
 
-    stopped = next(it for it in diagnosed(tmp_path / "x").findings if it.kind == "stopped")
+    steps = [it.text[:18] for finding in diagnosed(tmp_path / "x").findings for it in finding.do_first]
 
-    assert [it.text[:18] for it in stopped.do_first] == ["If c is still down", "If you didn't plan"]
+    assert steps.index("If c is still down") < steps.index("If you didn't plan")
 
 
 @pytest.mark.parametrize(("name", "is_undone"), [("newca-35", True), ("halftls-35", False)])

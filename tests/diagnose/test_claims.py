@@ -128,7 +128,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ),
         ("token-35", "(?s)^n2 and n3 started without their data.*first: If n1 still runs, stop it", "empty directory"),
         ("addlate-35", "connection to 3d58d8 fails: .*127.0.0.1:28559", "replaced"),
-        ("portdown-35", r"Remove the cause that this error names.\s+n1 logs .*address already in use", "replaced"),
+        ("portdown-35", "^An attempt to start n1 failed: .* was already in use", "replaced"),
         ("nofile-34", "^Leader n1 ran out of open files, and n3 replaced it", "^n1 ran"),
         ("addlater-34", "Do this first: Check whether n3 is running", "first: Turn on PreVote"),
         ("killloop-34", "can't tell whether writes succeed", "seems to be over"),

@@ -265,7 +265,7 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         ("healthy; 5 a is-late 1ms; 6 a is-late 200ms; 20 c fails boom", "See a.log:4.$", "a.log:3"),
         ("healthy; 10 b fails too many open files; 20 b starts 2; 21 b follows a 2", "most connections", "still down"),
         ("healthy; 10 bc stops; 20 bc fails file already locked", "had locked a file", "were blocked"),
-        (LOCKED, "b still waits for a locked", "Start b"),
+        (LOCKED, "process that blocks b.*Follow the advice for the main", "Start b"),
         (f"{LOCKED}; 30 b starts 2; 31 a leads 3", "b is no longer blocked", "kill -9"),
         (f"{LOCKED}; 30 b starts 2; 31 a leads 3", "lost its majority", "b restarts"),
         ("healthy; 10 b fails write w: file too large; 20 b starts 2", "high enough now", "raise this limit"),

@@ -38,11 +38,10 @@ def with_starts_for_a_majority(known: Evidence, findings: tuple[Finding, ...]) -
     quick = _quick_repair(known, findings)
     if quick:
         main = main.with_action(0, quick)
-        rest = [it.with_action(0, quick) if it.kind == "majority-lost" else it for it in rest]
     if main.kind in ("wrong-id", "swapped"):
         nodes = known.down_without_trouble(findings)
         if nodes and not (quick and list(quick.starts) == nodes):
-            start = filled(Advice(_START_NOW), {"nodes": nodes})
+            start = filled(Advice(_START_NOW, starts=("nodes",)), {"nodes": nodes})
             if main.kind == "swapped":  # This repair needs no majority, so it can come first.
                 main = main.with_action(len(main.do_first), start)
             else:

@@ -59,6 +59,8 @@ Trait = Literal[
 ]
 
 Purpose = Literal[
+    "start",  # The action only starts the nodes in `starts`.
+    "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
     "save-snapshot",  # The command saves a snapshot, before a risky step.
@@ -75,7 +77,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
         is_fallback: This action is an alternative to the previous one, so its text must begin with its condition.
         purpose: The code recognizes a few actions by this word.
         repair_first: The text sends the user to the advice for these nodes first.
-        starts: The text tells the user to start these other nodes.
+        starts: The text tells the user to start these nodes.
         stops: The text tells the user to stop or restart these nodes, one at a time.
         needs_nothing: The text says that there is nothing to do.
         mentions: These values, such as the names of nodes, were filled into the text.

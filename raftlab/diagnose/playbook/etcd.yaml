@@ -46,7 +46,7 @@ signs:
     - '(?P<from_leader>tocommit)\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
   already-bootstrapped: ['has already been bootstrapped']
-  disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
+  disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|(?P<read_only>read-only file system)|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']
   no-memory: ['cannot allocate memory|out of memory']
   memory-fault: ['^fatal: fatal error: fault']
@@ -64,7 +64,7 @@ signs:
   wrong-flags:
     - '^fatal: (?P<error>invalid value "\S+" for flag -(?P<in_bytes>\S+-bytes): parse error.*)'
     - '^fatal: (?P<error>invalid value "\S+" for flag -(?P<in_ms>heartbeat-interval|election-timeout): parse error.*)'
-    - '^fatal: (?P<error>(flag provided but not defined|flag needs an argument|invalid (boolean )?value ").*)'
+    - '^fatal: (?P<error>((?P<unknown_flag>flag provided but not defined)|flag needs an argument|invalid (boolean )?value ").*)'
     - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
     - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)(…(?P<variable>ETCD_\w+))?'
     - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \S+)?: (permission denied|bind: cannot assign).*)'
@@ -174,6 +174,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
+      starts: [still_stopped]
       purpose: start-if-down
     - &health {text: Check that all nodes are healthy., command: etcdctl endpoint health --cluster}
   undone:
@@ -371,6 +372,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Don't replace a file with an older copy. If all nodes work again, skip the next steps.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
+    - text: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. This could happen on other nodes, too."
   spare-file-gone:
     - text: "{?!back}Check that {node} still has its `.wal` files. If they are there, start {node} with its old data."
       reason: These files are in the folder that the error names. The `.tmp` file is only a spare file, and etcd creates it again. Don't delete any data.
@@ -789,7 +791,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!other_error}Put the file `{tls_file}` back, or correct the TLS flag that names it. Then start {node}."
       reason: The TLS flags end with `cert-file`, `key-file` or `ca-file`. In a container, also check the mount. Don't delete any data.
     - text: "{?!other_error}{?!in_bytes}{?!in_ms}{?!tls_file}Correct the setting that the error describes, and start {node}."
+      starts: [node]
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
+    - text: "{?unknown_flag}{?!other_error}Before you restart another node with this flag, check that its version of etcd knows the flag."
+      command: etcd --version; etcd --help
   not-added:
     - text: "Run `etcdctl member list`. If it still shows {node}, or a node that will never run again, remove that node. Add {node} to the cluster with the command below."
       wipes: true
@@ -812,10 +817,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
     - text: "{?address}{?!back}If that process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
     - text: "{?address}{?is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+      starts: [node]
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
     - text: "{?is_raft_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+      starts: [node]
       reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
     - text: "{?address}{?!is_raft_port}{?!is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
+      starts: [node]
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. That needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   version-too-old:
     - {text: "Start {together} with etcd {needed_version} and <together:its|their> old data.", reason: "An older minor version can't use this data. To go back, follow etcd's downgrade guide, or restore a backup from before the upgrade."}
@@ -836,6 +844,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: free -m; cat /sys/fs/cgroup/memory.max
       reason: The file `memory.max` shows the limit of a container. If this file is missing, look for a limit in the settings of etcd's service or container. Don't delete any data.
     - text: "{?exits}{?!back}If {node} is still down, start it with its old data."
+      purpose: start
+      starts: [node]
   new-voter-missing:
     - text: "{?back}Check that each voter is running. The command below lists them."
       command: etcdctl member list -w table
@@ -875,6 +885,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: grep 'open files' /proc/PID/limits
       reason: If the node is down, check a running node that has the same setup. With systemd, set `LimitNOFILE=65536` in etcd's service, and run `systemctl daemon-reload`. In a shell, run `ulimit -n 65536` before you start etcd. etcd gets the new limit only at its next start.
     - text: "{?exits}{?!back}If {node} is still down, start it with its old data."
+      purpose: start
+      starts: [node]
     - text: *start-others
     - &count-connections
       text: "{?!exits}Find the client with the most connections. Do this before you restart {node}, because a restart closes all connections."

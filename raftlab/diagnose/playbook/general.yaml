@@ -23,8 +23,10 @@ advice:
   disk-error:
     - text: "{?size_limit}{?back}{node} restarted at {back.time}. Check that its limit for file sizes is high enough now: `ulimit -f`, or `LimitFSIZE` in systemd."
     - text: "{?size_limit}{?!back}If {node}'s process has a limit for file sizes, raise this limit. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
+    - {text: "{?read_only}Check whether {node}'s disk is mounted as read-only (`ro`).", command: findmnt -O ro, reason: Linux can make a file system read-only after a disk error.}
     - {text: "Check that {node}'s disk has free space and reports no errors.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
     - text: "{?exits}{?!back}When the disk works and has free space, start {node} with its old data."
+      starts: [node]
       reason: If you replace the disk, copy the data directory to the new disk. If the data is lost, remove the node and add it again. This works only while the other nodes have a leader.
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
@@ -57,6 +59,7 @@ advice:
       reason: "A command in `raftlab etcd up` stopped {commanded}."
     - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with <still_down:its|their> old data."
       purpose: start-if-down
+      starts: [still_down]
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
     - text: "{?back}{?!commanded}{?!signalled}{?!ended_without_reason}{?!ended_with_error}Check whether the errors of {nodes} have the same cause, such as a shared disk or setting."
@@ -65,9 +68,12 @@ advice:
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: Run this on each machine where a node stopped. The output shows whether the kernel ended a process to free memory.
     - text: "Read the error that stopped {ended_with_error}. Remove the cause that this error names."
+      purpose: find-error
       reason: "{fatal} logs this message: `{fatal.text}`."
     - text: "Check whether {blocked} still <blocked:waits|wait> for a locked database file. When the lock is free, a waiting node continues without a restart."
+      purpose: find-error
     - text: "{?!back}Start {to_restart}, if <to_restart:its|their> data is good."
+      purpose: start
       starts: [to_restart]
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.
     - {<<: *why-ended, text: "{?!back}Find out why {ended_without_reason} stopped."}
@@ -84,7 +90,7 @@ advice:
       reason: *leader-memory
     - text: "If the memory ran out, find the client that reads `{large_read.key}`. Make it ask for less data at a time."
   killed:
-    - &start {text: "{?!back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this."}
+    - &start {text: "{?!back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this.", purpose: start, starts: [node]}
     - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
     - text: "{?long_timeout}If your network doesn't need such a long election timeout, lower `--election-timeout` on each node."
       reason: etcd's default is 1000 ms. Restart one node at a time, and only while all other nodes are healthy.

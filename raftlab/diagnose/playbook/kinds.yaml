@@ -267,7 +267,7 @@ no-space:
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
   traits: [stops-again]
-  headline: ["{?full}{node}'s disk was full.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
+  headline: ["{?full}{node}'s disk was full.", "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader.", "{?read_only}{node}'s file system was read-only.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
   together: "{nodes} could not write or read files."
   effect: &can-be-fatal
     - *untimed-and-back
@@ -1542,7 +1542,7 @@ token-signature:
   least: 3
   headline: "{others} refused login tokens, probably because the tokens were signed with a different key."
   effect: "{?!one_moment}The files show such refusals from {time} to {end}."
-  steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another request: `{last.error}`.", *again]}
+  steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{?one_moment}{last} logs this error: `{last.error}`.", "{last} refuses another request: `{last.error}`.", *again]}
 access-denied:
   unless: [token-signature]
   traits: [refuses-clients]
@@ -1550,7 +1550,7 @@ access-denied:
   about: cluster
   least: 3
   headline: ["{?no_login}etcd refused clients that didn't log in.", "etcd refused clients, because of a failed login, an invalid token or a missing permission."]
-  effect: "A login fails at {time}, for the user `{user}`."
+  effect: ["{?!one_moment}A login fails at {time}, for the user `{user}`. The files show more refusals until {end}.", "A login fails at {time}, for the user `{user}`."]
   steps: *refusals
 request-failed:
   traits: [refuses-clients]

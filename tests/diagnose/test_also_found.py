@@ -1,0 +1,68 @@
+"""The other findings add to the main advice. They don't repeat it, and they don't undo it."""
+
+from __future__ import annotations
+
+import gzip
+import json
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from tests.diagnose.test_advice import text_of
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import LOCKED
+
+DENIED = "warns auth: permission denied"
+
+
+@pytest.mark.parametrize(
+    ("name", "stays", "goes"),
+    [
+        ("wrongrm-35", "what ended the process", "old data"),
+        ("copykill-34", "what ended the process", "old data"),
+        ("leaderurl-35", "address back", "old data"),
+        ("portdown-35", "Find out why n3 stopped", "Start n"),
+        ("swap-34", "who sent the signal", "Read the error"),
+        ("forcereadd-35", "Follow the advice for the main finding", "are healthy"),
+        ("torn-35", "1. If n1 works again now, skip", "--force-new-cluster"),
+        ("copyends-35", "If n3 is still down, start it", "Follow the advice"),
+    ],
+)
+def test_another_finding_advises_only_what_is_left_to_do(name: str, stays: str, goes: str) -> None:
+    rest = as_text(diagnosed(OUTAGES / name), 500).partition("Also found:")[2]
+
+    assert stays in rest
+    assert goes not in rest
+
+
+@pytest.mark.parametrize(
+    ("outage", "words", "count"),
+    [
+        ("healthy; 10 b stops; 20 ac stops; 27 b lacks-entries 0", "Start b, if", 0),
+        (LOCKED, "Start c", 1),
+        ("healthy; 10 c stops; 20 b fails boom; 22 a gives-up 2", "Start b, if its data is good", 1),
+        (f"healthy; 10 abc {DENIED}", "another request", 0),
+        ("healthy; 5 a is-late 1ms; 6 a is-late 200ms; 20 c fails boom", "02:00:06: a sends a heartbeat with a", 1),
+        ("healthy; 10 b fails write w: read-only file system", "file system was read-only", 1),
+        ("healthy; 10 b fails write w: read-only file system", "findmnt", 1),
+        ("healthy; 10 b fails flag provided but not defined: -x", "etcd --version", 1),
+        ("healthy; 10 b fails failed to find database snapshot file", "cleanup job", 1),
+    ],
+)
+def test_the_answer_says_a_fact_once_and_only_if_it_fits(outage: str, words: str, count: int, tmp_path: Path) -> None:
+    assert text_of(outage, tmp_path).count(words) == count
+
+
+@pytest.mark.parametrize("is_before", [True, False])
+def test_only_a_change_before_the_error_is_a_suspect(is_before: bool, tmp_path: Path) -> None:
+    error = {"level": "warn", "msg": "failed to apply request", "error": "auth: role already exists"}
+    for file in (OUTAGES / "authon-35").glob("*.gz"):
+        lines = gzip.decompress(file.read_bytes()).decode().splitlines()
+        place = next(at for at, it in enumerate(lines) if '"enabled authentication"' in it)
+        lines.insert(place + is_before, json.dumps(json.loads(lines[place]) | error, separators=(",", ":")))
+        (tmp_path / file.stem).write_text("\n".join(lines[: place + 2]) + "\n")
+
+    failed = next(it for it in diagnosed(tmp_path).findings if it.kind == "request-failed")
+
+    assert ("turns on authentication" in failed.do_first[0].text) == is_before
