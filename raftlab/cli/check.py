@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shlex
 import sys
 from pathlib import Path
@@ -230,9 +231,13 @@ def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int, *, of
     shown = worst[0] if worst else Run("")
     if groups:
         print_groups(groups)
+    errors: dict[str, str] = {}
     for runs in groups.values():
-        if error := next((it.error for it in runs if it.error), ""):
-            say(*wrapped(error), err=True)
+        if run := next((it for it in runs if it.error), None):
+            is_student = run.test not in groups  # Tests share their code, so one place is enough for each mistake.
+            errors.setdefault(run.error if is_student else re.sub(r"^.*?:\d+: ", "", run.error), run.error)
+    for error in errors.values():
+        say(*wrapped(error), err=True)
     # In a class, the groups are students, not tests. So there this list is empty.
     failed = [it for it in worst if it.failed and not it.first and it.test in groups]
     if shown.first and failed:

@@ -193,7 +193,7 @@ def _print_text(found: dict[str, Any], opened: Opened) -> None:
         say(tr("before any event"))
     else:
         when = shown_time(timeline.time_of(position), timeline.header.unit)
-        say(tr("event {position} of 0–{last} · {when}", position=position, last=len(timeline) - 1, when=when))
+        say(tr("event {position} (last: {last}) · {when}", position=position, last=len(timeline) - 1, when=when))
     rows = [list(_HEADINGS)]
     for name, node in found["nodes"].items():
         last = f"{node['last_index']}:{node.get('last_term', '?')}" if "last_index" in node else ""

@@ -187,9 +187,10 @@ RULES: Final = {
         tr("If the older entry is not on all nodes, the cluster can still lose it."),
         _LEADER_COMMIT,
         tr(
-            "It is not enough that a majority has stored the entry. A node without this entry can still win an "
-            "election if its last entry has a higher term. That node then replaces the committed entry (Figure 8 in "
-            "the Raft paper). So the entry at the new commit index must also be from the current term."
+            "It is not enough that a majority has stored the entry, even if this run loses nothing. In some runs, a "
+            "node without this entry wins an election because its last entry has a higher term. That node then "
+            "replaces the committed entry (Figure 8 in the Raft paper). So the entry at the new commit index "
+            "must also be from the current term."
         ),
     ),
     "Quorum Commit": RuleTexts(

@@ -218,7 +218,7 @@ def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> t
     bar = given_votes(candidate, voters, yes, last.current_term)
     if forgets and position >= last_proof:
         label = tr("votes for {node} in term {term}", node=candidate, term=last.current_term)
-        bar = replace(bar, counted=tuple(it for it in yes if it != node), label=label)
+        bar = replace(bar, counted=tuple(it for it in yes if it != node), label=label, forgotten=node)
     return (bar,)
 
 

@@ -211,6 +211,7 @@ class Bar(Struct, frozen=True):
         title: This text appears above the line that marks the majority.
         is_open: If true, the bar doesn't show whether the answers are enough, for example during a question.
         twice: This voter has also voted for another candidate, so it is marked red.
+        forgotten: This voter has forgotten its vote. The vote is crossed out in the first free slot.
         has_votes: If true, each answer gets an arrow. The answers are votes, or they confirm that a node still leads.
         asked: The candidate has just asked these nodes for their votes.
     """
@@ -225,6 +226,7 @@ class Bar(Struct, frozen=True):
     title: str = tr("majority")
     is_open: bool = False
     twice: str = ""
+    forgotten: str = ""
     has_votes: bool = False
     asked: tuple[str, ...] = ()
 

@@ -97,7 +97,7 @@ class CompareScreen(Screen[None]):
             name = lane.title if number else tr("what happened")
             sentence = view.sentence
             place = f"{name}   " + tr(
-                "event {position:,} of 0–{last:,}", position=max(0, lane.position), last=len(lane.timeline) - 1
+                "event {position:,} (last: {last:,})", position=max(0, lane.position), last=len(lane.timeline) - 1
             )
             self.query_one(f"#scene-{number}", SceneView).show(
                 self._moments[number].scene(lane.position, sentence, place)

@@ -536,6 +536,15 @@ def test_proofs_and_errors_fit_the_terminal(monkeypatch) -> None:
     assert "--html bug.html" in text
 
 
+def test_the_same_error_in_several_recordings_appears_once() -> None:
+    for name, change in (("a", "a log=0"), ("b", "b log=0"), ("c", "c commit=1")):
+        Path(f"{name}.jsonl").write_text(recording(change).splitlines(keepends=True)[-1])
+
+    text = raftlab("check .").stderr
+
+    assert (text.count("placeholder"), text.count("c.jsonl:1")) == (1, 1)
+
+
 def test_a_commit_without_a_majority_shows_the_nodes_with_and_without_the_entry() -> None:
     Path("a.jsonl").write_text(recording(f"c term=1 vote=a; {STORED}; a commit=1", "abcde"))
 
@@ -543,7 +552,7 @@ def test_a_commit_without_a_majority_shows_the_nodes_with_and_without_the_entry(
 
     assert "only 2 of 5 nodes" in text
     assert "b stores entry 1" in text
-    assert "c, d and e don't have entry 1" in text
+    assert "c, d and e don't have entry 1. They don't get it before the commit." in text
 
 
 def test_a_passed_run_with_a_hint_is_kept_and_the_hint_names_its_line() -> None:

@@ -17,6 +17,7 @@ import raftlab.exports
 from raftlab.cli import main
 from raftlab.core import events as e
 from raftlab.exports.html import page
+from raftlab.scene.measure import width_of
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from tests.exports.browser import CHROMIUM, NO_BROWSER, Browser
@@ -93,6 +94,19 @@ def address(tmp_path: Path) -> str:
 
 def sentence(browser: Browser) -> str:
     return str(browser.value("document.getElementById('sentence').textContent"))
+
+
+def test_a_text_fits_its_box_without_our_font(browser: Browser) -> None:
+    browser.open("about:blank")
+    browser.value((Path(raftlab.exports.__file__).parent / "page" / "painter.js").read_text("utf-8"))
+
+    right_edge = browser.value("""(() => {
+      const pen = new OffscreenCanvas(600, 100).getContext("2d");
+      write(pen, { text: "term 20", x: 0, y: 90, size: 100, colour: "red", align: "start", bold: true });
+      return pen.getImageData(0, 60, 600, 1).data.findLastIndex(Boolean) / 4;
+    })()""")
+
+    assert 300 < right_edge <= width_of("term 20", 100, bold=True)
 
 
 def test_keys_and_links_go_from_beat_to_beat(browser: Browser, address: str) -> None:

@@ -353,6 +353,19 @@ def said(path, changes):
     return " ".join(run("check", path).stdout.split())
 
 
+@pytest.mark.parametrize(("leaders", "has_hint"), [("xxxxxx.xxxxx", True), ("xxx....xx...", False)])
+def test_the_timer_hint_needs_most_leaders_but_not_one_series(path, leaders, has_hint):
+    changes = [ELECTED]
+    for term, mark in enumerate(leaders, 2):  # A leader with an "x" sees the next election at once.
+        new, old = "ab" if term % 2 else "ba"
+        changes += [
+            f"{new} term={term} role=candidate vote={new} ms=300",
+            f"{old} term={term} role=follower vote={new} ms={1 if mark == 'x' else 100}; {new} role=leader",
+        ]
+
+    assert ("resets its election timer" in said(path, ";".join(changes))) == has_hint
+
+
 def test_many_elections_can_also_come_from_the_network(path):
     for text in (said(path, UNREST), " ".join(run("diagnose", path).stdout.split())):
         assert "If your test cuts off nodes" in text

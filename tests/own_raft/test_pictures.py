@@ -345,6 +345,12 @@ def test_a_small_picture_tells_long_terms_from_indices(tmp_path):
     assert "ends at 17" in text
 
 
+def test_a_forgotten_vote_is_crossed_out(tmp_path):
+    timeline = opened(tmp_path, {"node": "b"}, {"boot": 1}, {"boot": 2, "vote": None, "t": 1798189720})
+    scene = Moments(timeline).scene(timeline.postings("InvariantBroken")[-1], "")
+    assert "×a" in "".join(CellDrawing(79, 14, DARK).draw(scene).lines())
+
+
 def test_a_forgotten_vote_names_its_election(tmp_path):
     picture = last_picture(opened(tmp_path, {"boot": 1}, {"boot": 2, "vote": None, "t": 1798189720}), "InvariantBroken")
     assert (picture.bars[0].label, picture.rows[0].group) == ("votes for a in term 1", "forgot its vote")

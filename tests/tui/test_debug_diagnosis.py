@@ -198,6 +198,15 @@ async def test_the_picture_explains_the_number_beside_a_node() -> None:
         assert "beside n1 is its term." in words_in(app, "#scene")
 
 
+@pytest.mark.parametrize(("bug", "is_dashed"), [("a log=11; a commit=2", True), ("b vote=c", False)])
+async def test_the_picture_explains_dashed_entries(tmp_path: Path, bug: str, is_dashed: bool) -> None:
+    (tmp_path / "run.jsonl").write_text(recording(f"{STORED}; {bug}"))
+    opened = open_traces([str(tmp_path / "run.jsonl")])
+
+    async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "run"), WIDE) as (app, _):
+        assert ("Dashed = not committed" in words_in(app, "#scene")) == is_dashed
+
+
 async def test_the_picture_explains_a_node_without_a_name_and_a_term() -> None:
     opened = open_traces([str(OUTAGES / "addghost-34")])
 

@@ -63,13 +63,16 @@ function write(context, { text, x, y, size, colour, align, bold, mono }) {
   const parts = text.split("`").map((part, place) => {
     const code = `400 ${mono ? size : size * 0.94}px "JetBrains Mono", Chinese, ui-monospace, monospace`;
     const font = (context.font = mono || place % 2 ? code : `${bold ? 600 : 400} ${size}px Inter, Chinese, system-ui, sans-serif`);
-    return { part, font, width: context.measureText(part).width };
+    // The layout is made for Inter, in which "term 10" is at most 3.58 em wide. Squeeze a wider font, but not Chinese.
+    const wantsInter = font !== code && !/\p{Script=Han}/u.test(part);
+    const squeeze = wantsInter ? Math.min(1, (3.58 * size) / context.measureText("term 10").width) : 1;
+    return { part, font, width: context.measureText(part).width * squeeze };
   });
   x -= { start: 0, middle: 0.5, end: 1 }[align] * parts.reduce((sum, it) => sum + it.width, 0);
   Object.assign(context, { textAlign: "left", fillStyle: colour });
   for (const { part, font, width } of parts) {
     context.font = font;
-    context.fillText(part, x, y);
+    context.fillText(part, x, y, width);
     x += width;
   }
 }

@@ -79,7 +79,9 @@ def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
     for slot, (left, right) in enumerate(pairwise(edges)):
         x, width = left if slot < need else left + 2, right - left - 1
         name = short_name(bar.counted[slot]) if slot < len(bar.counted) else ""
-        if name and bar.counted[slot] == bar.twice:
+        if is_forgotten := bool(bar.forgotten) and slot == len(bar.counted):
+            name = f"×{short_name(bar.forgotten)}"
+        if is_forgotten or (name and bar.counted[slot] == bar.twice):
             canvas.frame(x, y, width, palette.bad, high=places.high)
             canvas.text(x + (width - len(name)) // 2, y, name, palette.bad, style=BOLD)
         elif name and not bar.blocked:

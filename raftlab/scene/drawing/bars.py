@@ -104,6 +104,10 @@ def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: 
             if name == bar.twice:
                 found.append(Box(f"{key} gap", 1, *inner_edges(x, top, width, height, 4), 9, "", theme.lane, 7))
                 found.append(Box(f"{key} ring", 1, *inner_edges(x, top, width, height, -1), 13, "", theme.bad, 7))
+        elif bar.forgotten and place == len(bar.counted):
+            name, size = bar.forgotten, size_to_fit(bar.forgotten, 36, width - 8, bold=True)
+            found.append(Path(f"{key} strike", 1, (x, top + height, x + width, top), theme.bad, 5))
+            found.append(draw_label(f"{key} forgotten", x + width / 2, y + size * 0.36, name, size, theme.ink))
         elif place < len(bar.counted) + len(coming):
             # A later vote starts as an invisible shape beside the node. From there, it slides into its slot.
             name = coming[place - len(bar.counted)]

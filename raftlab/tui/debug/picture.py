@@ -23,31 +23,42 @@ from raftlab.tui.scene_view import SceneView
 
 if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
+    from raftlab.scene.picture import Picture
     from raftlab.scene.scene import Scene
     from raftlab.session.debug.diagnosed_run import DiagnosedRun
 
 
 class ClusterView(SceneView):
-    """Shows the picture. If there is room, its last line explains the number beside a node, and a short ID."""
+    """Shows the picture. If there is room, its last line explains terms, short IDs and dashed entries."""
 
     def draw(self) -> Canvas | None:
         canvas = super().draw()
-        if canvas is None or self._scene is None:
+        if canvas is None or self._scene is None or canvas.is_free(0, 0, canvas.width):
             return canvas
-        if row := next((it for it in self._scene.after.rows if it.term and it.term < 1000), None):  # 3 digits fit.
-            text = tr("The {term} beside {node} is its term.", term=row.term, node=short_name(row.name))
-            if other := next((it for it in self._scene.after.rows if is_etcd_id(it.name)), None):
-                name = tr("{short} is node {node}.", short=short_name(other.name), node=other.name)
-                note = sentences(name, tr('The "?" means that its term is unknown.') if other.term is None else "")
-                widths = {it: MARGIN + cells(it) + 1 for it in (sentences(note, text), note, name)}
-                fitting = (it for it, width in widths.items() if width <= canvas.width)
-                text = next((it for it in fitting if canvas.is_free(0, canvas.height - 1, widths[it])), text)
-            is_drawn = not canvas.is_free(0, 0, canvas.width)
+        for text in _legends(self._scene.after):
+            width = MARGIN + cells(text) + 1
             for x in (0, max(0, canvas.width - 2 * MARGIN - cells(text))):  # Try the left corner, then the right one.
-                if is_drawn and canvas.is_free(x, canvas.height - 1, MARGIN + cells(text) + 1):
+                if width <= canvas.width and canvas.is_free(x, canvas.height - 1, width):
                     canvas.text(x + MARGIN, canvas.height - 1, text, self.palette.muted)
-                    break
+                    return canvas
         return canvas
+
+
+def _legends(picture: Picture) -> tuple[str, ...]:
+    """Return the texts that can explain a picture. The most helpful text comes first."""
+    row = next((it for it in picture.rows if it.term and it.term < 1000), None)  # 3 digits fit.
+    if row is None:
+        return ()
+    term = tr("The {term} beside {node} is its term.", term=row.term, node=short_name(row.name))
+    if other := next((it for it in picture.rows if is_etcd_id(it.name)), None):
+        name = tr("{short} is node {node}.", short=short_name(other.name), node=other.name)
+        note = sentences(name, tr('The "?" means that its term is unknown.') if other.term is None else "")
+        return sentences(note, term), note, name, term
+    is_waiting = any(cell.state == "waiting" for it in picture.rows for cell in it.log)
+    if picture.is_recording and is_waiting and not picture.deleted:  # A deleted entry is dashed even after a commit.
+        dashed = tr("Dashed = not committed on this node.")
+        return sentences(term, dashed), dashed, term
+    return (term,)
 
 
 class Scenes:

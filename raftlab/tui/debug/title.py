@@ -27,7 +27,7 @@ def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | No
     skipped = _skipped_note(header, has_room=not any(alarm))
     notes = (follow_words, clock_note(header), timeline.cut_short and tr("end of file missing"), skipped)
     right = (
-        tr("event {position:,} of 0–{last:,}", position=view.position, last=len(timeline) - 1)
+        tr("event {position:,} (last: {last:,})", position=view.position, last=len(timeline) - 1)
         if view.position >= 0
         else tr_count("{count:,} event", "{count:,} events", len(timeline))
     )

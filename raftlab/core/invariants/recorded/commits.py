@@ -269,7 +269,9 @@ def _all_lacking(states: list[State], entry: Entry) -> list[Proof]:
         return proofs
     *others, last = sorted(it.state.node for it in short)
     nodes = f"{', '.join(others)} and {last}"  # not translated
-    text = stored("At the time of the commit, {nodes} don't have entry {index}.", nodes=nodes, index=entry.index)
+    text = stored(
+        "{nodes} don't have entry {index}. They don't get it before the commit.", nodes=nodes, index=entry.index
+    )
     return [Proof(short[-1].state, "last", text), *(it for it in proofs if it.state.log.last_index >= entry.index)]
 
 
