@@ -33,6 +33,7 @@ class Scene(Struct, frozen=True):
         terms: This has the term of each beat of the show.
         beat: The scene belongs to the beat with this number.
         at_us: The clock shows this time since the start of the run.
+        took_us: The beat's event, such as the sending of a message, came this long before `at_us`.
         lit: The option of the `question` with this index is highlighted.
         is_revealed: If true, the answer to the `question` is visible.
         earlier_terms: This has the terms of the beats before the teacher's last action.
@@ -58,6 +59,12 @@ class Scene(Struct, frozen=True):
     shows_time: bool = True
     arrived: tuple[Flight, ...] = ()
     fading: tuple[tuple[Flight, float], ...] = ()
+    took_us: int = 0
+
+    @property
+    def clock_times(self) -> tuple[str, str]:
+        """Return the times of the beat's event and of its last picture, in seconds. Often they are the same."""
+        return f"{(self.at_us - self.took_us) / 1e6:.3f}", f"{self.at_us / 1e6:.3f}"
 
     @property
     def nearer(self) -> Picture:

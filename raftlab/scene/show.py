@@ -259,6 +259,7 @@ class Show:
             unplayed=self.unplayed - {number},
             beat=number,
             at_us=self.clock_us(number) - self.timeline.time_of(0),
+            took_us=max(0, self.clock_us(number) - beat.at_us) if movement.act.flights else 0,
             question=beat.question,
             lit=lit,
             is_revealed=bool(is_revealed),

@@ -188,6 +188,8 @@ class Menus:
         else:
             reasons = {node: node_refusal(cluster, name, node) for node in present(cluster)}
             options = [Option(it, node_label(cluster, it), reason, not reason) for it, reason in reasons.items()]
+            if name == "disk":  # A slow disk on the leader alone doesn't always delay a commit.
+                place = next((at for at, it in enumerate(reasons) if cluster.nodes[it] is not cluster.leader()), 0)
         self._display.ask(Choice(ACTIONS[name].question, options, place, then=lambda node: self._ask_text(name, node)))
 
     def _ask_text(self, name: str, node: str) -> None:

@@ -28,6 +28,7 @@ LESSON_KEYS: list[BindingType] = [
     _ENTER,
     shown("down", "choice(1)", tr_as("key", "choose"), tr("choose an answer, or scroll the text"), display="↑↓"),
     hidden("up", "choice(-1)"),
+    shown("backspace", "erase", tr_as("key", "undo"), tr("delete the last digit")),
     *Acting.BINDINGS,
     _SPACE,
     shown("h", "do('hint')", tr_as("key", "hint"), tr("get a hint")),
@@ -43,7 +44,6 @@ LESSON_KEYS: list[BindingType] = [
     hidden("pagedown", "scroll(5)", tr("scroll the text down")),
     hidden("1", "digit(1)", tr("choose an answer, or type a number"), display="0-9"),
     *(hidden(f"{number}", f"digit({number})") for number in (0, *range(2, 10))),
-    hidden("backspace", "erase", tr("delete the last digit")),
     shown("q", "quit", tr_as("key", "quit"), tr("go back, or leave. raftlab keeps your progress")),
 ]
 
@@ -126,7 +126,11 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         return "" if screen.pictures.are_two and screen.text.with_picture and not screen.beside else None
     if action.startswith("choice"):
         return "" if screen.controls.asks and play.choices and "down" not in screen.controls.board_keys() else None
+    if action == "erase":
+        return "" if screen.controls.typed else None
     if action == "do('space')":
+        if is_crowded(screen) and screen.controls.wanted_test:
+            return None  # The text asks for `p`, and `t` needs the room.
         return tr_as("key", "stop") if screen.show.moving else tr_as("key", "play")
     if screen.controls.has_failed and action in ("do('reset')", "enter"):  # Both keys work, but the texts name `t`.
         return None if action == "enter" else screen.controls.enter_words

@@ -872,7 +872,26 @@ def test_after_going_back_the_caption_does_not_call_an_earlier_moment_the_end() 
     scene = controls.show.players[0].scene()
     assert scene.after.rows[-1].role == "candidate"
     assert controls.play.session.state().nodes["n5"].role.value == "follower"
-    assert scene.reason == "This is the last picture of this step."
+    assert scene.sentence.startswith("Last picture: ")
+
+
+def test_after_going_back_the_caption_keeps_its_second_line() -> None:
+    controls = LessonControls(at("why-logs", 7).play, lambda: None)
+
+    controls.back()
+
+    assert "n3 still has the price 4." in controls.show.players[0].scene().reason
+
+
+@pytest.mark.parametrize(
+    ("name", "sent", "arrived", "answered"),
+    [("cost", "0.180", "0.200", "0.220"), ("tuning", "0.541", "0.551", "0.561")],
+)
+def test_the_clock_shows_when_messages_leave_and_arrive(name: str, sent: str, arrived: str, answered: str) -> None:
+    *_, sending, result = pictures(name, 1)
+
+    assert sending.endswith(f"from {sent} s to {arrived} s")
+    assert result.endswith(f"{answered} s since the start")
 
 
 def test_a_table_of_commits_does_not_hide_the_broken_links() -> None:

@@ -9,7 +9,7 @@ from raftlab.tui.learn import LearnScreen
 from raftlab.tui.lesson_keys import why_refused
 from raftlab.tui.prose import prose
 from raftlab.tutor import Progress, open_lesson
-from tests.tui.screens import given, showing, watching, words_in, words_on
+from tests.tui.screens import SMALL, given, showing, watching, words_in, words_on
 
 
 def screen_at(name: str, number: int) -> LearnScreen:
@@ -38,6 +38,31 @@ async def test_m_shows_no_list_if_the_task_has_only_one_command() -> None:
         await pilot.press("m", "3", "enter")
 
         assert "n3" in repr(given(app)[-1])
+
+
+async def test_the_menu_for_a_slow_disk_begins_at_a_follower() -> None:
+    async with showing(lambda: screen_at("cost", 4)) as (app, pilot):
+        await pilot.press("m", "enter", "enter")
+
+        assert "n2" in repr(given(app)[-1])
+
+
+async def test_after_a_test_of_the_old_leader_the_screen_offers_a_new_test_and_a_new_try() -> None:
+    screen = screen_at("quorum-math", 4)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("slash", "1", "2", "enter", "c", "2", "p", "enter", "n")
+
+        assert "old leader n1. Now test n3" in screen.controls.remark
+        assert "t retry" in words_on(app)
+
+
+async def test_the_last_line_offers_backspace_after_the_first_digit() -> None:
+    async with showing(lambda: screen_at("final-exam", 18), SMALL) as (app, pilot):
+        assert "backspace" not in words_on(app)
+
+        await pilot.press("1")
+
+        assert "backspace undo" in words_on(app)
 
 
 async def test_a_shown_solution_is_not_praised() -> None:

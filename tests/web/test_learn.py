@@ -483,7 +483,7 @@ def test_a_reload_keeps_a_right_answer_as_the_learners_own(step, keys, title):
 
 @pytest.mark.parametrize("step", [2, 3, 4], ids=["watch", "predict", "act"])
 def test_after_going_back_the_caption_says_that_this_is_the_last_picture(step):
-    learner, note = Learner("why-logs"), "This is the last picture of this step."
+    learner, note = Learner("why-logs"), "Last picture: "
     for _ in range(step):
         learner.solve()
         learner.press("enter")

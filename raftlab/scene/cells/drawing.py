@@ -124,7 +124,9 @@ class CellDrawing:
         """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
         palette, y = self.palette, self.height - 1
         terms, current = scene.progress_terms, scene.progress_place
-        clock = tr("{seconds:.3f} s since the start", seconds=scene.at_us / 1e6) if scene.shows_time else ""
+        start, end = scene.clock_times
+        words = tr("{end} s since the start") if start == end else tr("from {start} s to {end} s")
+        clock = words.format(start=start, end=end) if scene.shows_time else ""
         label = tr("picture {number} of {count}", number=current + 1, count=len(terms))
         room = self.width - 2 * MARGIN - _CLOCK - _LABEL
         width = max(1, min(_WIDEST_MARK, room // len(terms) - 1))

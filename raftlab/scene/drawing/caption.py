@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 _LEAST_SENTENCE: Final = 46
 """If a sentence would get a smaller font, it takes two lines, unless a reason needs the second line."""
-_CLOCK_ROOM: Final = 262
+_CLOCK_ROOM: Final = 380
 """The clock needs this width at the right of the progress bar."""
 
 
@@ -56,7 +56,8 @@ def draw_progress(scene: Scene, theme: Theme) -> list[Shape]:
         else:
             found.append(Box(f"beat {place}", 1, x + 1, 1034, width - 2, 8, 4, "", theme.faint, 2))
     if scene.shows_time:
-        time = f"{scene.at_us / 1e6:.3f} s"
+        start, end = scene.clock_times
+        time = f"{end} s" if start == end else f"{start}–{end} s"
         found.append(Text("clock", 1, MARGIN + TEXT_WIDTH, 1051, time, 36, theme.muted, "end", mono=True))
     return found
 

@@ -164,11 +164,22 @@ class LessonControls:
             return ""
         if self.show.stops_early:
             return tr("The task isn't finished yet. The simulation waits. Act now, or press `space` to watch.")
-        step = self.play.step
+        return self.wanted_test or tr("It is your turn. The simulation waits until you act or press `space`.")
+
+    @property
+    def wanted_test(self) -> str:
+        """Return the advice to test the cluster with a new entry, or "" if the task doesn't wait for such a test."""
+        if not self.show.learners_turn or self.show.stops_early:
+            return ""
+        step, cluster = self.play.step, self.play.session.state()
         needs_entry = any(isinstance(it, Give) and isinstance(it.command, Propose) for it in step.solution)
-        if needs_entry and "propose" in step.tested_by and self.play.session.state().leader() is not None:
-            return tr('When you are ready, test the cluster with "Write a value" (`p`).')
-        return tr("It is your turn. The simulation waits until you act or press `space`.")
+        if not needs_entry or "propose" not in step.tested_by or (leader := cluster.leader()) is None:
+            return ""
+        for old in cluster.leaders():
+            if old.log.last_index > leader.log.last_index:
+                words = tr('You wrote to the old leader {old}. Now test {new} with "Write a value" (`p`).')
+                return words.format(old=old.name, new=leader.name)
+        return tr('When you are ready, test the cluster with "Write a value" (`p`).')
 
     def reply(self) -> Reply | None:
         """Return the verdict to show, or None if there is none yet."""

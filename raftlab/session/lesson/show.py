@@ -226,13 +226,16 @@ class LessonShow:
         self._animate(0)
 
     def show_last_picture(self, reason: str) -> None:
-        """Show the last picture of a step that has ended. `reason` is the caption's second line."""
+        """Show the last picture of a step that has ended. In a task, `reason` is the caption's second line."""
         self.show_still(reason)
         if not self.play.step.is_task:  # The explanation speaks of the last beat, for example of its votes.
             self.replay()
             self.finish()
             for player in self.players:
-                player.show.beats[player.beat].reason = reason
+                beat = player.show.beats[player.beat]
+                if beat.reason != reason:
+                    beat.sentence = tr("Last picture: {sentence}", sentence=beat.sentence)
+                    beat.wording.is_summary = False  # One label is enough.
 
     def solve(self) -> None:
         """Show the step's solution."""
