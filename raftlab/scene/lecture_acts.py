@@ -108,7 +108,7 @@ class LectureActs:
             picture = replace(picture, bars=())  # A bar would hide the buyer.
         if beat.look.shows_reach and picture.waiting:  # A bar makes room only for `client`.
             picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
-        if beat.is_about("client.told"):  # The copies on the other nodes are the reason for the answer.
+        if beat.is_about("client.told", "read.answer"):  # The answer depends on the other nodes.
             picture = picture.without_pale_nodes()
         if any(it.is_about("read.ask") for it in self._beats):
             # A node has room for only one client. So a buyer would seem to turn into the reader.
@@ -118,8 +118,8 @@ class LectureActs:
         shown = beat.look.picture_of or beat
         if self._sales and isinstance(shown, Read):
             picture = with_answer(picture, shown)
-        if beat.look.shows_only_nodes:
-            picture = replace(picture, bars=(), lit=0, client=None, waiting=())
+        if beat.look.shows_only_nodes or beat.look.buyer:
+            picture = replace(picture, bars=(), lit=0, client=beat.look.buyer, waiting=())
         if beat.look.diagram:
             picture = replace(picture.without_pale_nodes(), diagram=beat.look.diagram)
         if beat.look.frames:  # The labels of the frames need the room of the bars.

@@ -226,14 +226,19 @@ class LectureDrawing:
         ]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
-        """Draw the summary at the end of a lecture: a numbered list of all its rules."""
+        """Draw the summary at the end of a lecture: Raft's promise, and a numbered list of the rules."""
         theme = self.theme
-        step = min(96.0, 800 / len(rules))
+        step = min(96.0, 760 / len(rules))
         title = tr("What to remember about Raft")
-        found: list[Shape] = [Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True)]
+        promise = tr("Raft's promise: every later leader has every committed entry.")
+        found: list[Shape] = [
+            Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True),
+            Text("homework", 1, WIDTH - MARGIN, 114, tr("Try it at home: `raftlab learn`"), 44, theme.ink, "end"),
+            Text("reason", 1, MARGIN, 188, promise, 52, theme.gold, bold=True),
+        ]
         size = min(size_to_fit(it, min(56.0, step * 0.7), WIDTH - MARGIN - 168) for it in rules)
         for place, rule in enumerate(rules):
-            y = 214 + place * step
+            y = 272 + place * step
             found.append(Text(f"rule {place} number", 1, MARGIN, y, str(place + 1), size, theme.gold, bold=True))
             found.append(Text(f"rule {place}", 1, 168, y, rule, size, theme.ink))
         return found

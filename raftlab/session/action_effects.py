@@ -7,8 +7,10 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.core.commands import Propose
+from raftlab.core.model import PAUSED
 from raftlab.language import sentences, tr
 from raftlab.scene.details.commits import with_commit_news
+from raftlab.scene.picture import Client
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.scene.story.after_action import (
@@ -29,6 +31,7 @@ from raftlab.scene.story.explanations.lost_terms import (
     with_open_election,
 )
 from raftlab.scene.story.explanations.surprises import explain_surprises, with_late_entries
+from raftlab.scene.words import is_person
 from raftlab.session.live_questions import ask_if_due, open_questions
 
 if TYPE_CHECKING:
@@ -112,7 +115,12 @@ class ActionEffects(Struct, frozen=True):
         given = next(at for at in timeline.postings("CommandGiven") if at > self.position)
         asked = next((at for at in timeline.postings("ClientAsked") if at > given), None)
         if asked and (node := timeline.event(asked).node):
-            return Beat("custom", given, timeline.time_of(self.position), request_in_words(command, node))
+            beat = Beat("custom", given, timeline.time_of(self.position), request_in_words(command, node))
+            if is_person(command.client) and timeline.state(given).nodes[node].status is PAUSED:
+                text = tr("{node} is paused, so {person} gets no answer and no ticket.")
+                beat.reason = text.format(node=node, person=command.client)
+                beat.look.buyer = Client(command.client, tr("must ask again"), node)
+            return beat
         return None
 
     def _explain(self, show: Show) -> None:

@@ -749,7 +749,7 @@ def test_all_nodes_of_etcd_have_heard_of_term_7_when_the_caption_names_it() -> N
     assert [it.voter for it in end.arrows()] == ["n2", "n3"]
 
 
-@pytest.mark.parametrize("number", [6, 10, 13])
+@pytest.mark.parametrize("number", [6, 13])
 def test_a_question_moves_no_row_and_leaves_the_partition_line_whole(number: int) -> None:
     (step,) = steps(scene(number), "ask")
     before, asked = (frame_at_end(scene(number), it) for it in (step - 1, step))
@@ -971,3 +971,21 @@ def test_votes_stay_in_their_bar_while_it_moves() -> None:
     tops = [it.y for it in between(before, after, 0.4) if isinstance(it, Box) and it.key.startswith("bar ")]
 
     assert max(tops) - min(tops) < 2
+
+
+def test_the_example_logs_differ_so_their_entries_are_not_drawn_as_committed() -> None:
+    end = scene(4).act(step_with("the longer log is newer", scene(4))).end
+    boxes = [it for it in Drawing(DARK).painting(end).shapes() if isinstance(it, Box)]
+
+    assert boxes
+    assert not {it.fill for it in boxes} & {term_colour(1), term_colour(2)}
+
+
+def test_the_followers_that_confirm_a_read_are_not_pale() -> None:
+    (step,) = steps(scene(6), "read.answer")
+    assert not any(row.is_dim for row in scene(6).act(step).end.rows)
+
+
+def test_the_network_works_again_in_the_question_about_n1s_answer() -> None:
+    (step,) = [step for step, beat in enumerate(scene(10).beats) if beat.question]
+    assert not scene(10).act(step).end.cuts

@@ -11,3 +11,10 @@ def test_many_hints_for_keys_get_smaller_and_all_fit() -> None:
     *_, last = LectureDrawing(DARK)._keys(LectureScreen(keys=tuple((key, "black screen") for key in "abcdefgh")))
 
     assert last.x + width_of(last.text, last.size) < 1920
+
+
+def test_the_last_slide_has_the_promise_and_the_command_for_the_lessons() -> None:
+    texts = " ".join(it.text for it in LectureDrawing(DARK).frame(LectureScreen(rules=("A rule.",))).moving)
+
+    assert "every later leader has every committed entry" in texts
+    assert "raftlab learn" in texts

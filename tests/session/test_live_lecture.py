@@ -1520,3 +1520,14 @@ def test_a_diagram_does_not_hide_the_nodes_while_the_teacher_chooses_among_them(
     presenter.press(key)
 
     assert not presenter.view().scene.after.diagram
+
+
+@pytest.mark.parametrize("keys", ["1 z w", "1 z pagedown w"])
+def test_a_buyer_stands_beside_a_paused_leader_and_gets_no_answer(keys: str) -> None:
+    it = at_step(parts()["5-crash-any-node"], 0)
+
+    press(it, *keys.split())
+
+    scene = scene_of(it)
+    assert scene.reason == "n1 is paused, so Kim gets no answer and no ticket."
+    assert [one.name for one in (scene.after.client, *scene.after.waiting) if one] == ["Kim"]

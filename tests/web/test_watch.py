@@ -440,3 +440,11 @@ def test_a_presented_run_with_a_broken_rule_has_a_label(address):
 
 def test_a_screen_reader_hears_of_a_ticket_whose_buyer_nobody_has_told():
     assert "Ann, seat x (not told)" in Reader("#/present/lecture?scene=9&step=3").view.text
+
+
+def test_the_teachers_window_says_that_it_counts_steps_from_the_last_action():
+    hall = Reader("#/present/lecture?scene=6&step=5")
+    hall.use("Teacher's window")
+    press(hall, "1 c")
+    teacher = next(it for it in hall.view.walk() if it.attributes.get("id") == "teacher")
+    assert "Scene 6, step 1 after your last action." in teacher.text

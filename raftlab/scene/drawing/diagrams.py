@@ -6,10 +6,10 @@ from math import dist
 from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
-from raftlab.scene.colours import term_colour, text_on_term
+from raftlab.scene.colours import mix, term_colour, term_line
 from raftlab.scene.drawing.parts import draw_label
 from raftlab.scene.measure import two_lines
-from raftlab.scene.shapes import Box, Path, Shape, moved
+from raftlab.scene.shapes import DASHED, Box, Path, Shape, moved
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
@@ -57,7 +57,7 @@ def _arrow(key: str, way: tuple[int, ...], colour: str) -> list[Shape]:
 
 
 def draw_newer_logs(theme: Theme, x: float, y: float) -> list[Shape]:
-    """Draw two pairs of logs, centred on `x`. The first log of each pair is newer."""
+    """Draw two pairs of logs, centred on `x`. The first log of each pair is newer. No entry is committed."""
     found: list[Shape] = [Box("ground", 1, -380, -100, 760, 680, 24, theme.lane)]
     examples = (
         (tr("Example 1: a higher last term"), ((1, 2), (1, 1, 1)), -30),
@@ -69,7 +69,9 @@ def draw_newer_logs(theme: Theme, x: float, y: float) -> list[Shape]:
             found.append(draw_label(f"{at}", 262, at + 53, verdict, 38, theme.ink if log is logs[0] else theme.muted))
             for place, term in enumerate(log):
                 key, left, words = f"{at} {place}", -328 + 168 * place, tr("term {term}", term=term)
-                frame = theme.ink if place == len(log) - 1 else ""
-                found.append(Box(key, 1, left, at, 156, 80, 11, term_colour(term), frame, 6))
-                found.append(draw_label(f"{key} text", left + 78, at + 53, words, 36, text_on_term(term)))
+                if place == len(log) - 1:
+                    found.append(Box(f"{key} frame", 1, left - 4, at - 4, 164, 88, 16, theme.lane, theme.ink, 4))
+                fill = mix(theme.ground, term_colour(term), 0.2)
+                found.append(Box(key, 1, left + 6, at + 6, 144, 68, 11, fill, term_line(term, theme), 4, DASHED))
+                found.append(draw_label(f"{key} text", left + 78, at + 53, words, 36, theme.ink))
     return moved(found, x, y, name="examples ")

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from raftlab.core.scenario import Diagram
     from raftlab.scene.acts.director import Flight
     from raftlab.scene.kinds import Kind
-    from raftlab.scene.picture import Bar, Check
+    from raftlab.scene.picture import Bar, Check, Client
 
 
 class Question(Struct, frozen=True):
@@ -86,6 +86,7 @@ class Look(Struct):
     bars: tuple[Bar, ...] = ()  # These bars replace the usual ones.
     check: Check | None = None  # A follower compares one of its entries with the leader's entry.
     client_words: str = ""  # A client with this label stands beside the beat's node.
+    buyer: Client | None = None  # A lecture's picture shows this person, and no other person or bar.
     coming_position: int = 0  # The picture shows the message that will arrive at this position.
     waiting_flight: Flight | None = None  # This message stands still, just before its receiver.
 

@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from msgspec.structs import asdict, replace
 
 from raftlab.content import data_path
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.colours import DARK, LIGHT
 from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen, scene_corner
@@ -153,11 +153,13 @@ class Lecture(Page):
         plan = ""
         if part.minutes and not part.is_extra:
             start = sum(it.minutes for it in self._parts[: self._parts.index(part)])
-            plan = tr(
-                "Scene {scene}, step {step}. Planned: from minute {start:.0f} to minute {end:.0f}",
-                scene=self._parts.index(part) + 1, step=presenter.player.beat + 1,
-                start=start, end=start + part.minutes,
-            )  # fmt: skip
+            place = tr("Scene {scene}, step {step}.")
+            if presenter.player.has_acted:
+                place = tr("Scene {scene}, step {step} after your last action.")
+            plan = sentences(
+                place.format(scene=self._parts.index(part) + 1, step=presenter.player.beat + 1),
+                tr("Planned: from minute {start:.0f} to minute {end:.0f}", start=start, end=start + part.minutes),
+            )
         now = (view.scene.sentence, view.scene.reason) if view.scene and not view.rules else view.slide or ("", "")
         now = (tr("The screen is black. Any key brings the picture back."), "") if view.black else now
         steps = {tr_as("step", "Now"): now, tr_as("step", "Next"): presenter.upcoming()}
