@@ -95,7 +95,10 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
 def _comes_too_late(known: Evidence, change: Change, finding: Finding) -> bool:
     """Return whether a node logs the trouble first, and then the command. Only one file counts: clocks can differ."""
     first = next((it.first for it in known.outcomes if it.first.position == finding.main), None)
-    own = first and known.history.first(change.kind, first.node, change.sign.at_us - MOMENT, change.sign.at_us + MOMENT)
+    sign = change.sign
+    if first is None or sign.name != change.kind:  # Only a command has a log line of its own.
+        return False
+    own = known.history.first(sign.name, first.node, sign.at_us - MOMENT, sign.at_us + MOMENT)
     return bool(own and own.position > finding.main)
 
 

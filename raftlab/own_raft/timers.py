@@ -18,7 +18,7 @@ LOOK_AT: Final = tr("Check that a follower resets its election timer after each 
 ADVICE: Final = tr("Also check that the time between two heartbeats is much shorter than the election timeout.")
 
 _FEWEST_IN_A_ROW, _ENOUGH_IN_A_ROW, _PART_OF_ALL_LEADERS = 3, 10, 0.6
-"""A test with partitions can disturb some leaders by chance. So a series of 3 to 9 needs 60% disturbed leaders."""
+"""Partitions can disturb some leaders by chance. So series of 3 to 9 must together have 60% of all leaders."""
 _SOON_US: Final = 30_000
 """An election counts only if the leader sees the candidate's new term within this time."""
 
@@ -48,9 +48,9 @@ class Unrest(Struct, frozen=True):
 def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
     """Return the longest series of elections that disturb a leader, or None if the series is too short."""
     disturbed = _disturbance_by_term(events)
-    rows = ([it for it in row if it] for _, row in groupby(disturbed.values(), bool))
+    rows = [[it for it in row if it] for _, row in groupby(disturbed.values(), bool)]
     longest = max(rows, key=len, default=[])
-    is_usual = sum(map(bool, disturbed.values())) >= _PART_OF_ALL_LEADERS * len(disturbed)
+    is_usual = sum(len(it) for it in rows if len(it) >= _FEWEST_IN_A_ROW) >= _PART_OF_ALL_LEADERS * len(disturbed)
     if len(longest) < (_FEWEST_IN_A_ROW if is_usual else _ENOUGH_IN_A_ROW):
         return None
     effect = tr(

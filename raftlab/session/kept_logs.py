@@ -214,7 +214,7 @@ class KeptLogs:
             self._mark_end(copy.path)
         copied = list(_lines(copy.path))
         older = (it for it in reversed(earlier) if unrotated(it) == log and name_order(it) != name_order(path))
-        previous = _lines_before(lines, copied, self._ends) or next(filter(None, map(self._log_lines, older)), None)
+        previous = _lines_before(lines, copied, self._ends) or next(filter(None, map(self._log_lines, older)), [])
         if not (previous and previous[-1] in copied):
             return False
         _insert(copy.path, previous[-1], lines)

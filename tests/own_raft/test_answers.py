@@ -353,7 +353,7 @@ def said(path, changes):
     return " ".join(run("check", path).stdout.split())
 
 
-@pytest.mark.parametrize(("leaders", "has_hint"), [("xxxxxx.xxxxx", True), ("xxx....xx...", False)])
+@pytest.mark.parametrize(("leaders", "has_hint"), [("xxxxxx.xxxxx", True), ("xxx.xx.xx.xx", False)])
 def test_the_timer_hint_needs_most_leaders_but_not_one_series(path, leaders, has_hint):
     changes = [ELECTED]
     for term, mark in enumerate(leaders, 2):  # A leader with an "x" sees the next election at once.
