@@ -137,8 +137,8 @@ class CellDrawing:
             elif place < current:
                 letter, ink = "━", palette.dim(_PAST).lines[hue(term)]
             canvas.text(MARGIN + place * (width + 1), y, letter * width, ink)
-        if (end := len(terms) * (width + 1)) <= room:
-            canvas.text(MARGIN + end + 1, y, label, palette.muted)
+        if (bar_width := len(terms) * (width + 1)) <= room:
+            canvas.text(MARGIN + bar_width + 1, y, label, palette.muted)
         canvas.text(self.width - MARGIN - cells(clock), y, clock, palette.muted)
 
 
