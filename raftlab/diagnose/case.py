@@ -103,6 +103,12 @@ class Case:
         return self.has("exits") and not self.history.first("started", self.node, self.last.at_us + 1)
 
     @property
+    def last_leader(self) -> str:
+        """Return the last leader that the node has known until the end of the case, or ""."""
+        role = self.history.last_with_leader(self.node, self.end_us)
+        return role.peer if role else ""
+
+    @property
     def majority(self) -> float:
         """Return how many nodes a majority needs. If the voters are unknown, no number is enough."""
         return majority(len(self.voters)) if self.voters else inf

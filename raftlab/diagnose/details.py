@@ -156,6 +156,9 @@ class Slowness(Struct):
     took_us: int = 0  # The longest delay or slow operation of the case.
     request_us: int = 0  # The duration of a slow request just before the node's election.
     reads_wait: bool = False  # Several reads wait until a majority confirms the leader.
+    failures: int = 0  # The number of slow requests that have failed, if there are several.
+    failed_after_us: int = 0  # The longest duration of a failed request.
+    fails_alone: bool = False  # Most slow requests of this follower fail, and no other node logs a failed request.
     blames_disk: bool = False  # etcd's warning about the late heartbeat blames the disk.
     quiet_followers: list[str] = []  # These followers log nothing during the leader's pause.
     all_paused: list[str] = []  # The leader and the `quiet_followers`, if there are such followers.

@@ -15,7 +15,7 @@ from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.playbook import kinds_with
-from raftlab.diagnose.windows import SECOND
+from raftlab.diagnose.windows import REPORT_DELAY, SECOND
 from raftlab.language import sentences, tr
 
 WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
@@ -83,6 +83,7 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
             fill(_WAITING, {"nodes": sorted(known.waiting_for_snapshot().difference(ending.down))}),
             _reserve_warning(known),
             fill(_STUCK, {"stuck": _stuck(known)}) or _quiet_majority(known),
+            _still_failing(known),
         ), writes
     # Always mention separate clusters, even if the first sentence is about something else.
     doubtful = texts.DOUBTFUL if ending.enough and not (ending.is_split or ending.shutdown) else ""
@@ -144,8 +145,21 @@ def _quiet_majority(known: Evidence) -> str:
     text = tr(
         "{leader} logs nothing about its role after {time}. That is normal, but a leader that hangs is silent too."
     )
-    is_quiet = last_us + _LONG_SILENCE < known.history.end_us and not (known.has_alarm() or known.lacks_old_data())
+    # A follower ignores vote requests only while it hears the leader.
+    refusals = (known.history.last("refused-lease", it) for it in known.ending.support.majority)
+    heard_us = max([last_us, *(it.at_us for it in refusals if it)])
+    is_quiet = heard_us + _LONG_SILENCE < known.history.end_us and not (known.has_alarm() or known.lacks_old_data())
     return fill(text, {"leader": known.ending.leader, "time": known.time(last_us)}) if is_quiet else ""
+
+
+def _still_failing(known: Evidence) -> str:
+    """Return a sentence with the nodes whose requests fail at the end, unless each node answers a later request."""
+    signs = (it for case in known.outcomes if case.slowness.failures for it in case.signs if it.logged.took)
+    recent = [it for it in signs if it.at_us >= known.history.end_us - REPORT_DELAY]
+    if not any({it.node: it.logged.no_result for it in recent}.values()):
+        return ""
+    nodes = sorted({it.node for it in recent if it.logged.no_result})
+    return fill(tr("In the last seconds of these files, requests on {nodes} still fail."), {"nodes": nodes})
 
 
 def _stuck(known: Evidence) -> list[str]:

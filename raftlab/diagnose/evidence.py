@@ -125,7 +125,8 @@ class Evidence:
         """Return the nodes that probably answer a command at the end, the best one first."""
         ending = self.ending
         if nodes := ending.support.majority or ending.support.half_cut:
-            return nodes
+            # A test on a healthy node can succeed while the clients of a slow node fail.
+            return sorted(nodes, key=lambda it: main.kind == "slow-requests" and it not in main.nodes)
         if ending.cannot_commit or ending.shutdown:  # The user can have to choose which nodes run after the repair.
             return ending.searching if main.kind == "new-voter-missing" else []
         return [it for it in self.history.files if it in self.voters.difference(ending.down, ending.searching)]

@@ -19,6 +19,7 @@ class Logged(Struct, frozen=True):
     error: str = ""  # The words that describe the error.
     peer: str = ""  # The other node, as the line names it. `Sign.peer` has the name that the diagnosis uses.
     took: str = ""  # The duration of a slow operation, such as "1.2s".
+    no_result: str = ""  # A slow request has failed. The cluster can still commit its command later.
     start: str = ""  # The first words of an unknown error. Lines with the same start belong together.
 
     # Settings

@@ -21,6 +21,10 @@ _WELL_BEFORE: Final = 2 * REPORT_DELAY
 
 def ranked(cases: list[Case]) -> list[Case]:
     """Return the cases, the most important one first."""
+    # Among the nodes with slow requests, failures come first. Then comes the leader, because all nodes wait for it.
+    slow = (it for it in cases if it.kind == "slow-requests")
+    in_order = iter(sorted(slow, key=lambda it: (not it.slowness.failures, it.last_leader != it.node)))
+    cases = [next(in_order) if it.kind == "slow-requests" else it for it in cases]
     return list(dict.fromkeys(it for case in _urgent_first(cases) for it in (case.later_error, case) if it))
 
 

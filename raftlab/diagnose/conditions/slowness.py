@@ -42,6 +42,19 @@ def add_waiting_reads(case: Case) -> None:
     case.slowness.reads_wait = waits >= OFTEN
 
 
+def add_failed_requests(case: Case) -> None:
+    """Add the slow requests that end without a result, and whether only this follower has such requests."""
+    if not (failed := [it for it in case.signs if it.logged.no_result]):
+        return
+    case.marks["failed"] = longest = max(failed, key=lambda it: it.took_us)
+    case.slowness.failed_after_us = longest.took_us
+    case.slowness.failures = len(failed) if len(failed) > 1 else 0
+    slow = case.history.all("slow-requests", start_us=case.start_us, end_us=case.end_us)
+    is_alone = all(it.node == case.node for it in slow if it.logged.no_result)
+    most_fail = 2 * len(failed) > sum(bool(it.logged.took) for it in case.signs)
+    case.slowness.fails_alone = is_alone and most_fail and case.last_leader not in ("", case.node)
+
+
 def add_largest_read(case: Case) -> None:
     """Add the slow read request with the largest answer. The slowest request can time out, and then has no answer."""
     reads = (it for it in case.signs if it.logged.key)

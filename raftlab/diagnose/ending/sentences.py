@@ -35,6 +35,7 @@ SENTENCES: Final = (
         "{?shutdown}The files end with a shutdown. Just before the shutdown, "
         "{searching} <searching:knows|know> no leader."
     ),
+    tr("{?voters_lost}{?!shutdown}At the end of these files, the cluster has no leader, so nobody can write."),
     tr("{?no_leader}{?!shutdown}At the end of these files, neither {one_lost} nor {other_lost} knows a leader."),
     tr("{?no_leader}{?!shutdown}At the end of these files, none of the nodes {all_lost} knows a leader."),
     tr("At the end of these files, {searching} <searching:knows|know> no leader."),

@@ -38,6 +38,7 @@ class Ending(Struct, frozen=True, kw_only=True):
         searching: These nodes run, but find no leader.
         asking: These nodes ask for votes in the last second. Perhaps they have only just begun.
         all_lost: If each node in the files runs and has lost its leader, this list has these nodes.
+        voters_lost: There is no leader, and `all_lost` has each voter.
         cannot_commit: Without `down` and `searching`, the voters are no majority.
         too_many_down: Without `down`, the voters are no majority.
         all_restored: All voters have started from a restored snapshot.
@@ -57,6 +58,7 @@ class Ending(Struct, frozen=True, kw_only=True):
     searching: list[str]
     asking: list[str]
     all_lost: list[str]
+    voters_lost: bool
     cannot_commit: bool
     too_many_down: bool
     all_restored: bool
@@ -101,6 +103,7 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
     restored = {it.node for it in history.all("started") if it.restored}
+    all_lost = nodes if not (down or is_split) and _all_have_lost_their_leader(history, nodes) else []
     return Ending(
         leader="" if is_split else name,
         no_leader=not name,
@@ -114,7 +117,8 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         unreached=unreached,
         searching=searching,
         asking=[it.node for it in searches if history.end_us - it.end_us < SLACK],
-        all_lost=nodes if not (down or is_split) and _all_have_lost_their_leader(history, nodes) else [],
+        all_lost=all_lost,
+        voters_lost=bool(voters) and not name and voters <= {*all_lost},
         cannot_commit=bool(voters) and not is_majority(able_to_confirm, voters),
         too_many_down=bool(voters) and not is_majority(running, voters),
         all_restored=bool(voters) and voters <= restored,
@@ -197,7 +201,7 @@ def _all_have_lost_their_leader(history: ClusterHistory, nodes: list[str]) -> bo
 
 def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
     """Return whether the node's last news about a leader is that it has lost this leader."""
-    news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election"))
+    news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election", "follower"))
     last = max(filter(None, news), key=lambda it: it.position, default=None)
     return last is not None and (_has_lost_its_role(history, last) if last.name == "leads" else last.name != "follows")
 

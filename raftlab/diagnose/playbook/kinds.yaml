@@ -1684,15 +1684,17 @@ slow-requests:
   minor: true
   least: 3
   unless: [any]
-  add: [add_waiting_reads, add_largest_read]
-  headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
-  together: "{nodes} answered slowly."
+  traits: [spares-the-node]
+  add: [add_waiting_reads, add_largest_read, add_failed_requests]
+  headline: ["At least {failures} requests on {node} failed.", "{?failed}Requests on {node} were slow, and at least one failed.", "{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
+  together: ["{?failures}Requests on {nodes} failed.", "Requests on {nodes} were slow."]
   effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!large_read}The files show this from {time} to {end}. raftlab can't tell why."]
   steps:
-    worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{node} needs {took} for a request."]
+    failed: "A request on {node} fails after {failed_after}."
+    worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{?!worst.no_result}{node} needs {took} for a request."]
     large_read: *large-read
-    first: "{node} logs a slow request."
-    last: "{node} logs another slow request."
+    first: ["{?first.no_result}{node} logs a failed request.", "{node} logs a slow request."]
+    last: ["{?last.no_result}{node} logs another failed request.", "{node} logs another slow request."]
 clock-difference:
   minor: true
   least: 2
@@ -1715,6 +1717,6 @@ slow-writes:  # Other lines can report the same requests, so this kind doesn't a
   least: 3
   unless: [any]
   headline: "{node} answered slowly: at least {count} requests waited 1 s or more."
-  together: "{nodes} answered slowly."
+  together: "Requests on {nodes} were slow."
   effect: "The files show this from {time} to {end}. These requests waited before {node} applied them. The cause can be a slow network, slow disks or a busy node."
   steps: {worst: "A request waits {took}. This is the longest wait.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}

@@ -97,8 +97,9 @@ class RepairFacts:
 
     @property
     def client_url(self) -> str:
-        """The node's client URL. If several nodes have this kind of trouble, the advice is about all of them."""
-        if any(it.node != self._case.node for it in self._known.outcomes if it.kind == self._case.kind):
+        """The node's client URL. If several nodes have this kind of trouble, most advice is about all of them."""
+        is_shared = any(it.node != self._case.node for it in self._known.outcomes if it.kind == self._case.kind)
+        if is_shared and self._case.kind != "slow-requests":
             return ""
         return usable_urls(self._known.timeline.header.client_urls, self._known.members()).get(self._case.node, "")
 

@@ -38,6 +38,8 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
 }  # fmt: skip
 """These messages become notes, which show the listed fields. etcd 3.4 swaps `clock-drift` and `rtt`."""
 
+GIVEN_UP: Final = "context canceled|context deadline exceeded|etcdserver: (?:request timed out|leader changed)"
+"""With these errors, the client or the node stops waiting for the result of a request."""
 SLOW_STEP: Final = r"'process raft request' +\(duration: ((?:\d+m)?[\d.]+s)\)"
 """In a line that begins with `trace[`, this step says that a write waited 1 s or more. Shorter waits are normal."""
 
@@ -126,6 +128,11 @@ TEXTS: Final = (
         "note",
         r'read-only range request "key:\\"([^"]+)\\".* size:(\d{7,})" took too long \((\S+)\) to execute',
         "apply request took too long (took: {2}, key: {0}, size: {1})",
+    ),
+    Text(
+        "note",
+        rf'read-only range request ".* with result "error:({GIVEN_UP})" took too long \((\S+)\) to execute',
+        "apply request took too long (took: {1}, error: {0})",
     ),
     Text(
         "note",

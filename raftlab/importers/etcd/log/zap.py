@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core.etcd_flags import ON_COMMAND_LINE
 from raftlab.importers.etcd.log.server_texts import (
+    GIVEN_UP,
     NOISE,
     RISKY_TIMER,
     SLOW_STEP,
@@ -87,8 +88,10 @@ class _ZapLine:
         return str(self.fields.get(key, ""))
 
 
-def _large_read(line: _ZapLine, text: str) -> str:
-    """Return the note for a slow read request with a large answer, or "" for any other line."""
+def _slow_request(line: _ZapLine, text: str) -> str:
+    """Return the note for a slow request that fails or has a large answer, or "" for any other line."""
+    if text == "apply request took too long" and re.fullmatch(GIVEN_UP, line.text("error")):
+        return f"{text} (took: {line.text('took')}, error: {line.text('error')})"
     found = _LARGE_READ.match(line.text("request") + line.text("response"))
     return f"{text} (took: {line.text('took')}, key: {found[1]}, size: {found[2]})" if found else ""
 
@@ -143,11 +146,12 @@ def _server(line: _ZapLine, text: str) -> str | None:
             return line.add("removed_itself", ())
         case "request stats" if re.search("KV/(Put|Txn|Delete)", line.text("response type")):
             took = line.text("time spent")  # Keep only requests that took 1 s or more: faster ones are normal.
-            return line.add("note", (f"request stats (time spent: {took})",)) if re.search(r"\ds$", took) else NOT_RAFT
+            size = ", response size: 0" if line.text("response size") == "0" else ""  # Each result has a header.
+            return line.add("note", (f"{text} (time spent: {took}{size})",)) if re.search(r"\ds$", took) else NOT_RAFT
         case _ if found := re.search(SLOW_STEP, line.text("steps")):
             return line.add("note", (f"process raft request (duration: {found[1]})",))
         case _ if text in ZAP_NOTES:
-            return line.add("note", (_large_read(line, text) or _with_fields(text, line.fields),))
+            return line.add("note", (_slow_request(line, text) or _with_fields(text, line.fields),))
         case _ if line.text("level") in ("warn", "error") and not NOISE.match(text):
             level = "error" if line.text("level") == "error" else "warning"
             return line.add("note", (f"{level}: {_with_fields(text, line.fields)}",))
