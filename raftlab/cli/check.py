@@ -259,13 +259,16 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     """Print what went wrong in one run, and the commands that show more. With several groups, name its group first."""
     if len(groups) > 1 and (shown.first or shown.failed or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
-    if shown.failed and not shown.first:
+    has_hint = shown.answer and shown.answer.has_hint
+    if shown.failed and not shown.first and not has_hint:
         print_failure(shown)
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
     if shown.answer:
         print_answer(
             shown.answer, with_facts=shown.failed or is_only_recording, offers_page=offers_page, has_failed=shown.failed
         )
+    if shown.failed and not shown.first and has_hint:
+        print_failure(shown)
     files = shown.answer.files if shown.answer else ()
     if files and (shown.went_wrong or is_only_recording) and not shown.first:
         say(tr("To step through the run: {command}", command=shlex.join(["raftlab", "debug", *files])))

@@ -52,7 +52,8 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
                 say(("    " if number else "  - ") + line)
         say()
     facts = (answer.missing_commit if has_failed else "", answer.advice, answer.facts) if with_facts else ()
-    for note in filter(None, (*answer.notes, *facts) if answer.is_undecided else (*facts, *answer.notes)):
+    are_notes_first = answer.is_undecided or answer.has_hint
+    for note in filter(None, (*answer.notes, *facts) if are_notes_first else (*facts, *answer.notes)):
         _paragraph(note)
         say()
     if with_facts and not first:

@@ -48,10 +48,11 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             return found("broken-rule", headline, effect, proofs, position, action)
     if not timeline.header.nodes:
         return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
-    if timeline.header.has_real_times and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
+    if timeline.header.has_real_times and (unrest := timers.find_unrest(list(timeline.events(0, len(timeline))))):
         action = Action(timers.LOOK_AT, reason=timers.ADVICE)
-        main = unrest.steps.election.position
-        return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, main, action)
+        win, election, new_term = unrest.steps
+        steps = unrest.entry or win, election, new_term
+        return found("timer-not-reset", timers.HEADLINE, unrest.effect, steps, election.position, action)
     for position in timeline.postings("NodeObserved"):
         if isinstance(it := timeline.event(position), NodeObserved) and it.keeps_vote():
             text = describe(it)

@@ -28,12 +28,6 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
     if not wins:
         return "", ""
     commit = max((it.index for it in events if isinstance(it, _COMMITS)), default=0)
-    ends = (
-        tr("entry {index} on {node}", index=logs[it].last_index, node=it)
-        if logs[it].last_index != 0
-        else tr("no entry on {node}", node=it)
-        for it in sorted(logs)
-    )
     numbers = sentences(
         tr_count(
             "raftlab sees {count} election with a winner. The winner is {node}, in term {term}.",
@@ -44,13 +38,25 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
         ),
         _last_terms(events, max(it.term for it in wins) + 1, sorted(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
-        tr("The logs end with these entries: {entries}.", entries=listed(ends))
-        if any(it.last_index != 0 for it in logs.values())
-        else tr("At the end, all logs are empty."),
+        _log_ends(logs),
         conflict(logs, wins[-1].node),
     )
     hint = _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
     return hint, numbers
+
+
+def _log_ends(logs: Mapping[str, Log]) -> str:
+    """Return a sentence with the last index of each log."""
+    last, *others = {it.last_index for it in logs.values()}
+    if not others:
+        return tr("All logs end at index {index}.", index=last) if last else tr("At the end, all logs are empty.")
+    ends = (
+        tr("entry {index} on {node}", index=logs[it].last_index, node=it)
+        if logs[it].last_index != 0
+        else tr("no entry on {node}", node=it)
+        for it in sorted(logs)
+    )
+    return tr("The logs end with these entries: {entries}.", entries=listed(ends))
 
 
 def conflict(logs: Mapping[str, Log], leader: str | None = None) -> str:

@@ -149,6 +149,9 @@ def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
         node=trace.events[asked].node,
         leader=trace.events[won].node,
     )
+    if unrest.entry and (entry := trace.origins[unrest.entry.position]):
+        stores, starts = (f"{Path(it.file).name}:{it.line}" for it in (entry, origin))
+        example = tr("The entry is at {entry}, and the election is at {election}.", entry=stores, election=starts)
     return sentences(timers.HEADLINE, unrest.effect), example, sentences(timers.LOOK_AT, timers.ADVICE)
 
 

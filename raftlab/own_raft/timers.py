@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from itertools import groupby
+from statistics import median
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec import Struct
 
 from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
 HEADLINE: Final = tr("Again and again, a node starts an election although the cluster has a leader.")
 LOOK_AT: Final = tr("Check that a follower resets its election timer after each AppendEntries from its leader.")
@@ -21,6 +23,8 @@ _FEWEST_IN_A_ROW, _ENOUGH_IN_A_ROW, _PART_OF_ALL_LEADERS = 3, 10, 0.6
 """Partitions can disturb some leaders by chance. So series of 3 to 9 must together have 60% of all leaders."""
 _SOON_US: Final = 30_000
 """An election counts only if the leader sees the candidate's new term within this time."""
+_JUST_STORED_US, _SHORTEST_REAL_TERM_US = 20_000, 50_000
+"""An election this soon after a new entry is too early. But very short terms suggest that the test skips time."""
 
 
 class Proof(NamedTuple):
@@ -39,13 +43,17 @@ class Disturbance(NamedTuple):
 
 
 class Unrest(Struct, frozen=True):
-    """Elections that disturbed a leader. `steps` describes the first case."""
+    """Elections that disturbed a leader. `steps` describes one case.
+
+    If the candidate has just stored an entry from the leader in this case, `entry` is that event.
+    """
 
     effect: str
     steps: Disturbance
+    entry: Proof | None = None
 
 
-def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
+def find_unrest(events: Sequence[e.Event]) -> Unrest | None:
     """Return the longest series of elections that disturb a leader, or None if the series is too short."""
     disturbed = _disturbance_by_term(events)
     rows = [[it for it in row if it] for _, row in groupby(disturbed.values(), bool)]
@@ -58,7 +66,36 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
         "Otherwise the cause can be a wrong timer.",
         count=len(longest),
     )
-    return Unrest(effect, longest[0])
+    return _election_after_entry(events, longest) or Unrest(effect, longest[0])
+
+
+def _election_after_entry(events: Sequence[e.Event], series: list[Disturbance]) -> Unrest | None:
+    """Return the first case in which the candidate has just stored an entry from the leader, or None."""
+    if (
+        median(events[it.election.position].at_us - events[it.win.position].at_us for it in series)
+        < _SHORTEST_REAL_TERM_US
+    ):
+        return None
+    for steps in series:
+        win, election = events[steps.win.position], events[steps.election.position]
+        assert isinstance(win, e.BecameLeader)
+        for position in range(steps.election.position, steps.win.position, -1):
+            event = events[position]
+            if (gap_us := election.at_us - event.at_us) > _JUST_STORED_US:
+                break
+            if event.node == election.node and any(it.term == win.term for it in appended_by(event)):
+                values = {"node": event.node, "leader": win.node, "time": round(gap_us / 1000)}
+                effect = tr(
+                    "In one case, {node} starts an election only {time} ms after it stored an entry from leader "
+                    "{leader}. If your election timeout is longer, lost messages can't explain this.",
+                    **values,
+                )
+                text = tr("{time:,} ms later, {node} starts an election.", time=values["time"], node=event.node)
+                entry = tr("{node} stores an entry from leader {leader}.", node=event.node, leader=win.node)
+                return Unrest(
+                    effect, steps._replace(election=Proof(steps.election.position, text)), Proof(position, entry)
+                )
+    return None
 
 
 def _disturbance_by_term(events: Iterable[e.Event]) -> dict[int, Disturbance | None]:

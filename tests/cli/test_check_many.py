@@ -552,7 +552,8 @@ def test_a_commit_without_a_majority_shows_the_nodes_with_and_without_the_entry(
 
     assert "only 2 of 5 nodes" in text
     assert "b stores entry 1" in text
-    assert "c, d and e don't have entry 1. They don't get it before the commit." in text
+    assert "a commits entry 1, but c, d and e don't have it." in text
+    assert text.count("a.jsonl:") == 3
 
 
 def test_a_passed_run_with_a_hint_is_kept_and_the_hint_names_its_line() -> None:
@@ -685,3 +686,12 @@ def test_goroutines_are_shown_although_their_paths_lack_this_folder(folder, show
 
     assert shown in text
     assert ("`Unlock`" in text) == ("[Lock]" in shown)
+
+
+def test_a_hint_comes_before_the_numbers_and_the_output_of_a_failed_test() -> None:
+    Path("in").write_text(recording(UNREST))
+    Path("fail.sh").write_text('cp in "$RAFTLAB"; echo oops; exit 1')
+
+    text = raftlab("check -n 1 -- sh fail.sh").stdout
+
+    assert text.index("Again and again") < text.index("raftlab sees 6") < text.index("oops")

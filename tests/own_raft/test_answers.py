@@ -270,8 +270,8 @@ def test_the_picture_has_the_wrong_term_of_a_snapshot(path, log):
     ("changes", "part"),
     [
         ("a term=2 vote=b", "code that handles a higher term"),
-        ("c term=2 vote=b; c role=leader", "0 of 3 votes"),
-        ("c term=2; c role=leader", "0 of 3 votes"),
+        ("c term=2 vote=b; c role=leader", "0 of the 2 votes"),
+        ("c term=2; c role=leader", "0 of the 2 votes"),
     ],
 )
 def test_a_leader_without_its_own_vote_is_explained(path, changes, part):
@@ -923,7 +923,7 @@ def test_the_debugger_goes_to_the_last_event_up_to_a_line(path, text, line):
 def test_one_of_three_nodes_cannot_elect_itself(path):
     path.write_text(recording("a term=1 role=candidate vote=a; a role=leader; b term=1; c term=1"))
 
-    assert [it.text for it in check(path).broken] == ["a leads term 1, but has only 1 of 3 votes."]
+    assert [it.text for it in check(path).broken] == ["a leads term 1 with only 1 of the 2 votes that it needs."]
 
 
 @pytest.mark.parametrize(
@@ -943,3 +943,51 @@ def test_a_doubt_comes_first_and_names_the_rule_the_node_and_the_line(path, chan
     text = " ".join(CliRunner().invoke(main, ["check", str(path)]).output.split())
 
     assert f"perhaps a rule is broken {start}" in text
+
+
+@pytest.mark.parametrize(
+    ("later", "changes"),
+    [
+        ([[3, 1, "X"]], []),
+        ([[3, 1, "c"], [4, 1, "X"]], []),
+        ([[3, 1, "c"], [4, 2, "X"]], []),
+        ([[3, 2, "X"], [4, 1, "d"]], ["3"]),
+    ],
+)
+def test_an_entry_that_returns_from_a_snapshot_is_in_order_and_replaces_nothing(path, later, changes):
+    node = {"node": "a", "term": 2, "role": "follower", "commit": 2, "before": 1}
+    logs = [[3, 1, "c"], [4, 1, "d"], [5, 1, "e"]], [[2, 1, "b"], *later]
+    path.write_text("".join(json.dumps(node | {"first": it[0][0], "last": it[-1][0], "log": it}) + "\n" for it in logs))
+
+    timeline = open_traces([str(path)], None).timeline
+
+    assert [[it.index, it.term, it.text] for it in timeline.state(len(timeline) - 1).nodes["a"].log] == logs[1]
+    text = " ".join(map(describe, timeline.events(0, len(timeline))))
+    assert re.findall(r"Node a replaces entr\w+ (\d)", text) == changes
+
+
+@pytest.mark.parametrize(
+    ("node", "ms", "led_ms", "is_cited"),
+    [("a", 6, 300, True), ("a", 40, 300, False), ("c", 6, 300, False), ("a", 1, 20, False)],
+)
+def test_the_timer_hint_cites_an_entry_that_the_candidate_has_just_stored(path, node, ms, led_ms, is_cited):
+    last = f"b log=6; {node} term=6 log=6; a term=7 role=candidate vote=a ms={ms}; b term=7 role=follower vote=none"
+    path.write_text(recording(f"{UNREST.replace('ms=300', f'ms={led_ms}')}; {last}"))
+
+    text = " ".join(check(path).notes)
+
+    assert (f"a starts an election only {ms} ms after it stored an entry from leader b." in text) == is_cited
+    assert ("run.jsonl:23" in text and "run.jsonl:24" in text) == is_cited
+    assert ("can be normal" in text) != is_cited
+
+
+def test_logs_of_the_same_length_share_one_sentence(path):
+    path.write_text(recording(f"{STORED}; c term=1 log=1"))
+
+    assert "All logs end at index 1." in check(path).facts
+
+
+def test_the_proof_of_a_forgotten_vote_names_the_harm(path):
+    path.write_text(recording(f"{ELECTED}; b boot=5 vote=none"))
+
+    assert "So it can vote twice in term 1." in check(path).first.steps[-1].text

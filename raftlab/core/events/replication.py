@@ -80,6 +80,7 @@ class EntriesAppended(Event, frozen=True, gc=False):
     """A node stores several entries at once, at the end of its log (5.3).
 
     If `in_place` is true, they replace old entries, and all later entries stay. Only a user's wrong Raft does this.
+    If `fills_gap` is true, all later entries stay too, but the log had no entries at these indices.
     """
 
     weight = NORMAL
@@ -87,10 +88,11 @@ class EntriesAppended(Event, frozen=True, gc=False):
 
     entries: tuple[Entry, ...]
     in_place: bool = False
+    fills_gap: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
         log, entries = cluster.nodes[self.node].log, self.entries
-        if self.in_place:
+        if self.in_place or self.fills_gap:
             entries += tuple(it for it in log if it.index > self.entries[-1].index)
             log.truncate(entries[0].index)
         log.extend(entries)

@@ -175,7 +175,9 @@ class _Trace:
         if state.deleted is not None and not state.restarted:
             self._replace_in_place(state, last_kept)
             if last_kept < old.last_index:
-                self.emit(e.LogTruncated, None, max(state.deleted.index, last_kept + 1), old.last_index)
+                # With an older snapshot, `deleted` skips the entries that change only their command.
+                changed = next((it.index for it in added if old.entry(it.index)), old.last_index)
+                self.emit(e.LogTruncated, None, min(changed, max(state.deleted.index, last_kept + 1)), old.last_index)
         elif state.deleted is not None or log.snapshot_index < old.snapshot_index:
             last = added[0].index - 1 if added else log.last_index
             self.emit(e.NodeObserved, None, last_index=last, last_term=log.term_at(last) or (UNKNOWN if last else 0))
@@ -194,10 +196,12 @@ class _Trace:
         return commit
 
     def _replace_in_place(self, state: State, last_kept: int) -> None:
-        """Add the events for the changed entries before the index `last_kept`."""
-        for is_kept, group in groupby(state.added, lambda it: it == state.previous.log.entry(it.index)):
+        """Add the events for the changed or missing entries before the index `last_kept`."""
+        old = state.previous.log.entry
+        for (is_kept, is_missing), group in groupby(state.added, lambda it: (it == old(it.index), not old(it.index))):
             if not is_kept and (new := tuple(group))[-1].index < last_kept:
-                self.emit(e.EntriesAppended, self._entries.get((new[-1].index, new[-1].term)), new, in_place=True)
+                cause = self._entries.get((new[-1].index, new[-1].term))
+                self.emit(e.EntriesAppended, cause, new, in_place=not is_missing, fills_gap=is_missing)
 
     def _add_snapshot(self, state: State, commit: int, *, keeps_entries: bool) -> int:
         """Add the events for a new snapshot. Return the commit index that the node has after them."""

@@ -138,10 +138,10 @@ class Commits:
         )
         stores_and_commits = state.since(entry) is state  # Don't quote the same line twice.
         start = _commit_index(state.previous) if stores_and_commits else stores(state, entry)
-        others = _all_lacking([it for it in found.latest.values() if it.lacks(entry)], entry)
+        *others, commit = _commit_without(state, [it for it in found.latest.values() if it.lacks(entry)], entry)
         rest = (it for it in found.latest.values() if it.node != state.node)
         storing = [stores(it, entry) for it in rest if it.log.entry(entry.index) == entry]
-        proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS]]), commits(state, entry)
+        proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS]]), commit
         found.add("Quorum Commit", text, *proofs, needs=(Assumption.EVERY_CHANGE, Assumption.VOTERS), index=entry.index)
 
     def _check_early_follower(self, state: State, entry: Entry) -> None:
@@ -261,18 +261,16 @@ def _commits_as_leader(leader: State, entry: Entry) -> bool:
     return entry.term == leader.term or (old.term == leader.term and old.role is not FOLLOWER)
 
 
-def _all_lacking(states: list[State], entry: Entry) -> list[Proof]:
-    """Return the proofs that these nodes lack an entry. Three or more logs that are too short share one proof."""
-    proofs = [_lacking(it, entry) for it in states]
-    short = in_order(it for it in proofs if it.state.log.last_index < entry.index)
+def _commit_without(state: State, lacking: list[State], entry: Entry) -> list[Proof]:
+    """Return the proofs that nodes lack an entry, and then the commit. Three or more short logs get no own proofs."""
+    short = sorted(it.node for it in lacking if it.log.last_index < entry.index)
     if len(short) < 3:
-        return proofs
-    *others, last = sorted(it.state.node for it in short)
-    nodes = f"{', '.join(others)} and {last}"  # not translated
+        return [*(_lacking(it, entry) for it in lacking), commits(state, entry)]
+    nodes = f"{', '.join(short[:-1])} and {short[-1]}"  # not translated
     text = stored(
-        "{nodes} don't have entry {index}. They don't get it before the commit.", nodes=nodes, index=entry.index
+        "{node} commits entry {index}, but {nodes} don't have it.", node=state.node, index=entry.index, nodes=nodes
     )
-    return [Proof(short[-1].state, "last", text), *(it for it in proofs if it.state.log.last_index >= entry.index)]
+    return [*(_lacking(it, entry) for it in lacking if it.node not in short), Proof(state, "commit", text)]
 
 
 def _lacking(state: State, entry: Entry) -> Proof:

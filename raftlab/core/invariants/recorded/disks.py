@@ -143,7 +143,10 @@ class Disks:
             self._found.add("Persistent State", text, in_term(old), now)
         elif is_same_term and old.vote not in (None, restart.vote):
             text = stored("{node} forgets its vote when it restarts.", node=node)
-            now = Proof(restart, "vote", stored("{node} restarts without this vote.", node=node))
+            harm = stored(
+                "{node} restarts without this vote. So it can vote twice in term {term}.", node=node, term=old.term
+            )
+            now = Proof(restart, "vote", harm)
             # In some implementations, a node changes its vote when it hears from the leader.
             # So in a term with a leader, a missing line could explain the lost vote.
             needs = (Assumption.EVERY_CHANGE,) if has_leader else ()
