@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import shlex
 import sys
 from pathlib import Path
@@ -148,6 +147,7 @@ def command(
             reason = problem_text(error) if isinstance(error, OSError) else str(error) or repr(error)
             write_gradescope(gradescope, [], strict, reason)
         raise
+    is_class = _count_folders(files, students or {}) > 0  # A folder with only recordings counts as one student's tests.
     try:
         if gradescope and not stop_code:
             write_gradescope(gradescope, runs, strict)
@@ -155,14 +155,14 @@ def command(
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
         if form != "json":
-            _print(students or by_test(runs), pages, stop_code, offers_page=not html)
+            _print(students or by_test(runs), pages, stop_code, is_class=is_class, offers_page=not html)
         raise
     unexplained = {page: _wrong_answers(page) for page in pages}
     if form == "json":
         found = [it.as_json() for it in (sorted(runs, key=Run.rank) if test_command else runs)]
         print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in unexplained.items()])
     else:
-        _print(students or by_test(runs), pages, stop_code, offers_page=not html)
+        _print(students or by_test(runs), pages, stop_code, is_class=is_class, offers_page=not html)
     if stop_code:
         sys.exit(stop_code)
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
@@ -171,10 +171,15 @@ def command(
 def _check_students(files: tuple[str, ...], jobs: int, *, only_one: bool) -> dict[str, list[Run]]:
     """Return the runs of each student in these folders. With `only_one`, refuse the folders of several students."""
     students = check_class(files, jobs)
-    class_folder = files[0] if len(files) == 1 else ""
-    if only_one and sum(Path(class_folder, it).is_dir() for it in students) > 1:
+    if only_one and _count_folders(files, students) > 1:
         raise click.UsageError(tr("--gradescope writes the points of one student. Name only that student's folder."))
     return students
+
+
+def _count_folders(files: tuple[str, ...], students: dict[str, list[Run]]) -> int:
+    """Return how many of these students have their own folder."""
+    class_folder = files[0] if len(files) == 1 else ""
+    return sum(Path(class_folder, it).is_dir() for it in students)
 
 
 def _is_porcupine_page(file: str) -> bool:
@@ -222,7 +227,9 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
             raise click.UsageError(tr("--gradescope and --html name the same file. Use two different files"))
 
 
-def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int, *, offers_page: bool) -> None:
+def _print(
+    groups: dict[str, list[Run]], pages: list[str], stop_code: int, *, is_class: bool, offers_page: bool
+) -> None:
     """Print one line for each test or student. Then explain the run that is most useful for debugging.
 
     If that run breaks a rule, first explain one test that fails without a broken rule.
@@ -234,13 +241,12 @@ def _print(groups: dict[str, list[Run]], pages: list[str], stop_code: int, *, of
     errors: dict[str, str] = {}
     for runs in groups.values():
         if run := next((it for it in runs if it.error), None):
-            is_student = run.test not in groups  # Tests share their code, so one place is enough for each mistake.
-            errors.setdefault(run.error if is_student else re.sub(r"^.*?:\d+: ", "", run.error), run.error)
+            # One student's tests share their code, so one place is enough for each mistake.
+            errors.setdefault(run.error if is_class else run.mistake or run.error, run.error)
     for error in errors.values():
         say(*wrapped(error), err=True)
-    # In a class, the groups are students, not tests. So there this list is empty.
-    failed = [it for it in worst if it.failed and not it.first and it.test in groups]
-    if shown.first and failed:
+    failed = [it for it in worst if it.failed and not it.first]
+    if shown.first and failed and not is_class:
         _explain(failed[0], groups, offers_page)
         say()
     _explain(shown, groups, offers_page)

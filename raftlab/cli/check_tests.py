@@ -90,26 +90,7 @@ def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int
                 raise
             stop_code = int(stop.code)
         finally:
-            # The lock keeps another `raftlab check` from choosing the same numbered folder.
-            with without_signals(), locked(Path()):
-                if sys.stderr.isatty():
-                    say_progress()
-                target = folder or _next_folder()
-                try:
-                    keep(runs, target)
-                except OSError as error:
-                    cleanup.pop_all()
-                    raise RaftlabError(
-                        tr(
-                            "raftlab can't move all runs to {target} ({reason}). Copy the missing runs from {scratch}",
-                            target=target,
-                            reason=error.strerror or error,
-                            scratch=scratch,
-                        )
-                    ) from None
-                was_stopped = bool(stop_code or sys.exception())
-                if folder and (runs or not was_stopped):  # After a stop without runs, the folder can be used again.
-                    write_results(runs, folder, was_stopped=was_stopped)
+            _save_runs(runs, folder, scratch, cleanup, was_stopped=bool(stop_code or sys.exception()))
     if stop_code:
         say(tr("raftlab stopped after {count} of {total} runs.", count=len(runs), total=total), err=True)
     elif len(runs) < total:
@@ -117,6 +98,29 @@ def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int
         say(text.format(count=len(runs), total=total), err=True)
     order = list(tests)
     return sorted(runs, key=lambda it: order.index(it.test)), stop_code
+
+
+def _save_runs(runs: list[Run], folder: Path | None, scratch: str, cleanup: ExitStack, *, was_stopped: bool) -> None:
+    """Move the runs with a problem out of `scratch`. If that fails, cancel `cleanup`, which would delete them."""
+    # The lock keeps another `raftlab check` from choosing the same numbered folder.
+    with without_signals(), locked(Path()):
+        if sys.stderr.isatty():
+            say_progress()
+        target = folder or _next_folder()
+        try:
+            keep(runs, target)
+        except OSError as error:
+            cleanup.pop_all()
+            raise RaftlabError(
+                tr(
+                    "raftlab can't move all runs to {target} ({reason}). Copy the missing runs from {scratch}",
+                    target=target,
+                    reason=error.strerror or error,
+                    scratch=scratch,
+                )
+            ) from None
+        if folder and (runs or not was_stopped):  # After a stop without runs, the folder can be used again.
+            write_results(runs, folder, was_stopped=was_stopped)
 
 
 def print_failure(run: Run) -> None:

@@ -22,6 +22,11 @@ def keep_copy(path: Path) -> Path:
     return copy
 
 
+def keep_old_trace(path: Path) -> None:
+    """Copy a trace, and tell the user the copy's name."""
+    say_note(tr("{path} already had a trace. raftlab keeps that trace in {copy}", path=path, copy=keep_copy(path)))
+
+
 @contextmanager
 def keeping_edits(path: Path) -> Iterator[None]:
     """Let the block replace an output. First copy the old file, unless it is exactly what raftlab last wrote there."""

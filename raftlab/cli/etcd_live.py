@@ -219,6 +219,7 @@ def _writable(trace: str | None, prefix: str) -> str:
     from raftlab.core.origin import LIVE_ETCD
     from raftlab.files import state_directory
     from raftlab.trace.codec import VERSION, TraceHeader
+    from raftlab.trace.replacing import refuse_if_has_notes
     from raftlab.trace.writer import TraceWriter
 
     if trace is None:
@@ -229,20 +230,23 @@ def _writable(trace: str | None, prefix: str) -> str:
         raise click.UsageError(tr("This command can't write its trace to standard output. Write a file name after -o"))
     with suppress(click.Abort), TraceWriter(trace, TraceHeader(VERSION, source=LIVE_ETCD)):
         raise click.Abort  # The exception makes the writer discard its output, so an existing file is unchanged.
+    refuse_if_has_notes(trace)
     return trace
 
 
 @contextmanager
 def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[Callable[[], None]]:
     """Write the trace when the block ends, even after Ctrl+C. Yield a function that saves the trace at once."""
-    from raftlab.cli.import_ import keep_other_recording
+    from raftlab.cli.edited_outputs import keep_old_trace
+    from raftlab.trace.replacing import needs_backup
     from raftlab.trace.writer import TraceWriter
 
     def write(path: str, timeline: Timeline) -> None:
         with TraceWriter(path, timeline.header) as writer:
             for position, event in enumerate(timeline):
                 writer.append(event, timeline.origin(position))
-            keep_other_recording(Path(path), timeline)
+            if needs_backup(Path(path), timeline):
+                keep_old_trace(Path(path))
 
     def save() -> None:
         timeline = final_timeline()

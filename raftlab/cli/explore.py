@@ -124,7 +124,8 @@ def command(
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question
-    from raftlab.trace.writer import TraceWriter, check_replaceable
+    from raftlab.trace.replacing import check_replaceable
+    from raftlab.trace.writer import TraceWriter
 
     off = tuple(dict.fromkeys(off))
     usual = default_limits(off) if model == "engine" else reference.LIMITS
@@ -248,7 +249,7 @@ def _print_text(result: Result, trace: str | None) -> None:
     if result.progress.runs is not None:
         say(tr("In total, raftlab has simulated {runs:,} runs for this search.", runs=result.progress.runs))
     elif not result.found:
-        counts = tr("Some searches also remember earlier events, so the same limits can give different counts.")
+        counts = tr("In some searches, a state also includes earlier events. These searches can count more states.")
         say(sentences(ABOUT_STATES, counts), result.progress.words())
     if trace and not is_stream(trace):
         name = f"./{trace}" if trace.startswith(("-", "=")) else trace  # "-" begins an option, and zsh expands "=".

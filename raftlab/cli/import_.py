@@ -3,24 +3,22 @@
 from __future__ import annotations
 
 import sys
-from operator import eq
 from pathlib import Path
 
 import click
 from msgspec.structs import replace
 
-from raftlab.cli.edited_outputs import keep_copy
+from raftlab.cli.edited_outputs import keep_old_trace
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, kind_option, named, trace_option
 from raftlab.cli.output import beside_trace, print_json, progress_bar, say_note
 from raftlab.cli.summary import Summary, print_summary
-from raftlab.core.errors import TraceError
 from raftlab.exports.json_ import broken_documents
-from raftlab.files import is_stream, refuse_input
+from raftlab.files import refuse_input
 from raftlab.language import sentences, shown, tr
 from raftlab.session import open_traces
-from raftlab.trace import Timeline, TraceLoader
+from raftlab.trace.replacing import needs_backup, refuse_if_has_notes
 from raftlab.trace.writer import TraceWriter
 from raftlab.view.clock_words import clock_sentences
 
@@ -50,7 +48,9 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
                 origin = replace(origin, file=opened.name_of(origin.file))
             writer.append(event, origin)
             summary.observe(event)
-        keep_other_recording(Path(trace), timeline)
+        if needs_backup(Path(trace), timeline):
+            refuse_if_has_notes(trace)
+            keep_old_trace(Path(trace))
     summary.broken += broken_documents(opened.broken)
     reports = [
         {
@@ -80,22 +80,3 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
             print_summary(document, clocks)
     if summary.broken:
         sys.exit(1)
-
-
-def _can_replace(path: Path, new: Timeline) -> bool:
-    """Return whether `new` begins with the whole trace at `path`."""
-    try:
-        old = TraceLoader(path).load()
-    except TraceError:  # Perhaps a newer raftlab has written this trace.
-        return not path.stat().st_size
-    if len(old) < (old.header.events or 0):  # The file can have more events after a damaged place.
-        return False
-    headers = [replace(it.header, events=None, skipped={}, cut_short="") for it in (old, new)]
-    return not len(old) or (headers[0] == headers[1] and len(old) <= len(new) and all(map(eq, old, new)))
-
-
-def keep_other_recording(path: Path, new: Timeline) -> None:
-    """Copy the trace at `path`, unless `new` begins with it. Its log files might no longer exist."""
-    if is_stream(str(path)) or not path.exists() or _can_replace(path, new):
-        return
-    say_note(tr("{path} already had a trace. raftlab keeps that trace in {copy}", path=path, copy=keep_copy(path)))

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import IO, Final
 
 from raftlab.core.errors import RaftlabError
-from raftlab.files.problems import DISK_FULL, FULL_ERRNOS
+from raftlab.files.problems import DISK_FULL, FULL_ERRNOS, problem_text
 from raftlab.language import tr
 
 STANDARD_OUTPUT: Final = ("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1")
@@ -20,7 +20,7 @@ STANDARD_OUTPUT: Final = ("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1")
 
 def _keep_any_file(path: Path) -> None:
     if path.exists():
-        raise FileExistsError(path)
+        raise RaftlabError(tr("{path}: this file exists already, so raftlab doesn't replace it", path=path))
 
 
 @contextmanager
@@ -36,7 +36,7 @@ def whole_file(
     the `check` of its `Mark`. Pass None only if you have read the old file, or if the folder belongs to raftlab.
 
     Raises:
-        RaftlabError: `check` refused. The message gives the free name under which the new file is saved.
+        RaftlabError: `check` refused. The message gives its reason, and the name under which the new file is saved.
         OSError: The file can't be written. `strerror` gives the reason.
     """
     if str(path) in STANDARD_OUTPUT:
@@ -73,14 +73,10 @@ def _rename(part: Path, target: Path, check: Callable[[Path], None] | None) -> N
     try:
         if check:
             check(target)
-    except (RaftlabError, OSError):
+    except (RaftlabError, OSError) as error:
         saved = part.rename(free_name(target, "other"))
-        text = tr(
-            "{path} changed while raftlab was working. So raftlab kept that file, and saved the output in {saved}",
-            path=target,
-            saved=saved,
-        )
-        raise RaftlabError(text) from None
+        reason = problem_text(error) if isinstance(error, OSError) else str(error)
+        raise RaftlabError(reason + "\n" + tr("This time, raftlab saved the output in {saved}", saved=saved)) from None
     with suppress(FileNotFoundError):
         part.chmod(target.stat().st_mode & 0o7777)
     os.replace(part, target)

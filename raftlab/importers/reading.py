@@ -16,7 +16,7 @@ from raftlab.importers.registry import ALIASES, FORMAT_FILES, KINDS, READERS, ki
 from raftlab.importers.text_log import INCOMPLETE
 from raftlab.importers.unrelated import check_related
 from raftlab.language import sentences, shown, stored, tr
-from raftlab.trace.writer import is_ours
+from raftlab.trace.replacing import is_ours
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

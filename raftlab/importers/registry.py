@@ -20,7 +20,7 @@ from raftlab.importers.pasted import clean_head
 from raftlab.importers.patterns.format_file import read_detect, read_format
 from raftlab.importers.patterns.reader import read_with
 from raftlab.importers.source import Source, head_of
-from raftlab.trace.writer import is_ours
+from raftlab.trace.replacing import is_ours
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

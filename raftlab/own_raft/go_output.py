@@ -11,7 +11,14 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from raftlab.language import tr_count
-from raftlab.own_raft.processes import last_lines
+from raftlab.own_raft.processes import SHOWN_BYTES, SHOWN_LINES, last_lines
+
+_MEGABYTE: Final = 1 << 20
+_MOST_COLUMNS: Final = 300
+_MOST_LOCK_ROWS: Final = 5
+_MOST_OTHER_ROWS: Final = 10
+_MOST_RAW_ROWS: Final = 24
+_MOST_PANIC_ROWS: Final = 11
 
 _STACK: Final = re.compile(r"(?m)^goroutine .*?\[([^],\n]+).*\n((?:.+\n?)+)")
 """Matches "goroutine 6 [chan send]:" and the calls below it."""
@@ -31,16 +38,18 @@ class Goroutine(NamedTuple):
 
 def go_timeout(output: Path) -> tuple[str, list[Goroutine]]:
     """Return what to show of a test's output after its timeout, and the goroutines in the user's code."""
-    printed, found, stacks = last_lines(output, 1 << 20, 1 << 25).partition("SIGQUIT: quit\n")  # not translated
+    text = last_lines(output, count=1_000_000, most_bytes=32 * _MEGABYTE)
+    printed, found, stacks = text.partition("SIGQUIT: quit\n")  # not translated
     if not found:
         return last_lines(output), []
-    goroutines = _goroutines(stacks)
+    goroutines = parse_goroutines(stacks, folder=os.getcwd() + "/", trimmed=_trimmed_folder())
     rows = _rows(goroutines) or _raw_rows(stacks)
-    return "\n".join([*printed[-4000:].splitlines()[-12:], "...", *rows]), goroutines
+    return "\n".join([*printed[-SHOWN_BYTES:].splitlines()[-SHOWN_LINES:], "...", *rows]), goroutines
 
 
-def _goroutines(stacks: str) -> list[Goroutine]:
-    folder, trimmed, found = os.getcwd() + "/", _trimmed_folder(), []
+def parse_goroutines(stacks: str, *, folder: str, trimmed: str) -> list[Goroutine]:
+    """Return the goroutines that run code in `folder`. `trimmed` is this folder's name after `go test -trimpath`."""
+    found = []
 
     @cache
     def is_own(file: str) -> bool:
@@ -74,14 +83,14 @@ def _rows(goroutines: list[Goroutine]) -> list[str]:
     return [
         f"{it.file}:{it.line}  {it.function}  [{it.state}]  "
         + tr_count("{count} goroutine", "{count} goroutines", counts[it])
-        for it in waiting[:5] + [it for it in counts if not it.waits_for_lock][:10]
+        for it in waiting[:_MOST_LOCK_ROWS] + [it for it in counts if not it.waits_for_lock][:_MOST_OTHER_ROWS]
     ]
 
 
 def _raw_rows(stacks: str) -> list[str]:
     """Return the last lines of the stacks, without the registers that follow them."""
     lines = _without_go_calls("".join(it[0] for it in _STACK.finditer(stacks))).splitlines()
-    return [it[:300] for it in lines[-24:]]
+    return [it[:_MOST_COLUMNS] for it in lines[-_MOST_RAW_ROWS:]]
 
 
 def _without_go_calls(stack: str) -> str:
@@ -90,9 +99,9 @@ def _without_go_calls(stack: str) -> str:
 
 def go_panic(output: Path) -> str:
     """Return the message of a Go panic and its innermost calls, without Go's own calls. Or return ""."""
-    text = last_lines(output, 10_000, 1 << 20)
+    text = last_lines(output, count=10_000, most_bytes=_MEGABYTE)
     found = re.search(r"(?m)^(panic: .*\n)(?:.*\n){1,5}?goroutine .*\n((?:.+\n?)+)", text)
     if not found:
         return ""
     calls = _without_go_calls(found[2])
-    return "\n".join(it[:300] for it in (found[1] + calls).splitlines()[:11])
+    return "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS])

@@ -14,6 +14,10 @@ from typing import Final
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 
+SHOWN_LINES: Final = 12
+SHOWN_BYTES: Final = 4000
+"""raftlab shows at most this much of the end of a command's output."""
+
 _MOST_OUTPUT_BYTES: Final = 1 << 30
 _STACKS_S: Final = 3
 """After its timeout, a Go test has this much time to print its goroutines."""
@@ -76,7 +80,7 @@ class Process:
         self._process.wait()
 
 
-def last_lines(output: Path, count: int = 12, most_bytes: int = 4000) -> str:
+def last_lines(output: Path, *, count: int = SHOWN_LINES, most_bytes: int = SHOWN_BYTES) -> str:
     """Return the end of what a command has printed."""
     if not output.is_file():  # The command can delete this file.
         return ""

@@ -35,6 +35,7 @@ class Run(Struct):
     output: str = ""  # the last lines that the test has printed, the start of its panic, or its goroutines
     stem: str = ""  # the path of the run's files, without their endings
     waits_for_lock: bool = False  # whether a goroutine in the user's code waited for a lock at the timeout
+    mistake: str = ""  # `error` without its file and line, if it names a line
 
     @property
     def first(self) -> Finding | None:
@@ -89,7 +90,7 @@ class Run(Struct):
         try:
             self.answer = check(*files)
         except TraceError as error:
-            self.error = str(error)
+            self.error, self.mistake = str(error), error.message if error.line else ""
         return self
 
     def as_json(self) -> dict[str, Any]:
@@ -139,7 +140,7 @@ def _finish(run: Run, result: str) -> Run:
     if result == "timeout":
         run.output, goroutines = go_timeout(Path(run.stem + OUTPUT))
         run.waits_for_lock = any(it.waits_for_lock for it in goroutines)
-    if result == "passed" and was_skipped(run.test, last_lines(Path(run.stem + OUTPUT), 1000)):
+    if result == "passed" and was_skipped(run.test, last_lines(Path(run.stem + OUTPUT), count=1000)):
         run.result = "skipped"
     if (recording := Path(run.stem + RECORDING)).is_file() and recording.stat().st_size:
         run.read(str(recording))

@@ -241,15 +241,18 @@ class KeptLogs:
 def _lines_before(missed: list[bytes], copied: list[bytes], ends: Container[bytes]) -> list[bytes]:
     """Return the lines of `copied` up to the end of a file after which the times of `missed` fit. Or return []."""
     first, last = _first_time(missed), _first_time(reversed(missed))
+    if first is None or last is None or last < first:
+        return []
     for place in (number for number, line in enumerate(copied, 1) if line in ends):
-        if b"" < _first_time(reversed(copied[:place])) <= first <= last <= (_first_time(copied[place:]) or last):
+        time_before, time_after = _first_time(reversed(copied[:place])), _first_time(copied[place:])
+        if time_before is not None and time_before <= first and (time_after is None or last <= time_after):
             return copied[:place]
     return []
 
 
-def _first_time(lines: Iterable[bytes]) -> bytes:
-    """Return the first date and time in these lines in a form that sorts by age, or b""."""
-    return next((b"".join(it.groups()) for it in map(_TIME.search, lines) if it), b"")
+def _first_time(lines: Iterable[bytes]) -> bytes | None:
+    """Return the first date and time in these lines in a form that sorts by age, or None."""
+    return next((b"".join(it.groups()) for it in map(_TIME.search, lines) if it), None)
 
 
 def _oldest_first(files: set[Path]) -> list[Path]:

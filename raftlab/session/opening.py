@@ -17,7 +17,7 @@ from raftlab.files import check_readable, is_notes, problem_text, read_text_file
 from raftlab.language import sentences, tr
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
-from raftlab.trace.writer import is_ours
+from raftlab.trace.replacing import is_ours
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

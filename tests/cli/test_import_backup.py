@@ -5,7 +5,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from raftlab.cli import main
+from raftlab.cli import etcd_live, main
+from raftlab.core.errors import RaftlabError
 from tests.own_raft.lines import ELECTED, recording
 
 LOGS = Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap"
@@ -56,3 +57,24 @@ def test_only_the_same_run_replaces_a_trace_without_a_copy(second: str, is_kept:
         CliRunner().invoke(main, ["import", f"{tmp_path}/run.jsonl", "-o", f"{tmp_path}/a.trace"])
 
     assert (tmp_path / "a.trace.old-1").exists() == is_kept
+
+
+@pytest.mark.parametrize(("second", "is_refused"), [("a log=1; b log=1", False), ("b log=1; a log=1", True)])
+def test_only_the_same_run_replaces_a_trace_with_notes(second: str, is_refused: bool, tmp_path: Path) -> None:
+    trace, contents = tmp_path / "a.trace", set()
+    for changes in ("a log=1", second):
+        (tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; {changes}"))
+        result = CliRunner().invoke(main, ["import", f"{tmp_path}/run.jsonl", "-o", str(trace)])
+        (tmp_path / "a.trace.notes.yaml").touch()
+        contents.add(trace.read_bytes())
+
+    assert ("a file for notes" in result.stderr) == is_refused
+    assert len(contents) == (1 if is_refused else 2)
+
+
+def test_a_live_run_does_not_start_on_a_trace_with_notes(tmp_path: Path) -> None:
+    CliRunner().invoke(main, ["import", f"{LOGS}/n1.log", "-o", trace := f"{tmp_path}/a.trace"])
+    Path(f"{trace}.notes.yaml").touch()
+
+    with pytest.raises(RaftlabError, match="a file for notes"):
+        etcd_live._writable(trace=trace, prefix="etcd")

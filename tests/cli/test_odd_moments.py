@@ -14,7 +14,8 @@ from raftlab.core.errors import LessonError, RaftlabError
 from raftlab.diagnose.rendering import _escaped
 from raftlab.trace import Timeline, TraceLoader
 from raftlab.trace.codec import TraceHeader, encode_header
-from raftlab.trace.writer import TraceWriter, is_ours
+from raftlab.trace.replacing import is_ours
+from raftlab.trace.writer import TraceWriter
 from raftlab.tutor.progress import read_records
 
 LOG = Path(__file__).parents[1] / "data" / "etcd" / "part_leader3-zap" / "n1.log"

@@ -920,6 +920,17 @@ def test_the_debugger_goes_to_the_last_event_up_to_a_line(path, text, line):
         parse_place("row 4", timeline)
 
 
+def test_a_line_needs_its_file_if_there_are_several(tmp_path):
+    for node in "ab":
+        (tmp_path / f"{node}.jsonl").write_text(
+            f'{{"node":"{node}","t":1,"term":1,"role":"follower","commit":0,"last":0}}\n'
+        )
+    timeline = open_traces([f"{tmp_path}/{it}.jsonl" for it in "ab"]).timeline
+
+    with pytest.raises(RaftlabError, match="Type a file and a line"):
+        parse_place("line 1", timeline)
+
+
 def test_one_of_three_nodes_cannot_elect_itself(path):
     path.write_text(recording("a term=1 role=candidate vote=a; a role=leader; b term=1; c term=1"))
 

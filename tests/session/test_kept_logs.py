@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 import os
 import resource
 from contextlib import closing
@@ -202,3 +203,20 @@ def test_quick_rotations_lose_no_file_in_either_direction(numbers: str, tmp_path
         kept.catch_up([log])
 
         assert kept.copies()[log].read_text() == "1\n2\n3\n4\n"
+
+
+def test_late_compression_does_not_make_a_file_newer(tmp_path: Path) -> None:
+    log, plain, packed = (tmp_path / it for it in ("n1.log", "n1.log.1", "n1.log.2.gz"))
+    write(log, "1")
+    os.utime(log, (1, 1))
+    with closing(KeptLogs([log], "etcd")) as kept:
+        kept.catch_up([log])
+
+        packed.write_bytes(gzip.compress(b"1\n"))
+        write(plain, "2")
+        write(log, "3")
+        for second, path in enumerate((plain, packed, log), 2):
+            os.utime(path, (second, second))
+        kept.catch_up([log])
+
+        assert kept.copies()[log].read_text() == "1\n2\n3\n"

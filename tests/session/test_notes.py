@@ -588,3 +588,21 @@ def test_a_trace_with_notes_in_the_user_folder_is_not_replaced(rest: str, reason
 
     with pytest.raises(RaftlabError, match=reason), TraceWriter(trace, TraceHeader(VERSION)):
         pass
+
+
+def test_a_link_does_not_hide_the_notes_of_its_trace(tmp_path: Path) -> None:
+    trace, link = tmp_path / "a.trace", tmp_path / "latest"
+    trace.write_text('{"raftlab_trace":1}\n')
+    link.symlink_to(trace)
+    path_beside(trace).touch()
+
+    with pytest.raises(RaftlabError, match="a file for notes"), TraceWriter(link, TraceHeader(VERSION)):
+        pytest.fail("raftlab must refuse before the run")
+
+
+def test_notes_that_appear_during_a_run_are_named_as_the_reason(tmp_path: Path) -> None:
+    trace = tmp_path / "a.trace"
+    trace.write_text('{"raftlab_trace":1}\n')
+
+    with pytest.raises(RaftlabError, match=r"for notes.*\n.*other-1"), TraceWriter(trace, TraceHeader(VERSION)):
+        path_beside(trace).touch()

@@ -324,3 +324,16 @@ def test_following_goes_on_after_a_log_of_another_system_is_removed() -> None:
     write(800, None)
 
     assert_has_each_event_once(following)
+
+
+def test_the_new_file_of_another_node_hides_no_kept_lines() -> None:
+    Path("f/n3.log").unlink()
+    write(0, 400)
+    following = follow("f")
+
+    Path("f/n2.log").unlink()
+    write(400, None)
+    Path("f/n3.log").write_bytes(b"".join((LOGS / "n3.log").read_bytes().splitlines(keepends=True)[100:]))
+
+    whole = open_traces(["f/n1.log", str(LOGS / "n2.log"), "f/n3.log"])
+    assert list(following.read().timeline) == list(whole.timeline)

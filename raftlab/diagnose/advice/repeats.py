@@ -39,7 +39,7 @@ def _rest_of(action: Action, main: Finding) -> Action | None:
     started.update(*(it.mentions.intersection(main.nodes) for it in main.do_first if it.purpose == "add-node"))
     if action.purpose not in ("start", "start-if-down") or started.isdisjoint(action.starts):
         return action
-    text = tr("{?!back}Start {to_restart}, if <to_restart:its|their> data is good.")
+    text = tr("Start {to_restart}, if <to_restart:its|their> data is good.")
     nodes = sorted({*action.starts} - started)
     start = filled(Advice(text, purpose="start", starts=("to_restart",)), {"to_restart": nodes})
     return replace(start, reason=action.reason) if nodes else None

@@ -22,17 +22,26 @@ def without_repeats(cases: list[Case]) -> list[Case]:
     """Return the first case, and each other case that says something new."""
     stops = Counter(it.node for it in cases if it.kind == "stopped")
     overloaded = {it.node for it in cases if it.kind == "overloaded"}
-    in_steps = {it.marks.get("refusal") for it in cases} | {it.marks.get("still_slow") for it in cases[:1]}
     losses = _losses_from_failed_starts(cases)
     mains = [it for it in cases if it.kind == cases[0].kind]
     kept = cases[:1]
     for case in cases[1:]:
         comes_from_load = case.kind == "heartbeat-late" and case.is_small_delay and case.node in overloaded
         is_effect = comes_from_load or case in losses or _waits_because_of(mains, case)
-        is_step = not in_steps.isdisjoint(case.signs)
+        is_step = _is_told_as_step(case, cases)
         if not (is_effect or is_step or _is_part_of(cases[0], case, stops_once=stops[case.node] == 1)):
             kept.append(case)
     return kept
+
+
+def _is_told_as_step(case: Case, cases: list[Case]) -> bool:
+    """Return whether one of `cases` already uses a log line of this case as a step of its explanation.
+
+    For example, n1 can't connect, and the next step is "n2 refuses a connection". Both lines show the same problem.
+    But slow requests after a leader change can be a problem of their own. So only the main case can hide them.
+    """
+    steps = {it.marks.get("refusal") for it in cases} | {cases[0].marks.get("still_slow")}
+    return not steps.isdisjoint(case.signs)
 
 
 def _waits_because_of(mains: list[Case], case: Case) -> bool:

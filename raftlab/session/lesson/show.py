@@ -229,11 +229,12 @@ class LessonShow:
         """Show the last picture of a step that has ended. In a task, `reason` is the caption's second line."""
         self.show_still(reason)
         if not self.play.step.is_task:  # The explanation speaks of the last beat, for example of its votes.
+            stills = list(self.players)
             self.replay()
             self.finish()
-            for player in self.players:
-                beat = player.show.beats[player.beat]
-                if beat.reason != reason:
+            for player, still in zip(self.players, stills, strict=True):
+                if player is not still:  # A cluster without new events keeps its still picture.
+                    beat = player.show.beats[player.beat]
                     beat.sentence = tr("Last picture: {sentence}", sentence=beat.sentence)
                     beat.wording.is_summary = False  # One label is enough.
 
