@@ -18,6 +18,8 @@ from raftlab.tui.task import step_parts
 if TYPE_CHECKING:
     from raftlab.tui.learn import LearnScreen
 
+_ABOVE_TABLE: Final = 4
+"""The sentences of a board need this many lines."""
 _WIDTH_BESIDE: Final = 42
 """Beside the picture, raftlab.tcss gives the text this width."""
 
@@ -104,8 +106,11 @@ class LessonText:
     def _spare_lines(self) -> int:
         """Return how many lines the pictures can give to the text."""
         show = self._screen.show
-        if show.is_playing or show.board or self.wants_picture:
+        if show.is_playing or self.wants_picture:
             return 0
+        if show.board:
+            is_only_table = not show.players and show.board.scene() is None
+            return max(0, LEAST_PICTURE - _ABOVE_TABLE - len(show.board.sheet.rows)) if is_only_table else 0
         return LEAST_PICTURE - max((fewest_lines(it.scene().after) for it in show.players), default=LEAST_PICTURE)
 
     def _important_lines(self, heights: _Heights, most: int) -> int:

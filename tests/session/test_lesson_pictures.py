@@ -1359,7 +1359,7 @@ def test_the_caption_of_a_transaction_says_whether_its_check_succeeds() -> None:
     show.do(Propose("if lock missing then lock=bob"))
 
     reasons = [it.reason for it in show.players[0].show.beats]
-    assert "But the check in `if lock missing then lock=bob` fails." in reasons
+    assert "But this check fails: `if lock missing then lock=bob`" in reasons
 
 
 def test_a_slow_disk_gets_a_label_until_it_has_the_entry() -> None:
@@ -1557,6 +1557,10 @@ def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
 
 def test_a_skipped_request_has_its_label_without_a_table_of_sessions() -> None:
     assert "#2 skipped" in repr(last_scenes("exactly-once", 8))
+
+
+def test_entries_have_no_request_numbers_before_the_lesson_explains_them() -> None:
+    assert "#1" not in repr(last_scenes("exactly-once", 2))
 
 
 def test_no_table_tells_whether_a_snapshot_has_the_request_numbers() -> None:

@@ -66,6 +66,12 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
         assert words_in(app, "#text").strip().startswith(top)
 
 
+async def test_a_short_table_stays_visible_above_a_long_text() -> None:
+    async with showing(lambda: screen_at("joint-consensus", 11), SMALL) as (app, _):
+        assert "its log is older" in words_on(app)
+        assert "To change several voters" in words_on(app)
+
+
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
     async with showing(lambda: screen_at("uses", 4), SMALL) as (app, _):
         assert words_on(app).count("grant L1 3s") == 3

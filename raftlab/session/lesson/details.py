@@ -68,10 +68,10 @@ def add_details(
     for kind, detail in _DETAILS_FOR_TABLES:
         if any(it.kind == kind for it in step.tables):
             show.add_detail(detail)
-    kinds_in_lesson = {it.kind for other in lesson.steps for it in other.tables}
-    if "sessions" in kinds_in_lesson:
+    steps_so_far = lesson.steps[: lesson.steps.index(step) + 1]
+    if any(it.kind == "sessions" for other in steps_so_far for it in other.tables):
         show.add_detail(with_request_numbers)
-    if kinds_in_lesson & {"keys", "revisions"}:
+    if any(it.kind in ("keys", "revisions") for other in lesson.steps for it in other.tables):
         show.add_detail(with_short_commands)
         explain_results(show.timeline, show.beats)
     if any(it.kind == "commits" for it in step.tables) and not hides_commits:

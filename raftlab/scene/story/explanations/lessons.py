@@ -52,9 +52,9 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
         entry = timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
         text, outcome = entry.text if entry else "", outcomes.get(beat.index)
         if outcome == "else":
-            beat.reason = tr("But the check in `{text}` fails.", text=text)
+            beat.reason = tr("But this check fails: `{text}`", text=text)
         elif outcome == "ok" and text.startswith("if "):
-            beat.reason = tr("The check in `{text}` succeeds.", text=text)
+            beat.reason = tr("This check succeeds: `{text}`", text=text)
         elif outcome == "ok" and text.startswith("lease revoke"):  # not translated
             beat.reason = tr("This entry ends the lease, and deletes its keys.")
 
