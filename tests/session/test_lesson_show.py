@@ -802,7 +802,11 @@ def test_a_commit_counts_even_if_the_only_node_that_knew_it_crashes_twice() -> N
 
 @pytest.mark.parametrize(
     ("step", "result"),
-    [("take-the-lock", "lock=bob` succeeds"), ("token", "file=alice` fails"), ("queue", "job2=you` succeeds")],
+    [
+        ("take-the-lock", "succeeds: `if lock missing then lock=bob`"),
+        ("token", "fails: `if token==1 then file=alice`"),
+        ("queue", "succeeds: `if job2==free then job2=you`"),
+    ],
 )
 def test_a_solution_shows_the_transaction_that_decides_the_task(step: str, result: str) -> None:
     show = LessonShow(LessonPlay(*open_lesson("uses"), Progress(), step))
