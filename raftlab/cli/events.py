@@ -92,6 +92,8 @@ def command(
                 say(line(timeline, position))
     if not has_match:
         say(tr("no event matches") if len(timeline) else tr("the trace has no events"), err=True)
+        if grep:
+            say(tr("raftlab searches only the event sentences."), err=True)
 
 
 def _check_node(node: str, timeline: Timeline) -> None:

@@ -86,12 +86,13 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     lasts = [cases[-1] for cases in groups]
     if effect and all(it.first.logged.fatal for it in lasts):  # "Several times" would sound like repeated crashes.
         effect = tr("Each of these nodes logs an error, for example at {time}.", time=steps[0].when)
+    period = _shared_period(known, groups) if effect and first.kind == "slow-requests" else ""
+    effect = period or effect
     if all(it.addresses.connects_itself for it in lasts):
         effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
     effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts))
-    effect = sentences(
-        effect, undone_flags(known, lasts), how_all_ended(known, lasts) or _last_time(known, lasts, steps)
-    )
+    last_time = "" if period else _last_time(known, lasts, steps)
+    effect = sentences(effect, undone_flags(known, lasts), how_all_ended(known, lasts) or last_time)
     return replace(
         first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
         nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
@@ -100,6 +101,16 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
         cases_us=tuple(pair for it in found for pair in it.cases_us),
         in_headline=shown_values(kinds()[first.kind].together, values),
     )  # fmt: skip
+
+
+def _shared_period(known: Evidence, groups: list[list[Case]]) -> str:
+    """Return a sentence with the first and the last time, if all cases overlap. Or return ""."""
+    starts_us = [it.first.at_us for cases in groups for it in cases]
+    ends_us = [it.last.at_us for cases in groups for it in cases]
+    time, end = known.time(min(starts_us)), known.time(max(ends_us))
+    if max(starts_us) > min(ends_us) or time == end:
+        return ""
+    return tr("The files show this from {time} to {end}.", time=time, end=end)
 
 
 def _last_time(known: Evidence, cases: list[Case], steps: list[ProofStep]) -> str:

@@ -25,6 +25,7 @@ def test_nothing_that_matches_is_told_beside_the_output(more: list[str]) -> None
     result = raftlab("events", *LOGS, *more)
     assert result.stdout == ""
     assert "no event matches" in result.stderr
+    assert ("only the event sentences" in result.stderr) == ("--grep" in more)
 
 
 @pytest.mark.parametrize("bounds", [("50", "40"), ("999999", "9999999"), ("10", "-1")])

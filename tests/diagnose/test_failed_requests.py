@@ -67,6 +67,14 @@ def test_if_requests_fail_on_all_nodes_the_advice_begins_with_the_leader(tmp_pat
     assert "RUNNING_NODE" not in text
 
 
+@pytest.mark.parametrize(("start", "when"), [(12, "from 02:00:10 to 02:00:16"), (16, "several times")])
+def test_slow_requests_on_two_nodes_are_one_period_if_they_overlap(start: int, when: str, tmp_path: Path) -> None:
+    read = 'read-only range request "key:x" with result "size:5" took too long (200ms) to execute'
+    times = sorted((first + it, node) for node, first in (("a", 10), ("b", start)) for it in range(5))
+
+    assert when in answer("; ".join(f"{at} {node} warns {read}" for at, node in times), tmp_path)
+
+
 def test_a_leader_that_a_follower_still_hears_does_not_hang(tmp_path: Path) -> None:
     text = answer("; ".join(f"{at} c asks 2; {at}.1 b ignores c" for at in range(20, 40, 2)), tmp_path)
 

@@ -59,6 +59,13 @@ async def test_over_and_back_over_go_from_step_to_step() -> None:
         assert "There is no earlier event" in words_in(app, "#keys")
 
 
+async def test_a_search_without_a_match_says_what_it_searches() -> None:
+    async with showing(debugger) as (app, pilot):
+        await pilot.press("slash", *"jobs", "enter")
+        await pilot.pause()
+        assert "only the event sentences" in words_in(app, "#keys")
+
+
 async def test_into_the_causes_and_back_out_the_same_way() -> None:
     leader = hits(BecameLeader)[0]
     async with showing(debugger) as (app, pilot):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import RaftlabError
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.session.debug.breakpoints import checked_query
 from raftlab.session.debug.text_search import TextSearch
 from raftlab.session.places import parse_place
@@ -123,6 +123,8 @@ class Searches:
                 if way > 0
                 else tr("There is no earlier event with {text!r}.", text=text)
             )
+            if query is None:
+                nothing = sentences(nothing, tr("raftlab searches only the event sentences."))
             self.begin(TextSearch(session.timeline, text, session.position, way, query=query), nothing)
 
     def go(self) -> None:

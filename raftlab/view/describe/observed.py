@@ -14,7 +14,7 @@ from raftlab.view.describe.phrases import Words
 from raftlab.view.looks import state_word
 from raftlab.view.message_words import config_text
 
-_SLOW_REQUESTS = ("process raft request (duration: ", "request stats (time spent: ")  # not translated
+_RAFT_PART, _WHOLE_REQUEST = "process raft request (duration: ", "request stats (time spent: "  # not translated
 _NAMES = {
     "status": tr_as("field", "status"), "role": tr_as("field", "role"), "term": tr_as("field", "term"),
     "vote": tr_as("field", "vote"), "leader": tr_as("field", "leader"), "commit": tr_as("field", "commit index"),
@@ -92,8 +92,10 @@ def _noted(event: e.SourceNoted) -> str:
         return tr("{node} learns that the address of {peer} is now {urls}", node=event.node, **update)
     if ids := notes.WRONG_ID.read(event.text):
         return tr("A process has {owner}'s ID, so it refuses a connection meant for {expected}", **ids)
-    if event.text.startswith(_SLOW_REQUESTS) and (took_us := logged_duration(event.text)):
-        return tr("{node} spends {duration} on a request", node=event.node, duration=span(took_us))
+    if event.text.startswith((_RAFT_PART, _WHOLE_REQUEST)) and (took_us := logged_duration(event.text)):
+        if event.text.startswith(_RAFT_PART):  # etcd can log both lines for the same request.
+            return tr("{node} spends {duration} on the Raft part of a request", node=event.node, duration=span(took_us))
+        return tr("{node} spends {duration} on a request in total", node=event.node, duration=span(took_us))
     if event.node and event.text:
         return tr("{node}: {quotation}", node=event.node, quotation=shown(event.text))
     return event.node or shown(event.text) or tr("The recording has an empty note")
