@@ -83,7 +83,7 @@ def notes_on(
         yield _several_clusters(recording)
     elif hints:
         for state, hint in hints:
-            yield sentences(hint, tr("See {places}.", places=f"{Path(state.file).name}:{state.line}"))
+            yield sentences(hint, tr("See {places}.", places=_place(state.file, state.line)))
     elif (
         len(recording.nodes) > 1 and not recording.violations and not any(it.role is LEADER for it in recording.states)
     ):
@@ -105,8 +105,12 @@ def false_assumption(recording: Recording) -> Assumption | None:
     return next((it for it in _UNCHECKED if it not in recording.assumptions and it not in ignored), None)
 
 
+def _place(file: str, line: int) -> str:
+    return f"{Path(file).name}:{line}"
+
+
 def _perhaps_broken(rule: str, state: State) -> str:
-    place = f"{Path(state.file).name}:{state.line}"
+    place = _place(state.file, state.line)
     return tr("Perhaps {node} breaks the rule {rule} at {place}.", node=state.node, rule=shown(rule), place=place)
 
 
@@ -150,7 +154,7 @@ def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
         leader=trace.events[won].node,
     )
     if unrest.entry and (entry := trace.origins[unrest.entry.position]):
-        stores, starts = (f"{Path(it.file).name}:{it.line}" for it in (entry, origin))
+        stores, starts = (_place(it.file, it.line) for it in (entry, origin))
         example = tr("The entry is at {entry}, and the election is at {election}.", entry=stores, election=starts)
     return sentences(timers.HEADLINE, unrest.effect), example, sentences(timers.LOOK_AT, timers.ADVICE)
 

@@ -20,7 +20,7 @@ LOOK_AT: Final = tr("Check that a follower resets its election timer after each 
 ADVICE: Final = tr("Also check that the time between two heartbeats is much shorter than the election timeout.")
 
 _FEWEST_IN_A_ROW, _ENOUGH_IN_A_ROW, _PART_OF_ALL_LEADERS = 3, 10, 0.6
-"""Partitions can disturb some leaders by chance. So series of 3 to 9 must together have 60% of all leaders."""
+"""Partitions can disturb leaders by chance. So short series count only if they include 60% of all leaders."""
 _SOON_US: Final = 30_000
 """An election counts only if the leader sees the candidate's new term within this time."""
 _JUST_STORED_US, _SHORTEST_REAL_TERM_US = 20_000, 50_000

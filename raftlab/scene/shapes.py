@@ -109,7 +109,7 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
 
 
 def _carried(shape: Shape, own: dict[str, Shape], other: dict[str, Shape], part: float) -> Shape:
-    """Move a sign with its node, and a vote with its bar. These have gone `part` of the way from `own` to `other`."""
+    """Move a sign with its node, or a vote with its bar, by this `part` of the way from `own` to `other`."""
     node, _, sign = shape.key.partition(" ")
     carrier = " ".join(shape.key.split()[:3]) + " slot 0" if node == "bar" else f"{node} disc"  # not translated
     start, end = own.get(carrier), other.get(carrier)

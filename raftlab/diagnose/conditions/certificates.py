@@ -91,7 +91,7 @@ def add_refusing_client(case: Case) -> None:
 
 
 def find_cipher_error(case: Case) -> bool:
-    """Find a line in which the other end says that no cipher suite fits. If it has no file, ask the node's own file."""
+    """Find a line that says that no cipher suite fits. Read the other node's file, if there is one."""
     period = case.start_us - REPORT_DELAY, case.start_us + REPORT_DELAY
     node = case.first.peer if case.first.peer in case.history.files else case.first.node
     lines = case.history.all("connection-rejected", node, *period)

@@ -1224,7 +1224,7 @@ late-answers:
     first_try: "From this time on, {node} asks for votes at least {tries}."
     lost_majority: &gives-up "{node} steps down, because no majority answers."
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
-    last_try: "{node} still has no leader, and asks for votes."
+    last_try: &asks-again "{node} still has no leader, and asks for votes."
 returning-node:
   only_restart: nearby_restart
   traits: [still-answers, disturbs-elections]
@@ -1332,7 +1332,7 @@ cut-off:
       - "{node}'s connection to {failed.peer} fails: `{failed.error}`."
     back: *follows
     new_leader: *leads
-    last_try: &asks-again "{node} still has no leader, and asks for votes."
+    last_try: *asks-again
 new-voter-missing:
   only_restart: nearby_restart
   traits: [stops-writes, spares-the-node]

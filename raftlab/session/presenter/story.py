@@ -159,7 +159,7 @@ class Story(Layer):
     def scene_without_diagram(self) -> Scene:
         """Return the picture in which the teacher chooses nodes. A diagram could hide them."""
         scene = self.scene()
-        return replace(scene, before=replace(scene.before, diagram=""), after=replace(scene.after, diagram=""))
+        return replace(scene, before=replace(scene.before, diagram=None), after=replace(scene.after, diagram=None))
 
     def view(self) -> LectureScreen:
         presenter, player = self.presenter, self.presenter.player

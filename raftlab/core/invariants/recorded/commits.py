@@ -262,7 +262,10 @@ def _commits_as_leader(leader: State, entry: Entry) -> bool:
 
 
 def _commit_without(state: State, lacking: list[State], entry: Entry) -> list[Proof]:
-    """Return the proofs that nodes lack an entry, and then the commit. Three or more short logs get no own proofs."""
+    """Return the proofs that nodes lack an entry, and then the commit.
+
+    If three or more logs are too short, only the commit's sentence names their nodes.
+    """
     short = sorted(it.node for it in lacking if it.log.last_index < entry.index)
     if len(short) < 3:
         return [*(_lacking(it, entry) for it in lacking), commits(state, entry)]
