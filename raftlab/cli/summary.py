@@ -6,7 +6,15 @@ from collections.abc import Iterable
 from typing import Any
 
 from raftlab.cli.output import say, shown_time
-from raftlab.core.events import BecameCandidate, BecameLeader, CommitAdvanced, Event, InvariantBroken, NodeObserved
+from raftlab.core.events import (
+    BecameCandidate,
+    BecameLeader,
+    CommitAdvanced,
+    Event,
+    InvariantBroken,
+    NodeObserved,
+    SnapshotInstalled,
+)
 from raftlab.core.log import UNKNOWN
 from raftlab.language import shown, tr, tr_count
 
@@ -30,7 +38,7 @@ class Summary:
         self.last_us = event.at_us
         if self.first_us is None:
             self.first_us = event.at_us
-        if type(event) is CommitAdvanced:
+        if type(event) is CommitAdvanced or type(event) is SnapshotInstalled:
             self.commits = max(self.commits, event.index)
         elif type(event) is BecameCandidate:
             self.elections += 1

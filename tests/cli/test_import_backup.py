@@ -78,3 +78,26 @@ def test_a_live_run_does_not_start_on_a_trace_with_notes(tmp_path: Path) -> None
 
     with pytest.raises(RaftlabError, match="a file for notes"):
         etcd_live._writable(trace=trace, prefix="etcd")
+
+
+def import_lines(folder: Path, *changes: str) -> str:
+    lines = (f'{{"node": "a", "term": 1, "role": "follower", "log": [], {it}}}\n' for it in changes)
+    (folder / "a.jsonl").write_text("".join(lines))
+    result = CliRunner().invoke(main, ["import", f"{folder}/a.jsonl", "-o", f"{folder}/a.trace"])
+    assert result.exit_code == 0
+    return result.output
+
+
+def test_the_first_vote_of_a_growing_recording_continues_its_trace(tmp_path: Path) -> None:
+    empty = '"commit": 0, "last": 0'
+    import_lines(tmp_path, empty)
+
+    import_lines(tmp_path, empty, empty + ', "vote": "a"')
+
+    assert not (tmp_path / "a.trace.old-1").exists()
+
+
+def test_the_summary_counts_an_installed_snapshot_as_committed(tmp_path: Path) -> None:
+    output = import_lines(tmp_path, '"commit": 0, "last": 0', '"commit": 5, "last": 5, "first": 6, "before": 1')
+
+    assert "highest committed index: 5" in output
