@@ -17,10 +17,12 @@ from raftlab.cli.bench.importing import _write_etcd_log
 
 _PROGRAM = """
 from pathlib import Path
+from raftlab.cli.bench import commits, engine, timeline
 from raftlab.core.invariants import Checker
 from raftlab.core.model import Workload
 from raftlab.core.scenario import Scenario
 from raftlab.importers import read
+from raftlab.session.opening import open_traces
 from raftlab.sim import Simulation
 from raftlab.sim.chaos import campaign
 
@@ -29,12 +31,20 @@ def run(scenario, checker=None):
     simulation.run(scenario.end_us)
     return simulation.cluster.position
 
+def load(name, events):
+    path = Path(name + str(hash(engine.__file__)))  # Each version reads a trace that it has written.
+    if not path.exists():
+        timeline._write(path, events)
+    return len(open_traces([str(path)]).timeline)
+
 nodes = ("n1", "n2", "n3", "n4", "n5")
 healthy = Scenario("bench", nodes=nodes, workloads=(Workload(100_000, "x={n}"),), end_us=30_000_000)
 """
 _RUNS = {
     "five healthy nodes": "run(healthy)",
     "random faults, with the checker": "sum(run(campaign(seed).scenario, Checker()) for seed in range(4))",
+    "five healthy nodes, with the checker and a trace file": "engine._file(healthy)",
+    "commits in batches (entries instead of events)": "commits.committed(3)",
 }
 
 
@@ -54,7 +64,9 @@ def runs_in(scratch: Path) -> dict[str, tuple[str, str]]:
     for lines, path in logs.items():
         _write_etcd_log(path, lines)
     short, long = (f"len(read([Path({str(it)!r})]).events)" for it in logs.values())
-    return {name: ("0", runs) for name, runs in _RUNS.items()} | {"a log file of etcd": (short, long)}
+    few, many = (f"load({str(scratch / str(events))!r}, {events})" for events in (2_000, 102_000))
+    with_files = {"a log file of etcd": (short, long), "loading a trace": (few, many)}
+    return {name: ("0", runs) for name, runs in _RUNS.items()} | with_files
 
 
 if __name__ == "__main__":

@@ -158,22 +158,20 @@ class Machine:
             self.record((result,))
 
     def _continue(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
-        """Apply entries at the end of the history. The caller must have the history's lock."""
-        history, start = self._history, self._length
+        """Apply entries at the end of the history. Call this with the history's lock, on a temporary copy."""
+        history, start, revision = self._history, self._length, self.revision
         for entry in entries:
             if entry.client is None and entry.kind == "normal":
                 key, _, value = entry.text.partition("=")
                 # For speed, handle a simple write such as `x=3` here, without `execute`.
                 if key.isalnum() and value.isalnum():
-                    self.revision += 1
-                    self._length += 1
-                    history.put(key, value, self.revision)
+                    revision += 1
+                    history.put(key, value, revision)
                     continue
+            self._length, self.revision = len(history.results), revision
             result = execute(self, entry)
             history.write(result)
-            self._length += 1
-            if result.revision:
-                self.revision = result.revision
+            revision = result.revision or revision
         history.remember(start, entries)
         return tuple(history.results[start:])
 

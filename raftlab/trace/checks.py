@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
-from operator import le
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
@@ -26,20 +24,20 @@ def check_order(events: Sequence[e.Event], first: int, last_us: int, unit: str, 
 
     `first` is the position of the first event, and `last_us` is the time of the event before it.
     """
-    times = [last_us, *[event.at_us for event in events]]
-    if not all(map(le, times, times[1:])):
-        place = next(at for at, (one, other) in enumerate(pairwise(times), first) if other < one)
-        text = tr("event {place} is earlier than the event before it. Use an unchanged copy of the trace", place=place)
-        raise TraceError(text, file=file)
     possible = _CLOCK_TIMES_US if unit == "clock" else range(-1 << 63, 1 << 63)
-    if events and not (times[1] in possible and times[-1] in possible):
+    for place, event in enumerate(events, first):
+        at_us, cause = event.at_us, event.cause
+        if at_us < last_us:
+            text = tr("event {place} is earlier than the event before it. Use an unchanged copy of the trace")
+            raise TraceError(text.format(place=place), file=file)
+        if cause is not None and not 0 <= cause < place:
+            text = tr("event {position} has an impossible cause: event {cause}. Use an unchanged copy of the trace")
+            raise TraceError(text.format(position=place, cause=cause), file=file)
+        last_us = at_us
+    if events and not (events[0].at_us in possible and last_us in possible):
         place = next(at for at, event in enumerate(events, first) if event.at_us not in possible)
         text = tr("event {place} has an impossible time. Use an unchanged copy of the trace", place=place)
         raise TraceError(text, file=file)
-    late = [at for at, event in enumerate(events, first) if event.cause is not None and not 0 <= event.cause < at]
-    if late:
-        text = tr("event {position} has an impossible cause: event {cause}. Use an unchanged copy of the trace")
-        raise TraceError(text.format(position=late[0], cause=events[late[0] - first].cause), file=file)
 
 
 def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names_its_nodes: bool) -> Cluster:

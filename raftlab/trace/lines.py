@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from io import BytesIO
+from itertools import islice
+
 from raftlab.core.errors import TraceError
 from raftlab.language import tr
 from raftlab.trace.trace_file import TraceFile
@@ -33,15 +36,16 @@ class Lines:
         lines = empty = 0
         while lines < wanted and self.line_end(offset) is not None:
             # Now the buffer has at least one whole line. Count all lines that it has.
-            find, place = self._buffer.find, offset - self._start
-            while lines < wanted and (line_break := find(b"\n", place)) >= 0:
-                if line_break > place + 1:
-                    lines += 1
-                elif (empty := empty + 1) > _MOST_EMPTY:
-                    words = tr("this trace has too many empty lines. Record the trace again")
-                    raise TraceError(words, file=str(self._file.path))
-                place = line_break + 1
-            offset = self._start + place
+            buffer = BytesIO(self._buffer)
+            buffer.seek(offset - self._start)
+            sizes = list(map(len, islice(buffer, wanted - lines)))
+            if not self._buffer.endswith(b"\n", 0, buffer.tell()):
+                sizes.pop()  # The buffer ends in the middle of this line.
+            new_empty = sizes.count(1) + sizes.count(2)  # Each size includes the line break.
+            lines, empty, offset = lines + len(sizes) - new_empty, empty + new_empty, offset + sum(sizes)
+            if empty > _MOST_EMPTY:
+                words = tr("this trace has too many empty lines. Record the trace again")
+                raise TraceError(words, file=str(self._file.path))
         return lines, offset
 
     def line_end(self, offset: int) -> int | None:

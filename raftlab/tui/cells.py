@@ -118,8 +118,8 @@ class Cells(Widget):
         return _kept_strip(tuple(self.canvas.rows[y]))
 
     def render_lines(self, crop: Region) -> list[Strip]:
-        """Return the lines of a region. To save time, skip Textual's styling if there is true colour and no border."""
-        if self.canvas is None or self.outer_size != (self.canvas.width, self.canvas.height) or self.colours != "true":
+        """Return the lines of a region. To save time, skip Textual's styling if there is colour and no border."""
+        if self.canvas is None or self.outer_size != (self.canvas.width, self.canvas.height) or self.app.no_color:
             return super().render_lines(crop)
         return [_kept_strip(tuple(row)).crop(crop.x, crop.right) for row in self.canvas.rows[crop.y : crop.bottom]]
 
