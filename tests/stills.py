@@ -74,7 +74,7 @@ TERMINAL = {
     "watch": (watching, "=start c =crash escape p =propose escape slash =cut escape o =set escape m =more 1 =action"),
     "members": (watching, "!members =dialog escape l 1 2 =link"),
     "question": (
-        lambda: lesson("joint-consensus", 10),
+        lambda: lesson("joint-consensus", 2),
         "=start 1 enter !wait =cut !wait =votes !wait !wait !wait =later",
     ),
     "quorum": (lambda: lesson("quorum-math", 2), "2 enter !wait !wait !wait !wait =answer"),

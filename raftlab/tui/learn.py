@@ -47,7 +47,6 @@ BESIDE: Final = Size(124, 28)
 """The smallest width and height at which the text and the picture are side by side."""
 NAME_WIDTH: Final = 12
 """The title line needs this many cells for the name raftlab and the gaps."""
-_EDIT_HINT: Final = tr("type a new value, or press → to change the old one · enter: done · esc: close")
 _RELOAD_EVERY_S: Final = 0.5
 
 
@@ -293,7 +292,7 @@ class LearnScreen(Acting):
             self._make_move(key.move)
             return
         options = [Option(*option) for option in key.options]
-        window = Chooser(key.question, options) if options else Prompt(key.question, value=key.text, hint=_EDIT_HINT)
+        window = Chooser(key.question, options) if options else Prompt(key.question, value=key.text, select=False)
         window.ask(self, lambda answer: self._make_move(f"{key.move} {answer}"))
 
     def _make_move(self, move: str) -> None:

@@ -1266,11 +1266,11 @@ def test_the_table_says_that_a_log_is_empty() -> None:
 
 
 def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> None:
-    show = at("joint-consensus", 10)
-    show.solve()
-    story = show.players[0].show
+    story = shows.show("tests/data/stories/joint-votes-cut-off.yaml")
+    pictures = [story.act(place).end for place, it in enumerate(story.beats) if it.at_us >= 800_000]
 
-    assert not any(row.is_learner for beat in range(len(story.beats)) for row in story.act(beat).end.rows)
+    assert pictures
+    assert not any(row.is_learner for it in pictures for row in it.rows)
 
 
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
@@ -1338,6 +1338,13 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
     picture = last_scenes("figure-8", 7)[0].after
 
     assert (picture.lit, picture.bars[0].term) == (3, 4)
+
+
+def test_both_steps_about_wrong_clocks_use_the_numbers_of_the_table() -> None:
+    slow, fast, _ = re.findall(r"\d+ ms", at("reads", 9).tables()[0][1].text)
+    sections = data_path("lessons", "18-reads", "text.en.md").read_text("utf-8").split("\n## ")
+
+    assert [it.split()[0] for it in sections if slow in it and fast in it] == ["wrong-clocks", "exam-drift"]
 
 
 def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:

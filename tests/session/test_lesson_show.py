@@ -862,3 +862,28 @@ def test_the_bars_show_that_a_wrong_clock_lets_a_node_vote_during_the_lease() ->
         lease, _, voting, *_ = (row[-1] for row in course_step("reads", step).board.sheet.rows)
 
         assert (lease.start + lease.part < voting.start) == is_safe
+
+
+def test_a_slow_request_waits_for_the_second_command_of_a_task() -> None:
+    show = course_step("uses", "token")
+    show.do(Propose("token=2"))
+    told(show)
+
+    show.do(Propose("file=bob"))
+    told(show)
+
+    log = show.play.session.state().nodes["n1"].log
+    assert [it.text for it in log][1:] == ["token=2", "file=bob", "if token==1 then file=alice"]
+    assert show.play.passed
+
+
+def test_a_slow_request_arrives_if_the_learner_lets_time_pass() -> None:
+    show = course_step("uses", "token")
+    show.do(Propose("file=bob"))
+    told(show)
+    assert show.stops_early
+
+    show.play_on()
+    told(show)
+
+    assert "Alice's request changed `file`" in show.play.verdict.words

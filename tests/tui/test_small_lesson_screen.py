@@ -141,7 +141,10 @@ async def test_the_entries_after_a_snapshot_stay_in_the_picture() -> None:
 
 
 async def test_each_column_above_a_snapshot_has_one_index() -> None:
-    async with showing(lambda: screen_at("snapshots", 2), SMALL) as (app, _):
+    async with showing(lambda: screen_at("snapshots", 1), SMALL) as (app, pilot):
+        await pilot.press("enter", "n")
+
+        assert "1–8" in picture_on(app)
         assert "1–4" not in picture_on(app)
 
 

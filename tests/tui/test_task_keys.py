@@ -184,3 +184,10 @@ async def test_a_read_asks_for_no_key_if_the_task_shows_only_one() -> None:
         await pilot.press("m", "2", "3")
 
         assert given(app)[-1] == Read("x", "n3", "serializable")
+
+
+async def test_backspace_deletes_one_character_of_a_setting() -> None:
+    async with showing(lambda: screen_at("etcd-from-zero", 4)) as (app, pilot):
+        await pilot.press("e", "backspace", "7", "enter")
+
+        assert "ETCD_NAME=n7" in words_on(app)

@@ -9,6 +9,7 @@ from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session.lane import Lane
 from raftlab.session.lesson.played_step import fold_in_order
+from raftlab.session.lesson.stills import slow_arrival_us
 from raftlab.tutor.goals import WatchedGoal
 
 if TYPE_CHECKING:
@@ -62,9 +63,13 @@ def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Ou
         shows.append(Show(tell(copy.timeline, start=first + 1, has_short_commits=play.lesson.has_short_commits)))
         news[name] = copy.timeline.events(lane.position + 1)
     has_ended_try = play.verdict is not None or last_command in step.tested_by
-    if has_ended_try or play.allowed <= _REQUESTS:
+    if has_ended_try:
         return Outlook(shows)
     result = outcome(step, clusters, news, now_us)
+    if last_command and not result.is_solved and (arrival_us := slow_arrival_us(play)):
+        return Outlook(shows, stop_us=arrival_us)
+    if play.allowed <= _REQUESTS:
+        return Outlook(shows)
     if result.is_solved or result.fails_at_us is not None:
         return Outlook(shows, result.is_solved, result.fails_at_us)
     return Outlook(shows, stop_us=_first_unwanted_election(play, shows, last_command))

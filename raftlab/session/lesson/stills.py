@@ -57,8 +57,20 @@ def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callabl
 
 def slow_message(play: LessonPlay, lane: Lane, first: int) -> tuple[Flying, ...]:
     """Return the message that the step's text is about, if it has been on its way since position `first`."""
+    sent = _still_on_its_way(play, lane, first)
+    return (_on_its_way(sent, lane),) if sent else ()
+
+
+def slow_arrival_us(play: LessonPlay) -> int | None:
+    """Return when the message that the step's text is about will arrive, or None if it isn't on its way."""
+    lane, first = play.session.lanes[play.session.focus], play.start.positions[play.session.focus]
+    sent = _still_on_its_way(play, lane, first)
+    return sent.due_us if sent else None
+
+
+def _still_on_its_way(play: LessonPlay, lane: Lane, first: int) -> MessageSent | None:
     sent = _oldest_message(play, lane.timeline.state(first)) if play.step.on_the_way else None
-    return (_on_its_way(sent, lane),) if sent and sent in lane.state().flights.values() else ()
+    return sent if sent in lane.state().flights.values() else None
 
 
 def _waiting_message(play: LessonPlay, lane: Lane) -> MessageSent | None:
