@@ -109,7 +109,8 @@ def _commit_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -
     if broken.invariant != "Quorum Commit" or leader is None or not (entry := leader.log.entry(broken.index)):
         return ()
     have = tuple(it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term)
-    return (Bar(leader.name, voters, have, entry.term, share_of(len(have), len(voters), "have", index=entry.index)),)
+    label = share_of(len(have), len(voters), "have", index=entry.index)
+    return (Bar(leader.name, voters, have, entry.term, label, has_ticks=False),)
 
 
 def _vote_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:

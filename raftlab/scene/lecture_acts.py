@@ -88,6 +88,8 @@ class LectureActs:
             act = with_crash_frame(act)
         elif beat.is_about("entry.send"):  # A slow message that vanishes would look like a lost message.
             act = replace(act, flights=tuple(replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights))
+        elif beat.question and (asked := beat.look.picture_of) and asked.look.coming_position:
+            act = with_coming_check(act, self._timeline.event(asked.look.coming_position))
         return without_covered_groups(act) if self._old_voters else act
 
     def _with_tickets(self, picture: Picture, coming: Sequence[Beat]) -> Picture:

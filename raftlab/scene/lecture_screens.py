@@ -226,15 +226,17 @@ class LectureDrawing:
         ]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
-        """Draw the summary at the end of a lecture: Raft's promise, and a numbered list of the rules."""
+        """Draw the summary at the end of a lecture: Raft's promise, a numbered list of the rules, and the paper."""
         theme = self.theme
-        step = min(96.0, 760 / len(rules))
+        step = min(96.0, 690 / len(rules))
         title = tr("What to remember about Raft")
         promise = tr("Raft's promise: every later leader has every committed entry.")
+        paper = tr("The paper: “In Search of an Understandable Consensus Algorithm”, Ongaro and Ousterhout, 2014")
         found: list[Shape] = [
             Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True),
             Text("homework", 1, WIDTH - MARGIN, 114, tr("Try it at home: `raftlab learn`"), 44, theme.ink, "end"),
             Text("reason", 1, MARGIN, 188, promise, 52, theme.gold, bold=True),
+            Text("paper", 1, MARGIN, 974, paper, size_to_fit(paper, 38, TEXT_WIDTH), theme.gold),
         ]
         size = min(size_to_fit(it, min(56.0, step * 0.7), WIDTH - MARGIN - 168) for it in rules)
         for place, rule in enumerate(rules):

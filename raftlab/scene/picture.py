@@ -214,6 +214,7 @@ class Bar(Struct, frozen=True):
         forgotten: This voter has forgotten its vote. The vote is crossed out in the first free slot.
         has_votes: If true, each answer gets an arrow. The answers are votes, or they confirm that a node still leads.
         asked: The candidate has just asked these nodes for their votes.
+        has_ticks: If false, the bar counts no votes or confirmations. For example, it counts the reachable nodes.
     """
 
     node: str
@@ -229,6 +230,7 @@ class Bar(Struct, frozen=True):
     forgotten: str = ""
     has_votes: bool = False
     asked: tuple[str, ...] = ()
+    has_ticks: bool = True
 
     @property
     def shows_success(self) -> bool:

@@ -269,7 +269,7 @@ class Show:
         )
 
     def _caption(self, number: int, at_ms: float, moved_ms: float, *, by_key: bool) -> tuple[str, str]:
-        """Return the sentence and the reason. Words about a count wait until the picture shows it."""
+        """Return the sentence and the reason. Words about a count or a deletion wait until the picture shows it."""
         beat, movement = self.beats[number], self.movement(number)
         is_new_bar_coming = self.transition_ms(number) and at_ms < _NEW_BAR_MS and self.shown_before(number).bars
         if beat.is_about("elect.win") and is_new_bar_coming and not beat.wording.lead_in:
@@ -277,6 +277,7 @@ class Show:
             return self.beats[number if by_key else number - 1].caption, ""
         # A commit's caption appears while its entry fills.
         result_ms = movement.duration_ms - (CHANGE_MS if beat.is_about(*COMMIT_KINDS) else 0)
-        if moved_ms < result_ms and (movement.is_counting or beat.wording.reason_waits or self.lead_in(number)):
+        reason_waits = beat.wording.reason_waits or (self.is_lecture and beat.is_about("log.drop"))
+        if moved_ms < result_ms and (movement.is_counting or reason_waits or self.lead_in(number)):
             return self.lead_in(number) or beat.caption, beat.wording.command_origin
         return beat.caption, beat.reason

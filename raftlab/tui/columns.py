@@ -88,9 +88,12 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         super().__init__(tr("cut the network"), draft.cluster, draft.COLUMNS, draft.places)
         self._draft = draft
         self._offers_one_way, self._one_way = offers_one_way, False
+        self._refused: dict[str, int] | None = None  # The user has pressed enter with these places.
 
     def lines(self) -> list[Line]:
-        if len(set(self.places.values())) < 2:
+        if is_refused := self.places == self._refused:
+            what = tr("Each side needs a node. Press a digit to move a node.")
+        elif len(set(self.places.values())) < 2:
             what = tr("Move the nodes that you want to cut off.")
         elif self._one_way:
             what = tr("cuts only messages from the left side to the right")
@@ -99,7 +102,7 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         return [
             *self.rows(),
             (),
-            (Piece(what),),
+            (Piece(what, "bad_text" if is_refused else "ink"),),
             (Piece(tr("a digit or space: move a node · enter: cut · esc: close"), "muted"),),
             *([(Piece(tr("o: cut one direction, or both"), "muted"),)] if self._offers_one_way else []),
         ]
@@ -112,6 +115,8 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         if commands := self._draft.commands(one_way=self._one_way):
             self.dismiss(commands)
         else:
+            self._refused = dict(self.places)
+            self.refresh_lines()
             self.app.bell()
 
 

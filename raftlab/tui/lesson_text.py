@@ -79,6 +79,7 @@ class LessonText:
         layout = _Layout(height) if screen.beside else self._small_layout(heights, lines_below, lines_alone)
         self.with_picture, self.is_too_long = layout.with_picture, layout.is_too_long
         screen.query_one("#lesson").set_class(screen.beside, "beside").set_class(layout.has_border, "ruled")
+        screen.set_class(self.with_picture and not screen.beside, "text-below", update=False)
         screen.query_one("#clusters").display = self.with_picture or bool(screen.play.step.tables)
         pane.is_shaded = not screen.beside
         pane.styles.height = layout.lines + 1 if layout.has_border else layout.lines

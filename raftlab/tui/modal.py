@@ -51,6 +51,7 @@ class Window(ModalScreen[Result | None], Generic[Result]):
             if result is not None:
                 then(result)
 
+        self.set_class(below.has_class("text-below"), "at-top", update=False)
         below.app.push_screen(self, closed)
 
     def action_close(self) -> None:

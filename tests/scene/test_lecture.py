@@ -279,7 +279,7 @@ def test_nothing_is_pale_under_the_rule_of_a_scene(number: int) -> None:
 
 
 def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:
-    cut_off, connected = scene(10).act(4), scene(10).act(7)
+    cut_off, connected = scene(10).act(4), scene(10).act(8)
 
     assert (cut_off.end.cuts, cut_off.flights) == ((1,), ())
     assert [(it.source, it.target) for it in connected.flights] == [("n1", "n3")]
@@ -707,8 +707,8 @@ def test_each_scene_ends_with_a_rule() -> None:
 
 def test_the_notes_say_how_to_finish_in_40_minutes() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
-    assert "press End after scene 9" in parts[0].notes
-    assert sum(it.minutes for it in parts if not it.is_extra) - parts[9].minutes <= 40
+    assert "Scenes 1 to 9 take about 40 minutes" in parts[0].notes
+    assert sum(it.minutes for it in parts if not it.is_extra) == 40
 
 
 def test_the_term_of_a_node_is_as_large_as_other_labels() -> None:
@@ -948,7 +948,7 @@ def test_only_the_step_that_defines_a_newer_log_has_examples() -> None:
 
 def test_the_checkpoints_in_the_notes_agree_with_the_plan() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
-    for before in (4, 7, 9):
+    for before in (4, 7):
         assert f"should begin at minute {ceil(sum(it.minutes for it in parts[:before]))}." in parts[before].notes
 
 
@@ -989,3 +989,33 @@ def test_the_followers_that_confirm_a_read_are_not_pale() -> None:
 def test_the_network_works_again_in_the_question_about_n1s_answer() -> None:
     (step,) = [step for step, beat in enumerate(scene(10).beats) if beat.question]
     assert not scene(10).act(step).end.cuts
+
+
+def test_the_question_about_n1s_answer_shows_this_message_above_the_options() -> None:
+    show = scene(10)
+    (step,) = steps(show, "ask")
+    asked, shapes = show.scene(step, show.result_ms(step)), frame_at_end(show, step)
+
+    assert [(it.flight.source, it.flight.target, it.flight.text) for it in asked.flying] == [("n1", "n3", "term 6")]
+    assert asked.after.row("n3").role == "leader"
+    assert min(it.y for key, it in shapes.items() if key.startswith("option")) > shapes["n3 term"].y
+
+
+def test_the_line_about_a_lost_entry_waits_for_the_deletion() -> None:
+    show = scene(8)
+    (step,) = steps(show, "log.drop")
+    frames = (show.scene(step, at_ms) for at_ms in range(0, show.duration_ms(step), 50))
+    assert {it.nearer.row("n2").log[0].text for it in frames if "no running node" in it.reason} == {"x=Bob"}
+
+
+def test_no_three_questions_in_a_row_have_the_same_letter() -> None:
+    letters = "".join(str(it.question.right) for number in range(1, 14) for it in scene(number).beats if it.question)
+    assert not re.search(r"(.)\1\1", letters)
+
+
+@pytest.mark.parametrize(("kind", "ticks"), [("fault", 0), ("entry.commit", 3), ("elect.win", 3)])
+def test_only_votes_and_confirmations_have_ticks(kind: str, ticks: int) -> None:
+    end = scene(4).act(steps(scene(4), kind)[0]).end
+    keys = [it.key for it in Drawing(DARK).painting(end).shapes() if it.key.startswith("bar")]
+    assert keys
+    assert sum(it.endswith(" tick") for it in keys) == ticks

@@ -18,3 +18,4 @@ def test_the_last_slide_has_the_promise_and_the_command_for_the_lessons() -> Non
 
     assert "every later leader has every committed entry" in texts
     assert "raftlab learn" in texts
+    assert "In Search of an Understandable Consensus Algorithm" in texts

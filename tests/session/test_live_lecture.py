@@ -1004,7 +1004,7 @@ def test_an_entry_that_is_committed_together_with_the_previous_entry_does_not_wa
 def test_a_scene_from_the_list_begins_with_its_title_slide() -> None:
     it = Presenter(list(parts().values()))
     press(it, "s", "3")
-    assert it.view().slide == ("Ann buys a seat", "Scene 3 of 10")
+    assert it.view().slide == ("Ann buys a seat", "Scene 3 of 9")
 
     press(it, "pagedown")
     assert scene_of(it).beat == 0
@@ -1417,7 +1417,7 @@ def test_home_returns_to_a_question_as_the_teacher_left_it(keys: str, is_reveale
     assert scene_of(it).is_revealed == is_revealed
 
 
-@pytest.mark.parametrize(("short", "keys"), [(False, (("s", "extra scenes, from scene 11 on"),)), (True, ())])
+@pytest.mark.parametrize(("short", "keys"), [(False, (("s", "extra scenes, from scene 10 on"),)), (True, ())])
 def test_the_last_slide_names_the_extra_scenes(short: bool, keys: tuple) -> None:
     it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=short))
     press(it, "end")

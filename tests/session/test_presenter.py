@@ -888,9 +888,9 @@ def test_a_lecture_and_each_of_its_scenes_begin_with_a_title_slide() -> None:
 
 
 def test_the_lecture_ends_before_its_extra_scenes_which_the_list_offers() -> None:
-    it = at_step(10, 99)
+    it = at_step(9, 99)
     press(it, "pagedown", "pagedown")
-    assert len(it.view().rules) == 10
+    assert len(it.view().rules) == 9
 
     press(it, "s")
     assert it.view().titles[-2:] == ("Extra: New machines", "Extra: Both groups must agree")

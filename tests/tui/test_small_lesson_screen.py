@@ -222,3 +222,38 @@ async def test_a_closed_dialog_leaves_the_animation_as_it_was(keys: str, moves: 
         await pilot.press("p", "enter", *keys.split())
 
         assert screen.show.paused is not moves
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "key"),
+    [("split-votes", 5, "o"), ("tuning", 6, "m"), ("uses", 6, "p"), ("partition-recovery", 4, "slash")],
+)
+async def test_a_dialog_covers_neither_the_task_nor_its_table(lesson: str, step: int, key: str) -> None:
+    screen = screen_at(lesson, step)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press(key)
+        await pilot.pause()
+
+        dialog = app.screen.query_one(".box, .foot").region
+        assert not any(dialog.overlaps(it.region) for it in screen.query("#text, #tables"))
+
+
+@pytest.mark.parametrize("moved", ["", "12345"])
+async def test_a_cut_with_an_empty_side_says_what_is_wrong(moved: str) -> None:
+    async with showing(lambda: screen_at("partition-recovery", 4), SMALL) as (app, pilot):
+        await pilot.press("slash", *moved, "enter")
+        assert "Each side needs a node." in words_on(app)
+
+        await pilot.press("1")
+        assert "Each side needs a node." not in words_on(app)
+
+
+async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
+    screen = screen_at("partition-recovery", 4)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("x")
+        screen.hold()
+        await pilot.pause()
+
+        assert "reaches 4 of 5" in words_on(app)
+        assert "✓" not in words_on(app)

@@ -341,7 +341,7 @@ def test_a_live_scene_asks_its_question_and_is_still_there_after_the_next_scene(
         press(hall, "pagedown")
     assert any("The right answer is B." in it for it in seen)
     assert "Without one, it waits." in seen[-1]
-    assert "Scene 6 of 10" in hall.view.text
+    assert "Scene 6 of 9" in hall.view.text
     press(hall, "pageup")
     assert hall.now["address"] == live
     assert follow(live).view.text == hall.view.text

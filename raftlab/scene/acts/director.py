@@ -170,7 +170,7 @@ class Director:
     def reach_bars(self, cluster: Cluster, node: str, reachable: Collection[str]) -> tuple[Bar, ...]:
         """Return the bars which show that one node reaches the nodes `reachable`."""
         bars = majority_bars(cluster, node, reachable, cluster.nodes[node].current_term or 0, "reaches")
-        return tuple(replace(it, title="") for it in bars)
+        return tuple(replace(it, title="", has_ticks=False) for it in bars)
 
     def entry_bars(
         self, cluster: Cluster, node: str, have: Sequence[str], index: int, coming: Collection[str] = ()

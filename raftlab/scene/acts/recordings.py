@@ -32,7 +32,10 @@ def recorded_act(director: Director, beat: Beat) -> Act:
 def _show_commit(director: Director, beat: Commit) -> Act:
     """Show a commit. The bar counts the logs that have the entry, and not the confirmations."""
     usual = director.entry_bars(director.state(beat.position), beat.node, beat.voters, beat.index)
-    bars = tuple(replace(it, label=share_of(len(it.counted), len(it.voters), "have", index=beat.index)) for it in usual)
+    bars = tuple(
+        replace(it, label=share_of(len(it.counted), len(it.voters), "have", index=beat.index), has_ticks=False)
+        for it in usual
+    )
     start, end = (director.show(it, beat.index, bars=bars) for it in (beat.position - 1, beat.position))
     return Act(start, end)
 

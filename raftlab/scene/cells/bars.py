@@ -84,13 +84,13 @@ def _paint_bar(painting: Painting, bar: Bar, y: int, title: str) -> None:
         if is_forgotten or (name and bar.counted[slot] == bar.twice):
             canvas.frame(x, y, width, palette.bad, high=places.high)
             canvas.text(x + (width - len(name)) // 2, y, name, palette.bad, style=BOLD)
-        elif name and not bar.blocked:
+        elif name and bar.has_ticks and not bar.blocked:
             ticked = f"✓{name}" if len(name) < int(step) - 1 else name  # A plain name looks like a node.
             ballot(canvas, x, y, width, ticked, term, palette, high=places.high)
         else:
             ink = palette.lines[term] if slot < len(bar.counted) + bar.coming else palette.slot
-            canvas.frame(x, y, width, ink, high=places.high, dashed=bool(name))
-            canvas.text(x + (width - len(name)) // 2, y, name, palette.ink, style=BOLD)
+            canvas.frame(x, y, width, ink, high=places.high, dashed=bool(name and bar.blocked))
+            canvas.text(x + max(0, width - len(name)) // 2, y, name[-width:], palette.ink, style=BOLD)
     colour = palette.gold if bar.shows_success else palette.lines[hue(bar.blocked)] if bar.shows_block else palette.ink
     for line in range(y - places.edge, y + places.edge + 1):
         canvas.text(edges[need], line, "┃", colour, style=BOLD)

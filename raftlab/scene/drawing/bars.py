@@ -14,6 +14,7 @@ from raftlab.scene.drawing.layout import SMALLEST, Layout
 from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.shapes import DASHED, DOTTED, Box, Circle, Path, Shape, Text, faded, moved
+from raftlab.scene.short_names import short_name
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
@@ -140,12 +141,12 @@ def _counted_answer(
     layout: Layout, key: str, x: float, y: float, width: float, height: float, bar: Bar, name: str
 ) -> list[Shape]:
     """Draw an answer in its slot. It is dashed if even a majority can't commit the entry."""
-    if not bar.shows_block:
+    if bar.has_ticks and not bar.shows_block:
         return draw_ballot(key, layout.theme, x, y, width, height, bar.term, name)
-    theme = layout.theme
-    fill = mix(theme.ground, term_colour(bar.term), 0.2)
-    box = Box(key, 1, *inner_edges(x, y, width, height, 2), 11, fill, term_line(bar.term, theme), 4, DASHED)
-    size = size_to_fit(name, 36, width - 8, bold=True)
+    theme, name = layout.theme, short_name(name)
+    fill, dashes = (mix(theme.ground, term_colour(bar.term), 0.2), DASHED) if bar.shows_block else (theme.ground, 0)
+    box = Box(key, 1, *inner_edges(x, y, width, height, 2), 11, fill, term_line(bar.term, theme), 4, dashes)
+    size = size_to_fit(name, min(36, height * 0.66), width - 8, bold=True)
     return [box, draw_label(f"{key} text", x + width / 2, y + height / 2 + size * 0.36, name, size, theme.ink)]
 
 

@@ -55,7 +55,7 @@ class Drawing:
         top = 0.0
         if question is not None:
             whole = Painting(theme, scene.after, scene.after, self._places(len(scene.after.columns)))
-            top = 0.0 if has_room_at_left(whole, question) else options_top(question)
+            top = 0.0 if has_room_at_left(whole, question) and not question.is_below else options_top(question)
         if top != self._options_top:
             self._options_top, self._kept = top, []
         words = draw_caption(scene, theme) + draw_progress(scene, theme)

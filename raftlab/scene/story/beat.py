@@ -35,6 +35,7 @@ class Question(Struct, frozen=True):
     options: tuple[str, ...]
     right: int
     because: str = ""
+    is_below: bool = False  # The options go below the picture, because they could cover a message.
 
 
 class Draft(Struct, frozen=True):
