@@ -15,9 +15,10 @@ from raftlab.cli.output import json_time, open_to_read, print_json, say, shown_t
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import Event
 from raftlab.language import sentences, tr, tr_as
+from raftlab.session.debug.text_search import LineMatcher, search_limit
 from raftlab.session.time_of_day import asked_range
 from raftlab.trace import Timeline
-from raftlab.trace.search import KeyMatcher, Matcher, TextMatcher, sweep
+from raftlab.trace.search import KeyMatcher, Matcher, sweep
 from raftlab.trace.terms import event_terms
 from raftlab.view.describe import describe
 
@@ -54,7 +55,10 @@ class _WithKinds(click.Command):
 @click.option(
     "--grep",
     metavar="TEXT",
-    help=tr("Print only events whose sentence contains this text. Upper and lower case don't matter."),
+    help=tr(
+        "Print only events whose sentence contains this text. If you open log files, raftlab also searches "
+        "each event's log line. Upper and lower case don't matter."
+    ),
 )
 @from_option
 @to_option
@@ -93,7 +97,7 @@ def command(
     if not has_match:
         say(tr("no event matches") if len(timeline) else tr("the trace has no events"), err=True)
         if grep:
-            say(tr("raftlab searches only the event sentences."), err=True)
+            say(search_limit(timeline), err=True)
 
 
 def _check_node(node: str, timeline: Timeline) -> None:
@@ -117,7 +121,7 @@ def _matcher(
     """Return a matcher for the events that pass the filters `--kind`, `--node`, `--term` and `--grep`."""
     wanted = (tuple(kinds), tuple(f"node:{node}" for node in nodes), () if term is None else (f"term:{term}",))
     required = [keys for keys in wanted if keys]
-    return KeyMatcher(*required) if grep is None else TextMatcher(grep, timeline.sentences(describe), *required)
+    return KeyMatcher(*required) if grep is None else LineMatcher(grep, timeline, *required)
 
 
 def line(timeline: Timeline, position: int) -> str:

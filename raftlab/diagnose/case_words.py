@@ -93,10 +93,12 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts))
     last_time = "" if period else _last_time(known, lasts, steps)
     effect = sentences(effect, undone_flags(known, lasts), how_all_ended(known, lasts) or last_time)
+    examples = {it.marks["typical"].position for it in groups[0] if it.has("typical")} - {it.event for it in steps}
+    example = [it for it in first.steps if it.event in examples]  # The advice can depend on this step.
     return replace(
         first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
         nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
-        steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, last_when=steps[-1].when,
+        steps=(*steps[: MOST_STEPS - len(example)], *example), main=steps[0].event, last_when=steps[-1].when,
         do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
         cases_us=tuple(pair for it in found for pair in it.cases_us),
         in_headline=shown_values(kinds()[first.kind].together, values),

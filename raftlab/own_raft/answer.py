@@ -115,7 +115,7 @@ def check(*paths: Path | str) -> Answer:
         facts=summary,
         advice=advice,
         missing_commit="" if broken or advice or unrest or hints else missing_commit(trace.events, logs),
-        has_hint=bool(unrest or hints),
+        has_hint=bool(unrest or hints or (recording.termless_snapshot and recording.sets_before)),
         is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),

@@ -92,6 +92,14 @@ def notes_on(
             "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
             "higher term. A candidate must count its own vote."
         )
+    if snapshot := recording.termless_snapshot:
+        yield tr(
+            "At {place}, a node has a snapshot, but `before` is {term}. `before` must be the term of the snapshot's "
+            "last entry, so at least 1. Check that you record this term. Also check that your code keeps it after "
+            "InstallSnapshot and after a restart.",
+            place=_place(snapshot.file, snapshot.number),
+            term=snapshot.line.before,
+        )
     if unrest:
         yield from _timer_hints(unrest, trace)
     if not recording.violations:

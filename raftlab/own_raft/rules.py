@@ -25,6 +25,7 @@ class RuleTexts(Struct, frozen=True):
     checklist: tuple[str, ...] = ()
 
 
+_OLD_VOTE: Final = "this vote is for the older term"  # not translated: events store their proofs in English
 _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
 _APPEND_ENTRIES: Final = tr("Look at the code that answers AppendEntries.")
 _COUNTING: Final = tr("Look at the code that counts the votes.")
@@ -294,6 +295,9 @@ def texts_for(broken: InvariantBroken, term: int, *, is_leader: bool, log: Log |
             "starts an election. Then it must refuse all other candidates of this term."
         )
         return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice, checklist=())
+    if invariant == "Election Quorum" and any(_OLD_VOTE in text for _, text in broken.proofs):
+        size, late_vote, *rest = RULES[invariant].checklist
+        return replace(RULES[invariant], checklist=(late_vote, size, *rest))
     if is_leader and invariant == "Leader Creates Entries":
         return replace(RULES[invariant], advice=tr("A new entry must get the leader's current term."))
     if not is_leader and invariant == "Quorum Commit":

@@ -25,7 +25,7 @@ def test_nothing_that_matches_is_told_beside_the_output(more: list[str]) -> None
     result = raftlab("events", *LOGS, *more)
     assert result.stdout == ""
     assert "no event matches" in result.stderr
-    assert ("only the event sentences" in result.stderr) == ("--grep" in more)
+    assert ("lines without an event" in result.stderr) == ("--grep" in more)
 
 
 @pytest.mark.parametrize("bounds", [("50", "40"), ("999999", "9999999"), ("10", "-1")])
@@ -105,3 +105,13 @@ def test_a_node_that_was_removed_has_no_role() -> None:
 def test_a_time_has_microseconds_only_if_the_source_has_them() -> None:
     assert iso(1_500_000) == "1970-01-01T00:00:01.500Z"
     assert iso(1_500_001) == "1970-01-01T00:00:01.500001Z"
+
+
+def test_grep_reads_the_log_lines_but_no_file_that_only_a_trace_names(tmp_path: Path) -> None:
+    trace, leaders = str(tmp_path / "a.trace"), ("--kind", "BecameLeader")
+    raftlab("import", *LOGS, "-o", trace)
+
+    found = raftlab("events", *LOGS, *leaders, "--grep", "BECAME leader at")
+
+    assert found.stdout == raftlab("events", *LOGS, *leaders).stdout != ""
+    assert "only the event sentences" in raftlab("events", trace, "--grep", "became leader at").stderr

@@ -94,3 +94,41 @@ def test_a_follower_can_lose_its_leader_through_a_higher_term(tmp_path: Path) ->
     )
 
     assert "the cluster has no leader, so nobody can write" in text
+
+
+SMALL = PUT | {"request content": 'key:"x" value_size:1 '}
+LARGE = PUT | {"request content": 'key:"big" value_size:150000 '}
+RANGE = 'key:"/jobs/" range_end:"/jobs0" '
+SCAN = READ | {"request": f'header:<ID:1 > txn:<compare:<key:"lock" > success:<request_range:<{RANGE}> > >'}
+
+
+@pytest.mark.parametrize(
+    ("lines", "fact", "advice"),
+    [
+        ([SMALL] * 9 + [LARGE] * 3, "a value of 150 kB for the key `big`", "Measure the bandwidth"),
+        ([SMALL] * 9 + [SCAN] * 3, "`txn` request for a range of keys that begins at `/jobs/`", "Find the client"),
+        ([READ | {"request": RANGE}] * 3, "`get` request for a range", "Find the client"),
+        ([SMALL] * 9 + [LARGE, SCAN], "`put` request for the key `x`. At least 9 lines", "Measure the speed"),
+        ([SMALL] * 30 + [LARGE] * 3, "for the key `x`", "Measure the speed"),
+        ([READ | {"request": f'key:"{it}" '} for it in "xxxyyzz"], "logs another slow request", "Compare the keys"),
+    ],
+)
+def test_the_slow_requests_choose_the_first_advice(lines: list[object], fact: str, advice: str, tmp_path: Path) -> None:
+    text = answer_to(tmp_path, c=lines)
+
+    assert fact in text
+    assert f"Do this first: {advice}" in text
+    assert "raftlab can't tell why" in text
+
+
+def test_a_finding_for_several_nodes_shows_the_large_values_of_a_follower(tmp_path: Path) -> None:
+    text = answer_to(tmp_path, a=[SMALL] * 4, b=[LARGE] * 4, c=[SMALL] * 4)
+
+    assert text.count("b logs a slow request with a value of 150 kB") == 1
+    assert "Do this first: Measure the bandwidth" in text
+
+
+def test_an_old_etcd_also_names_its_slow_requests(tmp_path: Path) -> None:
+    line = f'request {json.dumps(SCAN["request"])} with result "size:5" took too long (3s) to execute'
+
+    assert "begins at `/jobs/`" in answer("; ".join(f"{at} a warns {line}" for at in (10, 12, 14)), tmp_path)

@@ -124,7 +124,7 @@ SERVER = (
     (
         'etcdserver: read-only range request "key:\\"/health\\" " with result "error:context deadline exceeded" '
         "took too long (2.000070932s) to execute",
-        "apply request took too long (took: 2.000070932s, error: context deadline exceeded)",
+        'apply request took too long (took: 2.000070932s, error: context deadline exceeded, get: "/health")',
     ),
     (
         "wal: sync duration of 1.363283431s, expected less than 1s",

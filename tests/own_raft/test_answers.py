@@ -1002,3 +1002,25 @@ def test_the_proof_of_a_forgotten_vote_names_the_harm(path):
     path.write_text(recording(f"{ELECTED}; b boot=5 vote=none"))
 
     assert "So it can vote twice in term 1." in check(path).first.steps[-1].text
+
+
+@pytest.mark.parametrize(("vote", "first"), [("a", "A vote can arrive late"), ("b", "Check the size")])
+def test_an_old_vote_in_the_proof_chooses_the_first_advice(path, vote, first):
+    path.write_text(recording(f"a term=1 role=candidate vote=a; b term=1 vote={vote}; a term=2; a role=leader"))
+
+    assert check(path).first.rule.checklist[0].startswith(first)
+
+
+@pytest.mark.parametrize(
+    ("first", "terms", "has_note", "has_hint"),
+    [(3, [0], True, False), (3, [-1], True, True), (3, [1, 0], True, True), (3, [1, None], False, False),
+     (1, [-1, 0], False, False)],
+)  # fmt: skip
+def test_a_snapshot_needs_a_term_above_0(path, first, terms, has_note, has_hint):
+    node = {"node": "a", "term": 2, "role": "follower", "commit": first - 1, "first": first, "last": first - 1}
+    path.write_text("".join(json.dumps(node | {"before": it}) + "\n" for it in terms))
+
+    answer = check(path)
+
+    assert any(f":{len(terms)}, a node has a snapshot, but `before` is" in it for it in answer.notes) == has_note
+    assert answer.has_hint == has_hint

@@ -12,6 +12,7 @@ from raftlab.core.events import BecameLeader, VoteGranted
 from raftlab.session import open_traces
 from raftlab.session.debug.breakpoints import Breakpoints
 from raftlab.session.debug.hit_search import Tracks
+from raftlab.session.debug.source_lines import line_of
 from raftlab.session.debug.stepping import out
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
@@ -64,6 +65,19 @@ async def test_a_search_without_a_match_says_what_it_searches() -> None:
         await pilot.press("slash", *"jobs", "enter")
         await pilot.pause()
         assert "only the event sentences" in words_in(app, "#keys")
+
+
+async def test_a_search_finds_the_words_of_a_log_line() -> None:
+    opened = open_traces([str(path) for path in ETCD])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
+        screen = screen_of(app)
+        screen.seek(0)
+        await type_in(pilot, "slash", "became leader at term")
+        while screen.searches.search:
+            screen.searches.step()
+        origin = opened.timeline.origin(screen.session.position)
+        assert origin is not None
+        assert "became leader at term" in line_of(origin.file, origin.line)
 
 
 async def test_into_the_causes_and_back_out_the_same_way() -> None:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SECOND
 
 _SMALL_DELAY: Final = SECOND // 10
@@ -14,6 +16,8 @@ _LONG_DEFRAGMENTATION: Final = SECOND
 """A node answers nobody during a defragmentation. We report one that takes longer than this."""
 _LONG_AFTER: Final = 2 * REPORT_DELAY
 """Requests that are still slow this long after an election are no effect of the election."""
+_NOT_RARE: Final = 0.1
+"""Costly requests matter if they have at least this share of a node's slow requests."""
 
 
 def find_delay_that_matters(case: Case) -> bool:
@@ -59,6 +63,38 @@ def add_largest_read(case: Case) -> None:
     """Add the slow read request with the largest answer. The slowest request can time out, and then has no answer."""
     reads = (it for it in case.signs if it.logged.key)
     case.mark("large_read", max(reads, key=lambda it: float(it.logged.megabytes), default=None))
+
+
+def add_typical_request(case: Case) -> None:
+    """Add an example of the slow requests: a costly one from any node, or else this node's usual one.
+
+    Small requests wait behind costly ones. So the most frequent request is often not the cause.
+    """
+    slow = case.history.all("slow-requests", start_us=case.start_us, end_us=case.end_us)
+    totals = Counter(it.node for it in slow if it.logged.took)
+    groups: dict[tuple[str, ...], list[Sign]] = {}
+    for sign in slow:
+        if (line := sign.logged).operation:
+            request = () if line.kilobytes else (line.operation, line.is_range, line.asked_key)
+            groups.setdefault((sign.node, *request), []).append(sign)
+    frequent = [it for it in groups.values() if len(it) >= OFTEN]
+    costly = [it for it in frequent if _is_costly(it[0]) and len(it) >= _NOT_RARE * totals[it[0].node]]
+    usual = [it for it in frequent if it[0].node == case.node and 2 * len(it) > totals[case.node]]
+    if case.has("large_read") or not (costly or usual):
+        return
+    similar = max(costly or usual, key=len)
+    # A line gets only one step. The slowest request and the slowest failed request already have theirs.
+    case.marks["typical"] = example = min(
+        reversed(similar), key=lambda it: (it is case.marks.get("failed"), it.took_us)
+    )
+    case.slowness.similar_lines = len(similar)
+    only_waits = case.slowness.reads_wait or case.slowness.fails_alone
+    case.slowness.asks_much = bool(costly or (example.logged.is_range and not only_waits))
+
+
+def _is_costly(sign: Sign) -> bool:
+    """Return whether a request has a large value, or has a range of keys and is no plain read."""
+    return bool(sign.logged.kilobytes or (sign.logged.is_range and sign.logged.operation != "get"))
 
 
 def add_lasting_slowness(case: Case) -> None:

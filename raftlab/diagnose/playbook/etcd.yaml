@@ -26,7 +26,7 @@ signs:
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
   slow-disk: ['^slow fdatasync \(took: {took}']
   heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
-  slow-requests: ['^request stats \(time spent: {took}(?P<no_result>, response size: 0)?', '^apply \w+ took too long \(took: {took}(?P<no_result>, error: )?(.*, key: (?P<key>.+), size: (?P<megabytes>\d+)\d\d\d\d\d\d\))?', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
+  slow-requests: ['^(request stats \(time spent|apply \w+ took too long \(took): {took}(?P<no_result>, response size: 0|, error: )?(.*?, (?P<operation>get|put|del|txn): (?P<is_range>range from )?"(?P<asked_key>.+)"(, value_size: (?P<kilobytes>\d+)\d\d\d)?)?(.*, key: (?P<key>.+), size: (?P<megabytes>\d+)\d\d\d\d\d\d\))?', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
   slow-writes: ['^process raft request \(duration: {took}']
   clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
   defragmentation: ['^starting defragment']
@@ -920,11 +920,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?fails_alone}{?!large_read}Check whether {node} is behind the other nodes."
       command: *status
       reason: "If {node}'s `RAFT INDEX` stays lower, new entries don't reach its log in time. Then send your clients to the other nodes."
+    - text: "{?typical.kilobytes}Measure the bandwidth between the nodes. Also test whether large packets arrive (MTU)."
+      reason: The leader must send each large value to each follower. Small requests can wait behind these values.
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
     - text: "Find the client that reads `{large_read.key}`. Make it ask for less data at a time."
-    - text: "{?!large_read}{?!fails_alone}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
+    - text: "{?asks_much}Find the client that sends the requests for `{typical.asked_key}`. If you can safely pause it, check whether other requests become faster."
+      reason: The files don't prove that this client is the cause. If a `request stats` line has this key, its field `remote` shows the sender's address.
+    - text: "{?!large_read}{?!fails_alone}{?!typical}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
     - *own-fsync
-    - text: If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU).
+    - text: "{?!typical.kilobytes}If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU)."
   slow-writes:
     - {text: "Measure the network delay between the nodes.", command: ping ADDRESS, reason: *ping}
     - {<<: *fsync, text: "Measure the speed of each node's disk."}

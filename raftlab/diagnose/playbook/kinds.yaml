@@ -1685,7 +1685,7 @@ slow-requests:
   least: 3
   unless: [any]
   traits: [spares-the-node]
-  add: [add_waiting_reads, add_largest_read, add_failed_requests]
+  add: [add_waiting_reads, add_largest_read, add_failed_requests, add_typical_request]
   headline: ["At least {failures} requests on {node} failed.", "{?failed}Requests on {node} were slow, and at least one failed.", "{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
   together: ["{?failures}Requests on {nodes} failed.", "Requests on {nodes} were slow."]
   effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!large_read}The files show this from {time} to {end}. raftlab can't tell why."]
@@ -1693,6 +1693,10 @@ slow-requests:
     failed: "A request on {node} fails after {failed_after}."
     worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{?!worst.no_result}{node} needs {took} for a request."]
     large_read: *large-read
+    typical:
+      - "{typical} logs a slow request with a value of {typical.kilobytes} kB for the key `{typical.asked_key}`. At least {similar_lines} lines show values of 100 kB or more."
+      - "{?typical.is_range}{typical} logs a slow `{typical.operation}` request for a range of keys that begins at `{typical.asked_key}`. At least {similar_lines} lines show such requests."
+      - "{typical} logs a slow `{typical.operation}` request for the key `{typical.asked_key}`. At least {similar_lines} lines show such requests. Perhaps they only wait for something else."
     first: ["{?first.no_result}{node} logs a failed request.", "{node} logs a slow request."]
     last: ["{?last.no_result}{node} logs another failed request.", "{node} logs another slow request."]
 clock-difference:

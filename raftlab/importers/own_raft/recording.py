@@ -44,6 +44,8 @@ class Recording(Struct):
     has_clock: bool
     cut_short: str  # a warning about an incomplete file, or ""
     clusters: int  # the number of clusters in the files
+    termless_snapshot: FileLine | None  # the first line that has a snapshot, and a `before` of 0 or less
+    sets_before: bool  # Some snapshot has a `before` other than 0, which is the default value in Go and Java.
 
     def kept_votes(self) -> Iterator[State]:
         """Yield each state in which a node keeps its old vote in a new term, although no line shows this candidacy."""
@@ -93,7 +95,12 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
                 "{file} is incomplete. raftlab has read it up to line {line}.", file=source.name, line=file[-1].number
             )
     nodes = tuple(sorted({it.node for it in states}))
-    return Recording(states, nodes, *verdict, reports, texts, has_clock, cut_short, len(clusters))
+    snapshots = [it for it in cluster if it.line.first > 1]
+    termless = next((it for it in snapshots if it.line.before is not None and it.line.before <= 0), None)
+    sets_before = any(it.line.before for it in snapshots)
+    return Recording(
+        states, nodes, *verdict, reports, texts, has_clock, cut_short, len(clusters), termless, sets_before
+    )
 
 
 def _is_incomplete(text: bytes) -> bool:

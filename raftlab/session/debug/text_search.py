@@ -2,29 +2,31 @@
 
 from __future__ import annotations
 
+from functools import cache, partial
 from time import perf_counter
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import TraceError
+from raftlab.files import check_readable
 from raftlab.language import tr
 from raftlab.trace.search import QueryMatcher, TextMatcher, sweep
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterator, Sequence
 
     from raftlab.trace import Timeline
+    from raftlab.trace.postings import Alternatives
     from raftlab.trace.query import Query
     from raftlab.trace.search import Matcher
 
 
-def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[int]:
-    """Return the numbers of the lines that contain the lower-case `text`. "n2.log:100" also finds line 100."""
+def _lines_with(text: str, path: str, named: int | None = None) -> set[int]:
+    """Return the numbers of the lines that contain the lower-case `text`. The line `named` always matches."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
-    digits = text.rpartition(":")[2][:20]  # `int` refuses thousands of digits.
-    named = int(digits) if digits.isdecimal() and place(path, int(digits)).lower() == text else None
     try:
+        check_readable(path, TraceError)
         source = Source(path)
         lines = () if source.is_binary else source.lines()
         return {number for number, line in lines if number == named or text in line.decode("utf-8", "replace").lower()}
@@ -32,11 +34,42 @@ def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[i
         return set()
 
 
+class LineMatcher(TextMatcher):
+    """This matcher finds the events whose sentence or log line contains a text. It reads each log file only once."""
+
+    def __init__(self, text: str, timeline: Timeline, *required: Alternatives) -> None:
+        super().__init__(text, timeline.sentences(describe), *required)
+        self._lines_in = cache(partial(_lines_with, text.lower()))
+
+    def among(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
+        found = super().among(timeline, positions)
+        if not _reads_lines(timeline):
+            return found
+        in_lines = (at for at in positions if (it := timeline.origin(at)) and it.line in self._lines_in(it.file))
+        return sorted({*found, *in_lines})
+
+
+def _reads_lines(timeline: Timeline) -> bool:
+    """Return whether the user has opened log files.
+
+    A saved trace can name any file, such as a private key. In a recording, each line has words such as "commit".
+    """
+    return not (timeline.is_from_file or timeline.header.is_own_raft or timeline.header.is_simulation)
+
+
+def search_limit(timeline: Timeline) -> str:
+    """Return a sentence that says what a `LineMatcher` can't find."""
+    if _reads_lines(timeline):
+        return tr("raftlab skips log lines without an event.")
+    return tr("raftlab searches only the event sentences.")
+
+
 class TextSearch:
     """Looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
 
     A predicate about the state matches the event that makes it true. `found` is the position of the match. `over` means
     that the search has ended. If the trace is still loading, the search waits.
+    Several searches can share a `matcher`.
 
     `place` makes a name such as "n2.log:100" from a file and a line number. With `place`, the search also looks at each
     event's line in the log file. A line matches if it contains the text, or if the text is the line's name. The events
@@ -51,6 +84,7 @@ class TextSearch:
         way: int,
         *,
         query: Query | None = None,
+        matcher: Matcher | None = None,
         place: Callable[[str, int], str] | None = None,
         is_hidden: Callable[[int], bool] = lambda _: False,
     ) -> None:
@@ -59,7 +93,7 @@ class TextSearch:
         self.over = False
         self._timeline, self._place, self._is_hidden = timeline, place, is_hidden
         self._lines: dict[str, set[int]] = {}
-        self._matcher: Matcher = (
+        self._matcher: Matcher = matcher or (
             TextMatcher(text, timeline.sentences(describe)) if query is None else QueryMatcher(query, rising=True)
         )
         self._begin = self._at = start + 1 if way > 0 else start
@@ -101,9 +135,12 @@ class TextSearch:
 
     def lines_in(self, file: str) -> set[int]:
         """Return the numbers of all matching lines of a log file, including lines without an event."""
-        if file not in self._lines:
-            self._lines[file] = _lines_with(self.text.lower(), file, self._place) if self._place else set()
-        return self._lines[file]
+        if self._place and file not in self._lines:
+            text = self.text.lower()
+            digits = text.rpartition(":")[2][:20]  # `int` refuses thousands of digits.
+            named = int(digits) if digits.isdecimal() and self._place(file, int(digits)).lower() == text else None
+            self._lines[file] = _lines_with(text, file, named)
+        return self._lines.get(file, set())
 
     def _line_matches(self, position: int) -> bool:
         origin = self._timeline.origin(position)

@@ -5,12 +5,13 @@ A search runs in short pieces, so the screen still reacts to keys.
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import sentences, tr
 from raftlab.session.debug.breakpoints import checked_query
-from raftlab.session.debug.text_search import TextSearch
+from raftlab.session.debug.text_search import LineMatcher, TextSearch, search_limit
 from raftlab.session.places import parse_place
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
@@ -31,6 +32,7 @@ class Searches:
         self.search: TextSearch | HitSearch | None = None
         self.search_text = ""
         self._last_text, self._is_condition = "", False  # The key enter repeats this search.
+        self._matcher = lru_cache(maxsize=1)(LineMatcher)  # A repeated search doesn't read the log files again.
         self._nothing = ""
         self._arrived: Callable[[int], str] | None = None
 
@@ -123,9 +125,11 @@ class Searches:
                 if way > 0
                 else tr("There is no earlier event with {text!r}.", text=text)
             )
+            matcher = None
             if query is None:
-                nothing = sentences(nothing, tr("raftlab searches only the event sentences."))
-            self.begin(TextSearch(session.timeline, text, session.position, way, query=query), nothing)
+                matcher = self._matcher(text, session.timeline)
+                nothing = sentences(nothing, search_limit(session.timeline))
+            self.begin(TextSearch(session.timeline, text, session.position, way, query=query, matcher=matcher), nothing)
 
     def go(self) -> None:
         """Ask for an event's number or for a time, and go there."""

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 
 from raftlab.core.etcd_flags import COMPARED, OTHER_NAMES
 from raftlab.core.times import logged_duration
+from raftlab.importers.etcd.log.requests import with_request
 
 ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "peer became active": ("peer-id",),
@@ -204,5 +205,9 @@ def server_text(message: str) -> tuple[str, tuple[str, ...]] | None:
         found = pattern.fullmatch(message)
         if found is not None:
             groups = found.groups()
-            return text.form, (text.note.format(*groups),) if text.note else groups
+            note = text.note.format(*groups)
+            if note.startswith("apply request") and "key:" not in note:
+                request = message.partition('"')[2].replace('\\"', '"').replace("\\\\", "\\")
+                note = with_request(note, request)
+            return text.form, (note,) if text.note else groups
     return None

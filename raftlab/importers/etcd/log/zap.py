@@ -8,6 +8,7 @@ import re
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core.etcd_flags import ON_COMMAND_LINE
+from raftlab.importers.etcd.log.requests import with_request
 from raftlab.importers.etcd.log.server_texts import (
     GIVEN_UP,
     NOISE,
@@ -88,12 +89,14 @@ class _ZapLine:
         return str(self.fields.get(key, ""))
 
 
-def _slow_request(line: _ZapLine, text: str) -> str:
-    """Return the note for a slow request that fails or has a large answer, or "" for any other line."""
+def _note(line: _ZapLine, text: str) -> str:
+    """Return the note for a message in ZAP_NOTES. For a slow request, add its error, key or size."""
+    request = line.text("request")
     if text == "apply request took too long" and re.fullmatch(GIVEN_UP, line.text("error")):
-        return f"{text} (took: {line.text('took')}, error: {line.text('error')})"
-    found = _LARGE_READ.match(line.text("request") + line.text("response"))
-    return f"{text} (took: {line.text('took')}, key: {found[1]}, size: {found[2]})" if found else ""
+        return with_request(f"{text} (took: {line.text('took')}, error: {line.text('error')})", request)
+    if found := _LARGE_READ.match(request + line.text("response")):
+        return f"{text} (took: {line.text('took')}, key: {found[1]}, size: {found[2]})"
+    return with_request(_with_fields(text, line.fields), request)
 
 
 def _server(line: _ZapLine, text: str) -> str | None:
@@ -144,14 +147,16 @@ def _server(line: _ZapLine, text: str) -> str | None:
             return line.add(form, (str(index),)) if type(index) is int else NOT_RAFT
         case "server error" if _LEFT in line.text("error"):
             return line.add("removed_itself", ())
-        case "request stats" if re.search("KV/(Put|Txn|Delete)", line.text("response type")):
+        case "request stats" if found := re.search("KV/(Put|Txn|DeleteRange)", line.text("response type")):
             took = line.text("time spent")  # Keep only requests that took 1 s or more: faster ones are normal.
             size = ", response size: 0" if line.text("response size") == "0" else ""  # Each result has a header.
-            return line.add("note", (f"{text} (time spent: {took}{size})",)) if re.search(r"\ds$", took) else NOT_RAFT
+            request = f"{found[1].lower()}:{line.text('request content')}"
+            note = with_request(f"{text} (time spent: {took}{size})", request)
+            return line.add("note", (note,)) if re.search(r"\ds$", took) else NOT_RAFT
         case _ if found := re.search(SLOW_STEP, line.text("steps")):
             return line.add("note", (f"process raft request (duration: {found[1]})",))
         case _ if text in ZAP_NOTES:
-            return line.add("note", (_slow_request(line, text) or _with_fields(text, line.fields),))
+            return line.add("note", (_note(line, text),))
         case _ if line.text("level") in ("warn", "error") and not NOISE.match(text):
             level = "error" if line.text("level") == "error" else "warning"
             return line.add("note", (f"{level}: {_with_fields(text, line.fields)}",))
