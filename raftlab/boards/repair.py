@@ -22,6 +22,7 @@ class Repair(Board, frozen=True):
 
     The follower has confirmed `confirmed` entries, and the checks of the entries in `refused` have failed.
     `sent` is the index of the entry in the last message, and `answer` says what the follower did with it.
+    `messages` counts the messages that the learner has sent.
     """
 
     leader: tuple[int, ...]
@@ -30,6 +31,7 @@ class Repair(Board, frozen=True):
     refused: tuple[int, ...] = ()
     sent: int = 0
     answer: str = ""
+    messages: int = 0
     moves = ("send",)
 
     @classmethod
@@ -45,14 +47,15 @@ class Repair(Board, frozen=True):
         return range(1, len(self.leader) + 1)
 
     def sheet(self) -> Sheet:
-        own = [Box(tr("term {term}", term=term), "filled", term) for term in self.leader]
-        unknown = [Box(tr("no match"), "bad") if it in self.refused else Box("?", "muted") for it in self._indices]
+        own = [Box(f"t{term}", "filled", term) for term in self.leader]
+        unknown = [Box(tr("no"), "bad") if it in self.refused else Box("?", "muted") for it in self._indices]
         if self.confirmed == len(self.follower):
             unknown = [Box() for _ in self._indices]
         rows = (
-            (Box(), *(Box(tr("entry {index}", index=it), "muted") for it in self._indices)),
+            (Box(tr("entry"), "muted"), *(Box(str(it), "muted") for it in self._indices)),
             (Box(tr("you"), "strong"), *own),
             (Box(tr("follower"), "strong"), *own[: self.confirmed], *unknown[self.confirmed :]),
+            (Box(tr("Messages sent: {count}", count=self.messages), "muted"),),
         )
         if self.sent == 0:
             sentence = tr("Your heartbeat has checked entry {index}.", index=len(self.leader))
@@ -65,13 +68,14 @@ class Repair(Board, frozen=True):
         return Sheet(sentence, self.answer, rows)
 
     def facts(self) -> dict[str, object]:
-        return {"confirmed": self.confirmed, "sent": self.sent, "repeats": len(self.refused) - len(set(self.refused))}
+        repeats = len(self.refused) - len(set(self.refused))
+        return {"confirmed": self.confirmed, "sent": self.sent, "messages": self.messages, "repeats": repeats}
 
     def controls(self) -> list[Key]:
         first, later = tr("Send entry 1 (no check)"), tr("Send entry {index} (check {before})")
         buttons = [first, *(later.format(index=it, before=it - 1) for it in self._indices[1:])]
         return [
-            Key(str(it), f"send {it}", tr("send {index}", index=it), button=buttons[it - 1])  # not translated
+            Key(str(it), f"send {it}", tr("send this entry"), button=buttons[it - 1])  # not translated
             for it in self._indices
         ]
 
@@ -79,12 +83,13 @@ class Repair(Board, frozen=True):
         if rest not in map(str, self._indices):
             raise CommandError(tr("Choose an entry from 1 to {count}.", count=len(self.leader)))
         index, log = int(rest), self.follower
+        after = replace(self, sent=index, messages=self.messages + 1)
         if log[: index - 1] != self.leader[: index - 1]:
             if len(log) < index - 1:
                 answer = tr("The follower refuses: it has no entry {index}.", index=index - 1)
             else:
                 answer = tr("The follower refuses: entry {index} doesn't match.", index=index - 1)
-            return [replace(self, sent=index, answer=answer, refused=(*self.refused, index - 1))]
+            return [replace(after, answer=answer, refused=(*self.refused, index - 1))]
         if log[:index] == self.leader[:index]:
             answer = tr("The follower accepts. It already has this entry.")
         elif len(log) < index:
@@ -92,4 +97,4 @@ class Repair(Board, frozen=True):
         else:
             answer = tr("The follower accepts. It finds a conflict, deletes its wrong entries, and stores your entry.")
             log = self.leader[:index]
-        return [replace(self, sent=index, answer=answer, follower=log, confirmed=max(self.confirmed, index))]
+        return [replace(after, answer=answer, follower=log, confirmed=max(self.confirmed, index))]

@@ -60,6 +60,8 @@ def first_keys(screen: LearnScreen) -> list[Binding]:
     """
     names = {"down": "↑↓", "right": "←→"}
     keys = [key for key in screen.controls.board_keys().values() if key.label]
+    if len(keys) > 1 and len({it.label for it in keys}) == 1:  # Keys with one label appear as a range, such as "1-7".
+        names, keys = {keys[0].key: f"{keys[0].key}-{keys[-1].key}"}, keys[:1]
     first = [_SPACE] if screen.show.learners_turn else []
     if is_crowded(screen):
         named = [it for it in bindings_of(screen) if f"`{key_words(it)}`" in screen.play.text and it in Acting.BINDINGS]

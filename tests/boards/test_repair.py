@@ -8,10 +8,10 @@ from raftlab.boards.repair import Repair
 @pytest.mark.parametrize(
     ("sent", "log", "shown"),
     [
-        ("43", (1, 2, 2), ["?", "no match", "no match", "?"]),
-        ("1", (1, 2, 2), ["term 1", "?", "?", "?"]),
-        ("24", (1, 3), ["term 1", "term 3", "", ""]),
-        ("232", (1, 3, 3), ["term 1", "term 3", "term 3", ""]),
+        ("43", (1, 2, 2), ["?", "no", "no", "?"]),
+        ("1", (1, 2, 2), ["t1", "?", "?", "?"]),
+        ("24", (1, 3), ["t1", "t3", "", ""]),
+        ("232", (1, 3, 3), ["t1", "t3", "t3", ""]),
     ],
 )
 def test_the_follower_deletes_entries_only_at_a_conflict(sent: str, log: tuple[int, ...], shown: list[str]) -> None:

@@ -238,7 +238,7 @@ def test_a_cut_into_equal_halves_names_both_sides() -> None:
     [
         ("elections", 1, {"n1": 3}),
         ("elections", 2, {"n1": 3, "n5": 2}),
-        ("elections", 8, {"n3": 1}),
+        ("elections", 9, {"n3": 1}),
         ("split-votes", 1, {"n1": 2, "n4": 2}),
         ("split-votes", 2, {"n1": 1, "n2": 1, "n3": 1}),
         ("split-votes", 4, {"n1": 1, "n2": 1, "n3": 1}),
@@ -271,9 +271,9 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
 @pytest.mark.parametrize(
     ("step", "label", "check", "result"),
     [
-        (7, "x=5", "entry 4 from term 2?", "No"),
-        (4, "x=3", "entry 2 from term 1?", "Yes"),
-        (10, "x=2", "entry 1 from term 1?", "Yes"),
+        (5, "x=5", "entry 4 from term 2?", "No"),
+        (7, "x=3", "entry 2 from term 1?", "Yes"),
+        (9, "x=2", "entry 1 from term 1?", "Yes"),
     ],
 )
 def test_a_question_about_a_message_shows_its_check(step: int, label: str, check: str, result: str) -> None:
@@ -285,7 +285,7 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
     assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
-@pytest.mark.parametrize("step", [4, 7])
+@pytest.mark.parametrize("step", [5, 7])
 def test_the_check_covers_no_entry(step: int) -> None:
     next(results(show := at("log-replication", step)))
     boxes = {it.key: it for it in Drawing(DARK).nodes(show.players[0].scene()).still if isinstance(it, Box)}
@@ -295,12 +295,12 @@ def test_the_check_covers_no_entry(step: int) -> None:
 
 
 def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
-    scene = at("log-replication", 9).players[0].scene()
+    scene = at("log-replication", 7).players[0].scene()
     frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=True, is_still=True)).nodes(scene)
     assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
 
 
-@pytest.mark.parametrize(("step", "failed"), [(4, ()), (7, (5,)), (10, ())])
+@pytest.mark.parametrize(("step", "failed"), [(5, (5,)), (7, (3, 4, 5)), (9, ())])
 def test_a_check_shows_the_earlier_steps_of_the_search(step: int, failed: tuple[int, ...]) -> None:
     scene = at("log-replication", step).players[0].scene()
 
@@ -316,18 +316,18 @@ def test_on_a_phone_a_candidate_has_a_label() -> None:
 
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
-    show, checks = at("log-replication", 6), []
+    show, checks = at("log-replication", 4), []
     for _ in range(4):
         show.solve()
         for player in show.players:
             checks += [player.show.act(it).end.check for it in range(len(player.show.beats))]
         show.play.next()
         show.show_still()
-    assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
+    assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (2, True)]  # 3 is on a board.
 
 
 def test_a_deletion_highlights_the_conflict_and_still_shows_the_check() -> None:
-    show = at("log-replication", 4)
+    show = at("log-replication", 7)
     ends = [show.players[0].scene().after for _ in results(show)]
     assert {(it.lit, it.check.index) for it in ends if it.check} == {(3, 2)}
 
@@ -344,7 +344,7 @@ def test_the_suggested_command_continues_the_log_of_the_leader() -> None:
 
 
 def test_an_entry_names_its_term_with_a_word() -> None:
-    assert all("term 2" in it for it in texts_in(at("log-replication", 9).players[0].scene()))
+    assert all("term 2" in it for it in texts_in(at("log-replication", 7).players[0].scene()))
 
 
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
@@ -355,7 +355,7 @@ def test_the_picture_shows_who_knows_about_a_commit() -> None:
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
-    scene = at("log-replication", 10).players[0].scene()
+    scene = at("log-replication", 9).players[0].scene()
     without_message = replace(scene, flying=())
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
@@ -372,7 +372,7 @@ def test_only_a_heartbeat_has_the_label_heartbeat(message: m.Message, label: str
 
 
 def test_the_caption_names_the_old_leader_too() -> None:
-    assert at("elections", 7).players[0].scene().sentence == "n2 leads term 2. n1 is the old leader of term 1."
+    assert at("elections", 8).players[0].scene().sentence == "n2 leads term 2. n1 is the old leader of term 1."
 
 
 def last_scenes(name: str, step: int) -> list[Scene]:
@@ -465,7 +465,7 @@ def test_the_reply_to_a_lost_command_stays_when_the_learner_skips_the_election()
 
 
 def test_a_hint_replaces_the_offer_of_a_hint() -> None:
-    controls = LessonControls(at("elections", 4).play, lambda: None)
+    controls = LessonControls(at("elections", 5).play, lambda: None)
     controls.enter()
     assert "need a hint" in controls.remark
 
@@ -475,14 +475,35 @@ def test_a_hint_replaces_the_offer_of_a_hint() -> None:
 
 
 def test_a_caption_that_two_clusters_share_gives_the_result_of_each() -> None:
-    assert all("20 ms" in it.sentence and "enough only" in it.reason for it in last_scenes("odd-node-sizing", 5))
+    assert all("160 ms" in it.sentence and "20 ms" in it.reason for it in last_scenes("odd-node-sizing", 5))
 
 
-def test_the_last_picture_of_the_race_shows_the_winner() -> None:
-    three, four = (
-        {cell.state for row in it.after.rows for cell in row.log} for it in last_scenes("odd-node-sizing", 5)
-    )
-    assert (three, four) == ({"committed"}, {"waiting"})
+def test_the_race_shows_the_winner_and_then_the_commit_of_the_four_nodes() -> None:
+    show = at("odd-node-sizing", 5)
+    moments = [[it.scene().after for it in show.players] for _ in results(show)]
+
+    assert [[(it.rows[0].log[0].state, it.bars[0].label) for it in pair] for pair in moments[-2:]] == [
+        [("committed", "2 of 3 confirmed"), ("waiting", "2 of 4 confirmed")],
+        [("committed", "3 of 3 confirmed"), ("committed", "4 of 4 confirmed")],
+    ]
+
+
+def test_a_heartbeat_visibly_refills_the_timer_of_each_follower() -> None:
+    show = at("elections", 3)
+
+    low, full = ([int(it) for it in re.findall(r"(\d+) ms", show.tables()[0][1].text)] for _ in results(show))
+
+    assert [after > before + 50 for before, after in zip(low, full, strict=True)] == [True] * 4
+
+
+def test_sending_a_hidden_log_from_its_start_takes_too_many_messages() -> None:
+    show = at("log-replication", 10)
+
+    for index in "12345":
+        show.move(f"send {index}")
+
+    assert not show.play.verdict.right
+    assert show.board.sheet.rows[-1][0].text == "Messages sent: 5"
 
 
 @pytest.mark.parametrize(
@@ -564,7 +585,7 @@ def test_the_first_messages_of_the_course_carry_the_entry() -> None:
 
 
 def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_has_run_out() -> None:
-    show = at("elections", 3)
+    show = at("elections", 4)
     show.solve()
     while "has run out" not in show.players[0].scene().reason:
         show.tick(100)
@@ -573,7 +594,7 @@ def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_
 
 
 def test_deleted_entries_stay_in_their_columns() -> None:
-    show = at("log-replication", 4)
+    show = at("log-replication", 7)
     show.solve()
     show.finish()
 
@@ -605,7 +626,7 @@ def test_a_lesson_explains_the_ring_in_only_one_election() -> None:
 
 
 def test_a_grey_crown_is_filled() -> None:
-    shapes = Drawing(DARK).nodes(at("elections", 7).players[0].scene()).still
+    shapes = Drawing(DARK).nodes(at("elections", 8).players[0].scene()).still
 
     assert [it.fill for it in shapes if it.key == "n1 crown"] == [DARK.muted]
 
@@ -678,7 +699,7 @@ def test_the_right_options_of_the_first_lesson_have_different_places() -> None:
     assert sorted(it.options.index(it.answer) for it in steps if it.answer) == [0, 1, 2]
 
 
-@pytest.mark.parametrize(("name", "step"), [("elections", 9), ("split-votes", 3)])
+@pytest.mark.parametrize(("name", "step"), [("elections", 10), ("split-votes", 3)])
 def test_the_caption_and_a_line_explain_a_candidates_timer(name: str, step: int) -> None:
     scene = at(name, step).labelled_scene(0)
     shapes = {it.key: it for it in Drawing(DARK).nodes(scene).still}
@@ -703,7 +724,7 @@ def test_before_lesson_4_a_new_leader_comes_with_a_word_about_the_old_leader() -
 
 
 def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
-    assert "n3's timer ran out" in last_scenes("elections", 10)[0].reason
+    assert "n3's timer ran out" in last_scenes("elections", 11)[0].reason
 
 
 @pytest.mark.parametrize(
@@ -725,7 +746,7 @@ def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, be
 
 def test_lesson_4_shows_a_partition_from_the_cut_to_the_replaced_entry() -> None:
     kinds = []
-    for step in (6, 7):
+    for step in (7, 8):
         show = at("elections", step)
         show.solve()
         kinds += [it.kind for it in show.players[0].show.beats]
@@ -754,7 +775,7 @@ def test_three_and_four_nodes_end_with_their_bars() -> None:
 @pytest.mark.parametrize(
     ("name", "step", "labels"),
     [
-        ("odd-node-sizing", 5, ["2 of 3 confirmed", "2 of 4 confirmed"]),
+        ("odd-node-sizing", 5, ["3 of 3 confirmed", "4 of 4 confirmed"]),
         ("split-votes", 4, ["1 of 3 votes", "3 of 3 votes"]),
     ],
 )
@@ -784,14 +805,14 @@ def test_a_node_with_a_running_timer_is_not_pale() -> None:
     assert [row.is_dim for row in show.labelled_scene(0).after.rows if row.time_left] == [False] * 4
 
 
-@pytest.mark.parametrize(("name", "step"), [("why-logs", 6), ("odd-node-sizing", 2), ("elections", 6)])
+@pytest.mark.parametrize(("name", "step"), [("why-logs", 6), ("odd-node-sizing", 2), ("elections", 7)])
 def test_no_node_is_pale_beside_the_explanation_of_a_step(name: str, step: int) -> None:
     assert not any(row.is_dim for it in last_scenes(name, step) for row in it.after.rows)
 
 
 @pytest.mark.parametrize("side", [("n1",), *(("n1", it) for it in ("n2", "n3", "n4", "n5"))])
 def test_only_one_node_asks_for_votes_after_a_cut_that_makes_two_leaders(side: tuple[str, ...]) -> None:
-    show = at("elections", 4)
+    show = at("elections", 5)
     show.do(Partition((side, tuple(it for it in ("n2", "n3", "n4", "n5") if it not in side))))
     show.finish()
 
@@ -800,7 +821,7 @@ def test_only_one_node_asks_for_votes_after_a_cut_that_makes_two_leaders(side: t
 
 
 def test_after_going_back_the_picture_still_has_the_deleted_entries() -> None:
-    controls = LessonControls(at("log-replication", 5).play, lambda: None)
+    controls = LessonControls(at("log-replication", 8).play, lambda: None)
 
     controls.back()
 
@@ -1132,7 +1153,7 @@ def test_the_node_that_two_majorities_share_has_its_own_row() -> None:
 
 
 def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_log() -> None:
-    show = at("elections", 9)
+    show = at("elections", 10)
     show.solve()
     show.finish()
     keys = {it.key for it in Drawing(DARK).nodes(show.labelled_scene(0)).still}
@@ -1140,7 +1161,7 @@ def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_
 
 
 def test_a_conflict_highlights_only_the_checked_entry_and_the_deleted_entries_keep_their_term() -> None:
-    show = at("log-replication", 4)
+    show = at("log-replication", 7)
     show.solve()
     show.finish()
     scene = show.players[0].scene()
@@ -1211,7 +1232,7 @@ def test_the_last_picture_shows_the_committed_entry_that_is_lost() -> None:
 
 
 def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels() -> None:
-    scene = at("elections", 9).labelled_scene(0)
+    scene = at("elections", 10).labelled_scene(0)
     places = fitted(scene.after, is_narrow=False, is_still=False)
     shapes = {it.key: it for it in Painting(DARK, scene.after, scene.after, places).shapes()}
     assert shapes["n2 time left"].size >= 34
@@ -1312,7 +1333,7 @@ def test_a_side_keeps_its_candidate_before_the_lesson_about_terms(name: str, ste
 
 
 def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts() -> None:
-    scene = at("log-replication", 7).labelled_scene(0)
+    scene = at("log-replication", 5).labelled_scene(0)
     assert scene.sentence == "n4's message is on its way to n5."
     assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
@@ -1386,7 +1407,7 @@ def test_logs_from_the_lessons_file_explain_their_dashes() -> None:
 
 
 def test_a_step_without_an_animation_can_have_its_own_caption() -> None:
-    assert at("log-replication", 12).players[0].scene().sentence == "In our first cluster, n4 has repaired n5's log."
+    assert at("log-replication", 11).players[0].scene().sentence == "In our first cluster, n4 has repaired n5's log."
 
 
 def test_an_ignored_vote_request_gets_no_answer() -> None:
@@ -1508,7 +1529,7 @@ def test_no_later_message_takes_the_place_of_one_that_has_arrived() -> None:
 
 
 def test_a_vote_request_to_the_leader_has_an_arrow_too() -> None:
-    assert any(re.search(r"n1 .*<─╮ vote\?", it) for it in pictures("elections", 10))
+    assert any(re.search(r"n1 .*<─╮ vote\?", it) for it in pictures("elections", 11))
 
 
 @pytest.mark.parametrize(
@@ -1528,9 +1549,9 @@ def test_the_loser_with_the_long_log_has_as_many_votes_as_the_explanation_says()
 
 
 def test_the_repair_of_a_hidden_log_goes_on_after_a_skipped_entry() -> None:
-    show = at("log-replication", 11)
+    show = at("log-replication", 10)
 
-    for index in "413234":
+    for index in "75767":
         assert show.play.verdict is None
         show.move(f"send {index}")
 

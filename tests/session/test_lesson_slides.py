@@ -141,7 +141,7 @@ def test_a_slide_has_no_marks_for_emphasis() -> None:
 
 
 def test_a_small_old_leader_keeps_its_crown() -> None:
-    frame = LectureDrawing(DARK).frame(LectureScreen(question_of(parts_of("elections")[4].open().show)))
+    frame = LectureDrawing(DARK).frame(LectureScreen(question_of(parts_of("elections")[5].open().show)))
 
     assert sum(it.key.endswith("crown") for it in (*frame.still, *frame.moving)) == 2
 
@@ -186,7 +186,7 @@ def test_a_crown_below_a_partition_is_between_its_node_and_the_line() -> None:
 
 
 def test_the_next_leader_has_the_shortest_timer_during_the_question() -> None:
-    show = parts_of("elections")[2].open().show
+    show = parts_of("elections")[3].open().show
 
     timers = [it.text for it in texts(LectureScreen(question_of(show))) if it.text.endswith(" ms")]
 

@@ -130,7 +130,7 @@ def test_the_caption_of_a_tie_does_not_count_the_vote_of_a_crashed_node() -> Non
 
 
 def test_the_caption_says_that_a_leader_is_alone() -> None:
-    show = screen_at("elections", 4).show
+    show = screen_at("elections", 5).show
     show.do(Partition((("n1",), ("n2", "n3", "n4", "n5"))))
 
     assert show.players[0].show.beats[0].reason == "Leader n1 is alone on its side, so it has no majority."
@@ -146,7 +146,7 @@ def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
 
 
 @pytest.mark.parametrize(
-    ("lesson", "step", "allowed"), [("elections", 4, {"partition", "heal"}), ("partition-recovery", 10, {"propose"})]
+    ("lesson", "step", "allowed"), [("elections", 5, {"partition", "heal"}), ("partition-recovery", 10, {"propose"})]
 )
 def test_an_early_task_offers_no_spare_commands(lesson: str, step: int, allowed: set[str]) -> None:
     assert screen_at(lesson, step).play.allowed == allowed

@@ -201,8 +201,13 @@ async def test_you_can_type_your_own_command_into_a_list_of_commands() -> None:
         assert [it.text for it in app.screen.show.play.session.state().nodes["n1"].log][-1] == "token=2"
 
 
+async def test_the_keys_for_a_hidden_log_appear_as_one_range() -> None:
+    async with showing(lambda: screen_at("log-replication", 10), SMALL) as (app, _):
+        assert "1-7 send this entry" in words_in(app, "#keys")
+
+
 async def test_a_log_repair_shows_all_entries_and_names_the_columns() -> None:
-    async with showing(lambda: screen_at("log-replication", 6), SMALL) as (app, _):
+    async with showing(lambda: screen_at("log-replication", 4), SMALL) as (app, _):
         rows = [row.split() for row in words_in(app, "#cluster0").splitlines()]
 
         assert ["node", "entry", "1", "2", "3", "4", "5"] in rows

@@ -295,11 +295,19 @@ def test_after_a_click_on_the_legend_enter_still_presses_the_main_button(visit):
 
 def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer(visit):
     page = visit("#/learn/log-replication", 390, 844)
-    for step in ("see what n5 asks", "They must match, too", "compare the logs"):
+    for step in (
+        "see what n5 asks",
+        "They must match, too",
+        "compare the logs",
+        "n4 check first",
+        "It refuses the message",
+        "I check entry 3",
+    ):
         page.get_by_text(step).click()
         page.click("#enter")
-        page.wait_for_selector("#go-on")
-        page.keyboard.press("n")
+        if step != "I check entry 3":  # This answer has no animation.
+            page.wait_for_selector("#go-on")
+            page.keyboard.press("n")
         page.wait_for_selector(".verdict")
         page.keyboard.press("n")
 

@@ -70,7 +70,7 @@ def test_the_picture_has_all_entries_and_little_empty_room(width):
     canvas = next(it.attributes for it in learner.host.page.view().walk() if it.label == "The cluster")
     left, _, room, _ = map(float, canvas["data-area"].split())
     places = {it.key: (it.x - left) / room for it in canvas["draw"]().still if hasattr(it, "text")}
-    assert 0 < places["n3 name"] < 0.15 < places["column 1"] < 0.85 < places["column 5"] < 1
+    assert 0 < places["n4 name"] < 0.15 < places["column 1"] < 0.85 < places["column 5"] < 1
 
 
 def test_enter_cuts_off_the_chosen_nodes():
@@ -225,7 +225,7 @@ def test_a_task_at_rest_counts_for_the_leader_that_its_sentence_names():
 def test_every_step_of_a_finished_lesson_is_open():
     record = LessonRecord(at="summary", done=True)
     learner = Learner("elections", storage={"progress elections": write_records({"elections": record}).decode()})
-    learner.choose("Step 9")
+    learner.choose("Step 10")
     assert learner.play.step.id == "exam-refused"
 
 
