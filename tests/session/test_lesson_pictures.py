@@ -980,7 +980,7 @@ def test_a_command_for_the_leader_gets_a_reply_if_there_is_no_leader() -> None:
 
 
 def test_an_entry_that_changes_only_the_learners_says_so() -> None:
-    show = at("joint-consensus", 6)
+    show = at("joint-consensus", 8)
     show.solve()
     show.finish()
 
@@ -1295,7 +1295,7 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
 
 
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
-    show = at("joint-consensus", 8)
+    show = at("joint-consensus", 10)
     before = show.players[0].scene().after
     show.solve()
     show.finish()

@@ -67,7 +67,7 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
-    async with showing(lambda: screen_at("joint-consensus", 11), SMALL) as (app, _):
+    async with showing(lambda: screen_at("joint-consensus", 12), SMALL) as (app, _):
         assert "its log is older" in words_on(app)
         assert "To change several voters" in words_on(app)
 
