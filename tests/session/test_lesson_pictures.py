@@ -475,7 +475,7 @@ def test_a_hint_replaces_the_offer_of_a_hint() -> None:
 
 
 def test_a_caption_that_two_clusters_share_gives_the_result_of_each() -> None:
-    assert all("160 ms" in it.sentence and "20 ms" in it.reason for it in last_scenes("odd-node-sizing", 5))
+    assert all("160 ms" in it.sentence and "20 ms" in it.sentence for it in last_scenes("odd-node-sizing", 5))
 
 
 def test_the_race_shows_the_winner_and_then_the_commit_of_the_four_nodes() -> None:
@@ -737,7 +737,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
         ("06-log-replication", "still send `y=3` and `y=4` to n5", "What does n5 do with this message?"),
-        ("06-log-replication", "n4 will take over", "What does n5 do with this message?"),
+        ("06-log-replication", "the new leader n4", "What does n5 do with this message?"),
     ],
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
@@ -1361,11 +1361,11 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
     assert (picture.lit, picture.bars[0].term) == (3, 4)
 
 
-def test_both_steps_about_wrong_clocks_use_the_numbers_of_the_table() -> None:
+def test_the_question_about_wrong_clocks_uses_the_numbers_of_the_table() -> None:
     slow, fast, _ = re.findall(r"\d+ ms", at("reads", 9).tables()[0][1].text)
     sections = data_path("lessons", "18-reads", "text.en.md").read_text("utf-8").split("\n## ")
 
-    assert [it.split()[0] for it in sections if slow in it and fast in it] == ["wrong-clocks", "exam-drift"]
+    assert [it.split()[0] for it in sections if slow in it and fast in it] == ["exam-drift"]
 
 
 def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:

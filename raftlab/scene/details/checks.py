@@ -68,6 +68,7 @@ def with_coming_check(act: Act, arrival: Event) -> Act:
     flight = replace(look_of(arrival.message, arrival.sender, str(arrival.node)).flight, stays=True)
     if not (check := check_in(arrival.message, flight.target)):
         if (row := act.end.row(flight.target)) and row.role == "leader" and flight.term > (row.term or 0):
+            # This message will make a leader step down. Only its higher term matters, so show only the term.
             flight = replace(flight, kind="term", text=tr("term {term}", term=flight.term), back=True)
         return replace(act, flights=(flight,))
     picture = replace(act.end, check=replace(check, is_in_message=True), lit=check.index)

@@ -50,9 +50,10 @@ class LineMatcher(TextMatcher):
 
 
 def _reads_lines(timeline: Timeline) -> bool:
-    """Return whether the user has opened log files.
+    """Return whether the search also reads the original lines. It does so only if the user has opened log files.
 
-    A saved trace can name any file, such as a private key. In a recording, each line has words such as "commit".
+    We don't open the files that a saved trace names, because one could be a private key. And we don't search a
+    recording of a student's Raft, because a word such as "commit" would match every line.
     """
     return not (timeline.is_from_file or timeline.header.is_own_raft or timeline.header.is_simulation)
 
@@ -60,7 +61,7 @@ def _reads_lines(timeline: Timeline) -> bool:
 def search_limit(timeline: Timeline) -> str:
     """Return a sentence that says what a `LineMatcher` can't find."""
     if _reads_lines(timeline):
-        return tr("raftlab skips log lines without an event.")
+        return tr("Only some log lines become events. To search all lines, use grep.")
     return tr("raftlab searches only the event sentences.")
 
 
