@@ -14,6 +14,7 @@ from raftlab.session.places import parse_place
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.query import Query
+from raftlab.trace.search import QueryMatcher
 from raftlab.tui.pane import Piece
 from raftlab.tui.prose import flow, prose
 from raftlab.tui.state_diff import cluster_lines
@@ -67,7 +68,7 @@ def test_jumps_find_the_nearest_one_each_way() -> None:
 
 
 def find_text(timeline: Timeline, what: str, start: int, way: int = 1, *, query: bool = False) -> int | None:
-    it = TextSearch(timeline, what, start, way, query=Query(what) if query else None)
+    it = TextSearch(timeline, what, start, way, matcher=QueryMatcher(Query(what), rising=True) if query else None)
     while not it.over:
         it.step(0.0)
     return it.found

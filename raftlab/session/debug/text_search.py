@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.errors import TraceError
 from raftlab.files import check_readable
 from raftlab.language import tr
-from raftlab.trace.search import QueryMatcher, TextMatcher, sweep
+from raftlab.trace.search import TextMatcher, sweep
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
 
     from raftlab.trace import Timeline
     from raftlab.trace.postings import Alternatives
-    from raftlab.trace.query import Query
     from raftlab.trace.search import Matcher
 
 
@@ -66,11 +65,10 @@ def search_limit(timeline: Timeline) -> str:
 
 
 class TextSearch:
-    """Looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
+    """Looks for the next (`way` 1) or previous (`way` -1) event that `matcher` accepts.
 
-    A predicate about the state matches the event that makes it true. `found` is the position of the match. `over` means
-    that the search has ended. If the trace is still loading, the search waits.
-    Several searches can share a `matcher`.
+    Without a matcher, the event's sentence must contain `text`. `found` is the position of the match. `over` means that
+    the search has ended. If the trace is still loading, the search waits.
 
     `place` makes a name such as "n2.log:100" from a file and a line number. With `place`, the search also looks at each
     event's line in the log file. A line matches if it contains the text, or if the text is the line's name. The events
@@ -84,7 +82,6 @@ class TextSearch:
         start: int,
         way: int,
         *,
-        query: Query | None = None,
         matcher: Matcher | None = None,
         place: Callable[[str, int], str] | None = None,
         is_hidden: Callable[[int], bool] = lambda _: False,
@@ -94,9 +91,7 @@ class TextSearch:
         self.over = False
         self._timeline, self._place, self._is_hidden = timeline, place, is_hidden
         self._lines: dict[str, set[int]] = {}
-        self._matcher: Matcher = matcher or (
-            TextMatcher(text, timeline.sentences(describe)) if query is None else QueryMatcher(query, rising=True)
-        )
+        self._matcher: Matcher = matcher or TextMatcher(text, timeline.sentences(describe))
         self._begin = self._at = start + 1 if way > 0 else start
         self._sweep = self._sweep_the_rest()
 

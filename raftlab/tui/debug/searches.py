@@ -13,6 +13,7 @@ from raftlab.language import sentences, tr
 from raftlab.session.debug.breakpoints import checked_query
 from raftlab.session.debug.text_search import LineMatcher, TextSearch, search_limit
 from raftlab.session.places import parse_place
+from raftlab.trace.search import Matcher, QueryMatcher
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
 
@@ -118,18 +119,19 @@ class Searches:
         from raftlab.trace.query import Query
 
         if text := self._last_text:
-            query = Query(text, describe, self.screen.workbench.breakpoints.nodes) if self._is_condition else None
             session = self.screen.session
             nothing = (
                 tr("There is no later event with {text!r}.", text=text)
                 if way > 0
                 else tr("There is no earlier event with {text!r}.", text=text)
             )
-            matcher = None
-            if query is None:
+            matcher: Matcher
+            if self._is_condition:
+                matcher = QueryMatcher(Query(text, describe, self.screen.workbench.breakpoints.nodes), rising=True)
+            else:
                 matcher = self._matcher(text, session.timeline)
                 nothing = sentences(nothing, search_limit(session.timeline))
-            self.begin(TextSearch(session.timeline, text, session.position, way, query=query, matcher=matcher), nothing)
+            self.begin(TextSearch(session.timeline, text, session.position, way, matcher=matcher), nothing)
 
     def go(self) -> None:
         """Ask for an event's number or for a time, and go there."""
