@@ -31,7 +31,7 @@ from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft.answer import check_all
 from raftlab.own_raft.folders import check_class
-from raftlab.own_raft.runs import PORCUPINE, RECORDING, Run, by_test
+from raftlab.own_raft.runs import PORCUPINE, RECORDING, Run, by_test, recorded_only_starts
 
 _PATH = click.Path(path_type=Path)
 _COUNT = Number(1, 10**6)
@@ -200,6 +200,10 @@ def _exit(runs: list[Run], *, has_run_tests: bool, has_wrong_history: bool) -> N
         sys.exit(1)
     if any(it.error for it in runs):
         sys.exit(MISTAKE)
+    if has_run_tests and recorded_only_starts(runs):
+        raise RaftlabError(
+            tr("no test recorded a change of a running node. `raftlab adapter --help` shows how to record")
+        )
 
 
 def _refuse_traces(files: tuple[str, ...]) -> None:
@@ -253,7 +257,7 @@ def _print(
     print_other_rules([it for runs in groups.values() for it in runs], shown)
     print_other_hints(groups, shown)
     answers = [it.answer for runs in groups.values() for it in runs if it.answer]
-    if answers and not any(it.went_wrong for it in worst):
+    if not all(it.has_only_starts for it in answers) and not any(it.went_wrong for it in worst):
         print_limits(answers)
     for page in pages:
         print_history(page, shown.answer.files if shown.answer else ())
@@ -265,15 +269,12 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     """Print what went wrong in one run, and the commands that show more. With several groups, name its group first."""
     if len(groups) > 1 and (shown.first or shown.failed or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
-    has_hint = shown.answer and shown.answer.has_hint
-    if shown.failed and not shown.first and not has_hint:
-        print_failure(shown)
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
     if shown.answer:
         print_answer(
             shown.answer, with_facts=shown.failed or is_only_recording, offers_page=offers_page, has_failed=shown.failed
         )
-    if shown.failed and not shown.first and has_hint:
+    if shown.failed and not shown.first:
         print_failure(shown)
     files = shown.answer.files if shown.answer else ()
     if files and (shown.went_wrong or is_only_recording) and not shown.first:

@@ -22,7 +22,7 @@ from raftlab.files import Mark, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
-from raftlab.own_raft.runs import RUNNING, Run, by_test
+from raftlab.own_raft.runs import RUNNING, Run, by_test, recorded_only_starts
 
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
@@ -66,6 +66,8 @@ def _rule_words(runs: list[Run]) -> str:
         return tr_as("list", ", ").join(rules)
     if any(it.error and not it.is_placeholder for it in runs):
         return tr("can't read the recording")
+    if recorded_only_starts(runs):
+        return tr("no change recorded")
     if any(it.restarts_empty for it in runs):
         return tr("several clusters, or all nodes lost their state")
     if any(it.is_undecided for it in runs):

@@ -66,6 +66,7 @@ class Answer(Struct, frozen=True):
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
+    has_only_starts: bool = False
 
     @property
     def file(self) -> str:
@@ -96,7 +97,7 @@ def check(*paths: Path | str) -> Answer:
     trace = trace_of(recording)
     broken = tuple(_findings(recording, trace))
     unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
-    hints = list(election_hints(recording))
+    hints = [] if recording.has_only_starts else list(election_hints(recording))
     states, start_us = recording.states, recording.states[0].at_us
     logs = {it.node: it.log for it in states}
     advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
@@ -119,6 +120,7 @@ def check(*paths: Path | str) -> Answer:
         is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
+        has_only_starts=recording.has_only_starts,
     )
 
 
@@ -152,12 +154,13 @@ def is_one_cluster(answers: Sequence[Answer | None]) -> bool:
 def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
     """Yield a finding for each violation. The trace has their events in the same order."""
     events = ((position, it) for position, it in enumerate(trace.events) if type(it) is InvariantBroken)
+    all_broken = {it.invariant for it in recording.violations}
     for violation, (position, event) in zip(recording.violations, events, strict=False):
         proofs = zip(violation.proofs, event.proofs, strict=True)
         steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
-        rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log)
+        rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, all_broken=all_broken)
         yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless)
 
 

@@ -62,6 +62,13 @@ def notes_on(
     """Yield the notes for a recording, in reading order. See `election_hints` for `hints`."""
     if recording.cut_short:
         yield shown(recording.cut_short)
+    if recording.has_only_starts:
+        yield tr(
+            "The recording shows each node only when it starts or crashes. Record each change, too: in Python, call "
+            "`self.record()`. The top of the recorder's file shows how. If you already do this, check that your "
+            "election timers run."
+        )
+        return
     back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
     if 2 * len(back_at_zero) > len(recording.nodes):
         yield tr(

@@ -25,7 +25,6 @@ class RuleTexts(Struct, frozen=True):
     checklist: tuple[str, ...] = ()
 
 
-_OLD_VOTE: Final = "this vote is for the older term"  # not translated: events store their proofs in English
 _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
 _APPEND_ENTRIES: Final = tr("Look at the code that answers AppendEntries.")
 _COUNTING: Final = tr("Look at the code that counts the votes.")
@@ -34,6 +33,13 @@ _FOLLOWER_COMMIT: Final = tr("Look at the code that sets a follower's commit ind
 _TWO_LEADERS: Final = tr("So two nodes can become leaders in the same term.")
 _LOSS: Final = tr("So the cluster can lose a committed entry.")
 _DIFFERENT: Final = tr("So two nodes can apply different commands at the same index.")
+_CONFLICT: Final = tr("If an old entry conflicts with a new entry, delete the old entry and all entries after it.")
+_PREVIOUS: Final = tr(
+    "Before the node changes its log, it needs an entry at `prevLogIndex` with the term `prevLogTerm`. "
+    "Otherwise the node must refuse the request."
+)
+_ONLY_NEW: Final = tr("Append only the entries that the log doesn't have yet.")
+_CREATOR: Final = tr("Also check that only the leader creates entries.")
 
 RULES: Final = {
     "Vote Once": RuleTexts(
@@ -113,11 +119,14 @@ RULES: Final = {
         tr("A follower stores each entry at the same index as the leader."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        tr(
-            "The first entry of a request belongs at `prevLogIndex + 1`, even if the follower's log is longer. "
-            "If the log ends before `prevLogIndex`, refuse the request. If an old entry conflicts with a new entry, "
-            "delete the old entry and all entries after it. Append only the entries that the log doesn't have yet. "
-            "Also check that only the leader creates entries."
+        sentences(
+            tr(
+                "The first entry of a request belongs at `prevLogIndex + 1`, even if the follower's log is longer. "
+                "If the log ends before `prevLogIndex`, refuse the request."
+            ),
+            _CONFLICT,
+            _ONLY_NEW,
+            _CREATOR,
         ),
     ),
     "Leader Append-Only": RuleTexts(
@@ -165,12 +174,7 @@ RULES: Final = {
         tr("If two logs have an entry with the same index and term, the logs match up to this entry."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        tr(
-            "If an old entry conflicts with a new entry, delete the old entry and all entries after it. "
-            "Before the node changes its log, it needs an entry at `prevLogIndex` with the term `prevLogTerm`. "
-            "Otherwise the node must refuse the request. Append only the entries that the log doesn't have yet. "
-            "Also check that only the leader creates entries."
-        ),
+        sentences(_CONFLICT, _PREVIOUS, _ONLY_NEW, _CREATOR),
     ),
     "Leader Completeness": RuleTexts(
         "5.4",
@@ -229,7 +233,7 @@ RULES: Final = {
         _FOLLOWER_COMMIT,
         tr(
             "The follower must compare `leaderCommit` with the index of the last new entry. The lower number is "
-            "the new commit index. But the commit index must never decrease."
+            "the new commit index."
         ),
     ),
     "Monotonic Commit": RuleTexts(
@@ -278,8 +282,10 @@ RULES: Final = {
 }
 
 
-def texts_for(broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None) -> RuleTexts:
-    """Return the texts for a rule that a node breaks in this term. Some advice depends on the node's state."""
+def texts_for(
+    broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, all_broken: set[str]
+) -> RuleTexts:
+    """Return the texts for a rule that a node breaks in this term. `all_broken` has all broken rules of the run."""
     invariant = broken.invariant
     if is_leader and invariant == "Commit Within Log":
         advice = tr(
@@ -295,9 +301,11 @@ def texts_for(broken: InvariantBroken, term: int, *, is_leader: bool, log: Log |
             "starts an election. Then it must refuse all other candidates of this term."
         )
         return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice, checklist=())
-    if invariant == "Election Quorum" and any(_OLD_VOTE in text for _, text in broken.proofs):
+    if invariant == "Election Quorum" and broken.old_voters:
         size, late_vote, *rest = RULES[invariant].checklist
         return replace(RULES[invariant], checklist=(late_vote, size, *rest))
+    if invariant == "Log Matching" and "Same Index" in all_broken:
+        return replace(RULES[invariant], advice=sentences(_ONLY_NEW, _CONFLICT, _PREVIOUS, _CREATOR))
     if is_leader and invariant == "Leader Creates Entries":
         return replace(RULES[invariant], advice=tr("A new entry must get the leader's current term."))
     if not is_leader and invariant == "Quorum Commit":

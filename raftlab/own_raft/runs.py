@@ -69,8 +69,8 @@ class Run(Struct):
 
     @property
     def has_hint(self) -> bool:
-        """Return whether no rule is broken, but a line of the recording shows a possible bug."""
-        return self.answer is not None and self.answer.has_hint and not self.first
+        """Return whether no rule is broken, but the recording shows a possible bug."""
+        return bool(self.answer and not self.first and (self.answer.has_hint or (self.failed and self.answer.advice)))
 
     @property
     def went_wrong(self) -> bool:
@@ -171,6 +171,11 @@ def keep(runs: list[Run], folder: Path) -> None:
     for run in kept:
         if run.answer or run.error:
             run.read(run.stem + RECORDING)  # Check again, so that the answer has the new file name.
+
+
+def recorded_only_starts(runs: list[Run]) -> bool:
+    """Return whether there are recordings, but all of them show the nodes only when they start or crash."""
+    return {it.answer.has_only_starts for it in runs if it.answer} == {True}
 
 
 def by_test(runs: list[Run]) -> dict[str, list[Run]]:

@@ -109,7 +109,8 @@ def _commit_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -
     if broken.invariant != "Quorum Commit" or leader is None or not (entry := leader.log.entry(broken.index)):
         return ()
     have = tuple(it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term)
-    label = share_of(len(have), len(voters), "have", index=entry.index)
+    has_rival = any(it.log.entry(entry.index) for it in nodes.values() if it.name not in have)
+    label = share_of(len(have), len(voters), "have-same" if has_rival else "have", index=entry.index, node=leader.name)
     return (Bar(leader.name, voters, have, entry.term, label, has_ticks=False),)
 
 
@@ -182,7 +183,7 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
 
 def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> str:
     """If the proof shows that a leader counted votes from older terms, return a label for them. Else return ""."""
-    votes = {str(node): at for at, _ in broken.proofs if (node := timeline.event(at).node) != broken.node}
+    votes = {str(node): at for at, _ in broken.proofs if (node := timeline.event(at).node) in broken.old_voters}
     if broken.invariant != "Election Quorum" or not votes or position < broken.proofs[-1][0]:
         return ""
     if len(votes) > 1:

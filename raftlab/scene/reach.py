@@ -30,6 +30,7 @@ _SHARES: Final = {
     "confirmed-old": tr_as("share", "{count} of {total} old voters confirmed"),
     "confirmed-new": tr_as("share", "{count} of {total} new voters confirmed"),
     "have": tr_as("share", "{count} of {total} have entry {index}"),
+    "have-same": tr_as("share", "{count} of {total} have {node}'s entry {index}"),
     "confirmed-entry": tr_as("share", "{count} of {total} confirmed entry {index}"),
     "follow": tr_as("share", "{count} of {total} follow {node}"),
     "old-term": tr_as("share", "{count} of {total} have the old entry"),

@@ -695,3 +695,24 @@ def test_a_hint_comes_before_the_numbers_and_the_output_of_a_failed_test() -> No
     text = raftlab("check -n 1 -- sh fail.sh").stdout
 
     assert text.index("Again and again") < text.index("raftlab sees 6") < text.index("oops")
+
+
+@pytest.mark.parametrize(("more", "end", "code"), [("", "true", 2), ("--test good", "true", 0), ("", "false", 1)])
+def test_nodes_that_record_only_their_start_get_advice_about_the_recorder(more, end, code) -> None:
+    Path("idle").write_text(recording("a down=true; a boot=5 down=false"))
+    Path("good").write_text(recording(STORED))
+
+    ran = raftlab(f"check --test idle {more} -- sh -c", f'cp {{}} "$RAFTLAB"; {end}')
+
+    assert ran.exit_code == code
+    assert "no change recorded" in ran.stdout
+    assert "`self.record()`" in ran.stdout
+    assert "random" not in ran.stdout
+
+
+def test_a_hint_about_a_follower_is_in_the_table_and_before_the_output_of_the_test() -> None:
+    Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+
+    text = raftlab("check -- sh -c", 'cp run "$RAFTLAB"; echo Traceback; false').stdout
+
+    assert text.index("a possible bug") < text.index("`nextIndex`") < text.index("Traceback")

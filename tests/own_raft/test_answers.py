@@ -635,7 +635,7 @@ def test_diagnose_says_what_the_unused_lines_are(path):
         (f"{ELECTED}; a term=2 role=candidate; a role=leader", [5, 7, 8], "this vote is for the older term 1."),
         (f"{STORED}; a log=11; a commit=2", [3, 8, 9, 10], "The log of b ends at index 1, so b doesn't have entry 2."),
         (f"{ELECTED}; a log=1; a commit=1", [3, 5, 7, 8], "The log of c is empty."),
-        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a still has this entry"),
+        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a has a different entry 2 (term 1, not 2)"),
     ],
 )
 def test_the_proof_of_a_missing_majority_shows_the_other_nodes(path, changes, lines, text):
@@ -1024,3 +1024,33 @@ def test_a_snapshot_needs_a_term_above_0(path, first, terms, has_note, has_hint)
 
     assert any(f":{len(terms)}, a node has a snapshot, but `before` is" in it for it in answer.notes) == has_note
     assert answer.has_hint == has_hint
+
+
+@pytest.mark.parametrize(
+    ("win", "lines", "first"), [("leader", [10, 11, 12], "Check"), ("candidate", [8, 10, 11, 12], "A vote")]
+)
+def test_the_proof_shows_the_real_votes_and_no_vote_from_an_earlier_win(path, win, lines, first):
+    earlier = f"a term=1 role=candidate vote=a; b term=1 vote=a; c term=1 vote=a; a role={win}"
+    path.write_text(recording(f"{earlier}; a term=2 role=candidate; d term=2 vote=a; a role=leader", "abcde"))
+
+    found = check(path).first
+    assert [it.line for it in found.steps] == lines
+    assert found.rule.checklist[0].startswith(first)
+
+
+@pytest.mark.parametrize(("log", "first"), [("111", "Append only"), ("11", "If an old entry")])
+def test_an_entry_at_a_wrong_index_chooses_the_first_advice_for_log_matching(path, log, first):
+    again = "a term=2 role=candidate; c term=2 vote=a; a role=leader"
+    path.write_text(recording(f"{ELECTED}; a log=11; b log=11 command=y; {again}; c log={log}"))
+
+    found = check(path).first
+    assert found.invariant == "Log Matching"
+    assert found.rule.advice.startswith(first)
+
+
+def test_the_bar_of_a_commit_says_whose_entry_it_counts(path):
+    path.write_text(recording(f"{SECOND}; b log=12; a log=11; b commit=2"))
+
+    scene = Moments(open_traces([str(path)]).timeline).scene(check(path).first.event, "")
+
+    assert "1 of 3 have b's entry 2" in "".join(CellDrawing(120, 30, DARK).draw(scene).lines())

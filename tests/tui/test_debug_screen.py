@@ -480,6 +480,7 @@ async def test_crowded_symbols_on_the_time_scale_get_a_legend(tmp_path) -> None:
     async with showing(lambda: debugger(opened.timeline, opened), SMALL) as (app, _):
         assert "▼ now" in words_in(app, "#scale")
         assert "! broken" in words_in(app, "#scale")
+        assert "▼!" in words_in(app, "#scale")
 
 
 async def test_a_click_on_the_end_of_a_time_scale_with_a_legend_goes_to_the_last_event(tmp_path: Path) -> None:
@@ -493,3 +494,11 @@ async def test_a_click_on_the_end_of_a_time_scale_with_a_legend_goes_to_the_last
         await pilot.click(TimeScale, offset=(legend - 2, 1))
 
         assert app.screen.session.position == len(timeline) - 1
+
+
+@pytest.mark.parametrize(("key", "example"), [("v", " a.commit"), ("colon", " a.term > 3")])
+async def test_the_examples_name_a_node_of_the_run(tmp_path, key, example) -> None:
+    (path := tmp_path / "run.jsonl").write_text(recording(ELECTED))
+    async with showing(lambda: debugger(open_traces([str(path)]).timeline)) as (app, pilot):
+        await pilot.press(key)
+        assert example in str(app.screen.query_one("#prompt-hint").render())

@@ -121,9 +121,10 @@ class _Trace:
             text = violation.text.removesuffix(".")
             term = state.log.snapshot_term if violation.invariant == "Snapshot Term" else 0
             lacks_vote = state.previous.role is CANDIDATE and state.vote not in (None, state.node)
+            old = tuple(it.state.node for it in violation.proofs if it.field == "vote" and it.state.term < state.term)
             self.emit(
                 e.InvariantBroken, last, invariant=violation.invariant, text=text, proofs=tuple(proofs),
-                index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote,
+                index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, old_voters=old,
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 

@@ -249,9 +249,14 @@ def _parts(text: str, nodes: Collection[str]) -> tuple[str, str]:
     return "", text
 
 
+def example_node(nodes: Collection[str]) -> str:
+    """Return the first name that works in a query such as `n1.term`, or "NODE"."""
+    return next((it for it in nodes if it.isidentifier()), "NODE")
+
+
 def checked_query(text: str, nodes: Collection[str]) -> Query:
     """Return the query that the user has typed. Raise QueryError if it has a mistake, such as an unknown node."""
-    node = next((it for it in nodes if it.isidentifier()), "NODE")
+    node = example_node(nodes)
     examples = tr("Try `no leader`, `{node} crashes` or `{node}.term > 3`.", node=node)
     try:
         query = Query(text, describe, nodes)

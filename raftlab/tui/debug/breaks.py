@@ -52,7 +52,10 @@ class BreakKeys:
             self.screen.update_views()
             self.screen.say(found.label)
 
-        hint = sentences(tr("Type where to stop, such as `kind BecameLeader` or `n1.term > 2`."), self._this_event())
+        hint = sentences(
+            tr("Type where to stop, such as `kind BecameLeader` or `{node}.term > 2`.", node=self.screen.example_node),
+            self._this_event(),
+        )
         value = "" if old is None else old.condition.text
         words = self.screen.workbench.suggestions()
         prompt = Prompt(tr("break at"), value=value, hint=hint, check=breakpoints.condition, following=words)

@@ -70,7 +70,7 @@ DEBUG_KEYS: list[BindingType] = [
     *group(
         tr_as("key", "find"),
         shown("slash", _FIND, tr_as("key", "find"), tr("search the events for a text"), display="/"),
-        hidden("colon", "do('searches.until')", tr("run until a condition is true, such as n2.term > 3"), display=":"),
+        hidden("colon", "do('searches.until')", tr("run until a condition is true, such as term > 3"), display=":"),
         hidden("enter", "do('searches.again', 1)", tr("search again, forward"), display="enter"),
         hidden("backspace", "do('searches.again', -1)", tr("search again, backward")),
         shown("g", _GO_TO, tr("go to"), tr("go to an event by its number or time")),
@@ -84,7 +84,7 @@ DEBUG_KEYS: list[BindingType] = [
         ),
         hidden("shift+tab", "do('tabs.turn', -1)", tr("previous view, such as `why` or `node`")),
         hidden("t", "do('tabs.diagram')", tr("show the space-time diagram")),
-        hidden("1", "do('tabs.number', 1)", tr("choose a diagnosis step or a node by its number"), display="1-9"),
+        hidden("1", "do('tabs.number', 1)", tr("choose a diagnosis step or a node (1 is the first)"), display="1-9"),
         *(hidden(f"{number}", f"do('tabs.number', {number})") for number in range(2, 10)),
         hidden("0", "do('tabs.follow_event')", tr("always show the node of the current event")),
         hidden("ctrl+up", "do('tabs.scroll', -3)", tr("scroll the view up")),
@@ -103,7 +103,7 @@ DEBUG_KEYS: list[BindingType] = [
     ),
     *group(
         tr("watch and compare"),
-        hidden("v", "do('watches.ask')", tr("watch a value, such as n1.commit")),
+        hidden("v", "do('watches.ask')", tr("watch a value, such as len(leaders)")),
         hidden("V", "do('watches.all')", tr("list the watched values")),
         hidden("x", "do('watches.go', 1)", tr("next change of a watched value")),
         hidden("X", "do('watches.go', -1)", tr("previous change of a watched value")),

@@ -14,6 +14,7 @@ from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.language import tr, tr_count
+from raftlab.session.debug.breakpoints import example_node
 from raftlab.session.debug.criteria import Criteria, parse_criteria
 from raftlab.session.debug.scans import Scans
 from raftlab.session.debug.view import FILTERS, DebugView
@@ -149,11 +150,16 @@ class DebugScreen(Screen[None]):
 
     def symbols(self) -> Iterator[tuple[str, str]]:
         """Yield this screen's own symbols for the help window, each with its meaning."""
-        yield "─ n1 ─", tr("on the time scale: n1 leads during this time")
+        yield "─ n1 ─", tr("on the time scale: n1 leads. A thin line means no known leader")
         yield "▼ / !", tr("on the time scale: the current time, a network cut, a broken rule")
         if self.session.timeline.header.is_own_raft:
             yield tr("filled"), tr("the node's commit index has reached this entry")
             yield tr("dashed"), tr("the node's commit index hasn't reached this entry")
+
+    @property
+    def example_node(self) -> str:
+        """The name of a node for the examples in a prompt."""
+        return example_node(self.workbench.watches.nodes)
 
     def unused_keys(self) -> list[str]:
         """Return the keys that the help window leaves out, because they work only in a simulation."""
@@ -359,7 +365,10 @@ class DebugScreen(Screen[None]):
             self.update_views()
             self.say(tr("Press esc to list all events again.") if text else "")
 
-        hint = tr('such as  node n1 kind VoteGranted term 3 text "lease"   Leave it empty to list all events.')
+        hint = tr(
+            'such as  node {node} kind VoteGranted term 3 text "lease"   Leave it empty to list all events.',
+            node=self.example_node,
+        )
         words, value = self.workbench.suggestions(), old.words if old is not None else ""
         Prompt(tr("list only"), value=value, empty=True, hint=hint, check=parse, following=words).ask(self, take)
 

@@ -96,7 +96,9 @@ class Searches:
     def until(self) -> None:
         """Ask for a condition, and go to the next event at which it becomes true."""
         hint = tr(
-            'such as  n2.term > 3  or  kind == "BecameLeader" and node == "n2"  or  any(n.term < term for n in nodes)'
+            'such as  {node}.term > 3  or  kind == "BecameLeader" and node == "{node}"  or  '
+            "any(n.term < term for n in nodes)",
+            node=self.screen.example_node,
         )
         value = self._last_text if self._is_condition else ""
 

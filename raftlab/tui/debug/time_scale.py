@@ -85,7 +85,10 @@ class TimeScale(Cells):
         # The diagnosis can add a crash. Show it if the node stays down until the end. `_faults` has all other crashes.
         lasting = (it for it, positions in view.corrections if positions.stop == len(view.timeline))
         crashes = {self._x(view, it.at_us): SYMBOLS["crash"] for it in lasting if isinstance(it, NodeCrashed)}
-        symbols = sorted((crashes | self._faults(view) | {self._x(view, view.now_us): "▼"}).items())
+        faults, now = crashes | self._faults(view), self._x(view, view.now_us)
+        if faults.get(now) == "!":
+            faults[now + 1] = "!"  # The arrow must not hide a broken rule.
+        symbols = sorted((faults | {now: "▼"}).items())
         for x, symbol in symbols:
             canvas.text(x, 0, symbol, palette.ink if symbol == "▼" else palette.bad, style=BOLD)
         words = dict(WORDS)

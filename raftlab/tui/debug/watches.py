@@ -42,7 +42,10 @@ class WatchKeys:
 
         nodes = {key: words for key, words in self.screen.workbench.suggestions().items() if key.endswith(".")}
         words = {"": (*watches.nodes, "leader", "leaders", "term", "commit", "quorum"), **nodes}
-        hint = tr("a value, such as  n1.commit  leader  len(leaders)  [n.term for n in nodes]")
+        hint = tr(
+            "a value, such as  {node}.commit  leader  len(leaders)  [n.term for n in nodes]",
+            node=self.screen.example_node,
+        )
         value = "" if old is None else old.words
         prompt = Prompt(tr_as("value", "watch"), value=value, hint=hint, check=watches.expression, following=words)
         prompt.ask(self.screen, take)

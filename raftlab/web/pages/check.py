@@ -214,6 +214,8 @@ def _difference(answer: Answer) -> str:
 
 
 def _unbroken_words(answer: Answer) -> str:
+    if answer.has_only_starts:
+        return tr("no change recorded")
     return tr("perhaps a rule is broken") if answer.is_undecided else tr("no rule broken")
 
 

@@ -282,7 +282,8 @@ def _lacking(state: State, entry: Entry) -> Proof:
     if index <= last:
         term = state.log.term_at(index)
         text = stored(
-            "{node} has entry {index} from term {term}. At the time of the commit, {node} still has this entry.",
+            "At the time of the commit, {node} has a different entry {index} (term {term}, not {committed_term}).",
+            committed_term=entry.term,
             node=node,
             index=index,
             term=term,

@@ -156,10 +156,13 @@ class Elections:
         """
         node, proofs = leader.node, []
         voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}
+        # If the leader has waited for a new vote, then the votes for its earlier wins are an unlikely cause.
+        wins = [term for term, it in self.leaders.items() if it.node == node] if len(voters) > 1 else []
+        last_win = max(wins, default=-1)
         for (term, other), state in reversed(self.votes.items()):
             if self._found.is_majority(len(voters)):
                 break
-            if state.vote == node and term < leader.term and other not in voters:
+            if state.vote == node and last_win < term < leader.term and other not in voters:
                 text = stored(
                     "{node} votes for {vote}, but this vote is for the older term {term}. Perhaps {vote} counts it.",
                     node=other,
@@ -196,7 +199,10 @@ class Elections:
                 needed=found.size // 2 + 1,
             )
             start = _vote(vote) if is_given_away or (old.term, old.vote) == (term, node) else in_term(old)
-            before = in_order([*self._old_votes(leader), start])
+            others = (self.votes.get((term, it)) for it in sorted(voters - {node}))
+            before = in_order(
+                [*self._old_votes(leader), start, *(_vote(it) for it in others if it and it.vote == node)]
+            )
             found.add("Election Quorum", text, *before, _too_few_votes(leader, voters, found.size), needs=needs)
 
     def _check_only_leader(self, leader: State) -> None:
