@@ -29,6 +29,7 @@ _QUIET: Final = tr(
     "The last line of {quiet} that raftlab uses is from {quiet.time}. "
     "Perhaps the node or its machine began to hang at some later time, or the file is incomplete."
 )
+_NOT_SLOW: Final = tr("On {not_slow}, raftlab found no slow request.")
 _ALONE: Final = (
     tr(
         "{?alone_led}Leader {alone} lost its majority, so nobody could write. "
@@ -87,7 +88,9 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     if effect and all(it.first.logged.fatal for it in lasts):  # "Several times" would sound like repeated crashes.
         effect = tr("Each of these nodes logs an error, for example at {time}.", time=steps[0].when)
     period = _shared_period(known, groups) if effect and first.kind == "slow-requests" else ""
-    effect = period or effect
+    waiting = sorted({it.node for cases in groups for it in cases if it.slowness.reads_wait})
+    reads = fill(tr("On {nodes}, read requests wait for a majority to confirm the leader."), {"nodes": waiting})
+    effect = sentences(period or effect, reads)
     if all(it.addresses.connects_itself for it in lasts):
         effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
     effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts))
@@ -185,7 +188,7 @@ def _effect(known: Evidence, case: Case, values: dict[str, Any]) -> str:
     repeats = case.last.at_us > case.first.at_us + SLACK
     own = fill(kinds()[case.kind].effect, values)
     when = "" if own else _when_shown(known, [case.start_us, *starts_us.values()], repeats=repeats)
-    return sentences(own, when, *(fill(it, values) for it in (_MAJORITY, _ALONE, _QUIET)))
+    return sentences(own, when, *(fill(it, values) for it in (_MAJORITY, _ALONE, _QUIET, _NOT_SLOW)))
 
 
 def _how_often(known: Evidence, cases: list[Case], named_times: tuple[str, ...]) -> str:

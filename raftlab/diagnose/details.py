@@ -156,10 +156,12 @@ class Slowness(Struct):
     took_us: int = 0  # The longest delay or slow operation of the case.
     request_us: int = 0  # The duration of a slow request just before the node's election.
     reads_wait: bool = False  # Several reads wait until a majority confirms the leader.
+    requests: int = 0  # The number of slow requests, if there are several.
+    not_slow: list[str] = []  # These other voters have files without a slow request.
     failures: int = 0  # The number of slow requests that have failed, if there are several.
     failed_after_us: int = 0  # The longest duration of a failed request.
     fails_alone: bool = False  # Most slow requests of this follower fail, and no other node logs a failed request.
-    similar_lines: int = 0  # One node logs this many slow requests like the one with the mark "typical".
+    similar: int = 0  # One node logs this many slow requests like the one with the mark "typical".
     asks_much: bool = False  # These requests have large values, or ask for a range of keys.
     blames_disk: bool = False  # etcd's warning about the late heartbeat blames the disk.
     quiet_followers: list[str] = []  # These followers log nothing during the leader's pause.

@@ -19,7 +19,7 @@ SignName = Literal[
     "heartbeat-late", "inconsistent-data", "jwt-options", "key-usage", "lost-leader", "member-change-refused",
     "memory-fault", "name-not-allowed", "nobody-to-join", "not-added", "other-cluster", "own-certificate",
     "password-changed", "peer-url-mismatch", "permission-revoked", "rare-heartbeats", "removed-still-running",
-    "setting", "short-timeout", "signal", "slow-disk", "slow-requests", "snapshot-fails", "stranger",
+    "setting", "short-timeout", "signal", "slow-disk", "slow-requests", "slow-writes", "snapshot-fails", "stranger",
     "unknown-peer-removal", "unreachable", "wrong-flags", "wrong-id",
 ]  # fmt: skip
 

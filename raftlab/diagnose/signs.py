@@ -235,9 +235,13 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
         return Sign(name, peer=logged.peer, logged=logged, renamed=renamed)
 
     meanings = dict([*_MEANINGS, _on(e.SourceNoted, noted), _on(e.TermAdvanced, higher_term)])
-    signs = []
+    signs, first_notes = [], dict[tuple[str | None, int, str], int]()
     for position in sorted(at for kind in meanings for at in timeline.postings(kind.__name__)):
         event = timeline.event(position)
+        if isinstance(event, e.SourceNoted):
+            first = first_notes.setdefault((event.node, event.at_us, event.text), position)
+            if first != position and _in_two_files(timeline, first, position):
+                continue  # Two files of one node overlap. Their shared lines must count only once.
         if sign := meanings[type(event)](event):
             _put_at(sign, position, event)
             if sign.name == "election":
@@ -248,6 +252,10 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
             signs.append(sign := _broken_rule(it))
             _put_at(sign, it.position, timeline.event(it.position))
     return sorted(signs, key=lambda sign: sign.position)
+
+
+def _in_two_files(timeline: Timeline, *positions: int) -> bool:
+    return len({it.file for it in map(timeline.origin, positions) if it}) > 1
 
 
 def _put_at(sign: Sign, position: int, event: e.Event) -> None:

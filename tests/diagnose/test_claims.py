@@ -199,7 +199,7 @@ def test_a_step_says_that_a_repeated_problem_stops_the_node(tmp_path: Path) -> N
 
     found = diagnosed(tmp_path / "logs").findings[0]
 
-    assert found.headline == "a ran out of open files."
+    assert found.headline == "Leader a ran out of open files."
     assert found.steps[1].text.startswith("a stops with this message: `")
 
 

@@ -7,6 +7,7 @@ import pytest
 
 from raftlab.diagnose import as_text
 from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_short_outages import write_logs
 from tests.diagnose.test_undone_changes import answer
 
 READ = {"msg": "apply request took too long", "took": "3s"}
@@ -108,9 +109,9 @@ SCAN = READ | {"request": f'header:<ID:1 > txn:<compare:<key:"lock" > success:<r
         ([SMALL] * 9 + [LARGE] * 3, "a value of 150 kB for the key `big`", "Measure the bandwidth"),
         ([SMALL] * 9 + [SCAN] * 3, "`txn` request for a range of keys that begins at `/jobs/`", "Find the client"),
         ([READ | {"request": RANGE}] * 3, "`get` request for a range", "Find the client"),
-        ([SMALL] * 9 + [LARGE, SCAN], "`put` request for the key `x`. At least 9 lines", "Measure the speed"),
+        ([SMALL] * 9 + [LARGE, SCAN], "`put` request for the key `x`. It logs at least 9 such", "Measure the speed"),
         ([SMALL] * 30 + [LARGE] * 3, "for the key `x`", "Measure the speed"),
-        ([READ | {"request": f'key:"{it}" '} for it in "xxxyyzz"], "logs another slow request", "Compare the keys"),
+        ([READ | {"request": f'key:"{it}" '} for it in "xxxyyzz"], "a request with the key `z`", "Compare the keys"),
     ],
 )
 def test_the_slow_requests_choose_the_first_advice(lines: list[object], fact: str, advice: str, tmp_path: Path) -> None:
@@ -132,3 +133,66 @@ def test_an_old_etcd_also_names_its_slow_requests(tmp_path: Path) -> None:
     line = f'request {json.dumps(SCAN["request"])} with result "size:5" took too long (3s) to execute'
 
     assert "begins at `/jobs/`" in answer("; ".join(f"{at} a warns {line}" for at in (10, 12, 14)), tmp_path)
+
+
+WAITS = {"msg": "waiting for ReadIndex response took too long, retrying"}
+TXN = PUT | {"response type": "/etcdserverpb.KV/Txn", "request content": f"success:<request_range:<{RANGE}> >"}
+GET = READ | {"request": 'key:"k" ', "took": "283.829387ms"}
+
+
+@pytest.mark.parametrize(
+    ("lines", "words"),
+    [
+        ([SCAN, TXN] * 3 + [GET, WAITS], "at least 4 slow requests"),
+        ([SCAN, TXN] * 3, "at least 3 such requests"),
+        ([SCAN | {"error": "context canceled"}, TXN | {"response size": 0}] * 3, "At least 3 requests on c failed"),
+        ([WAITS, WAITS, GET], "c answered slowly.\n"),
+    ],
+)
+def test_a_request_with_several_lines_counts_once(lines: list[object], words: str, tmp_path: Path) -> None:
+    assert words in answer_to(tmp_path, c=lines)
+
+
+def test_the_first_and_the_last_step_say_what_their_lines_show(tmp_path: Path) -> None:
+    text = answer_to(tmp_path, c=[WAITS, PUT, GET])
+
+    assert "A read request on c waits for a majority to confirm the leader." in text
+    assert "c needs 284 ms for a request with the key `k`." in text
+
+
+@pytest.mark.parametrize(("lines", "nodes"), [([], "a and b"), ([PUT], "b")])
+def test_the_answer_names_the_nodes_without_slow_requests(lines: list[object], nodes: str, tmp_path: Path) -> None:
+    assert f"On {nodes}, raftlab found no slow request." in answer_to(tmp_path, a=lines, c=[PUT] * 3)
+
+
+def test_several_slow_nodes_keep_the_waiting_reads_and_repeat_only_the_step_for_the_disk(tmp_path: Path) -> None:
+    text = answer_to(tmp_path, a=[PUT] * 3, c=[WAITS, GET] * 3)
+
+    assert "On c, read requests wait for a majority to confirm the leader." in text
+    assert "c's disk. Do this step for a, too." in text
+    assert "The steps above" not in text
+
+
+@pytest.mark.parametrize(
+    ("before", "node", "leads"), [("", "a", True), ("", "b", False), ("10 a asks 3; ", "a", False)]
+)
+def test_the_headline_says_if_the_leader_runs_out_of_files(before: str, node: str, leads: bool, tmp_path: Path) -> None:
+    text = answer(f"{before}30 {node} fails too many open files", tmp_path)
+
+    assert f"{node} ran out of open files." in text
+    assert (f"Leader {node} ran out" in text) == leads
+
+
+def test_a_line_in_two_overlapping_files_counts_once(tmp_path: Path) -> None:
+    answer_to(tmp_path, c=[PUT] * 5)
+    lines = (tmp_path / "c.log").read_bytes().splitlines(keepends=True)
+    (tmp_path / "c.log.1").write_bytes(b"".join(lines[3:]))
+
+    assert "at least 5 slow requests" in diagnosed(tmp_path).findings[0].headline
+
+
+def test_a_pre_vote_and_its_election_are_one_attempt(tmp_path: Path) -> None:
+    start = "0 a boots; 0 a beats 3000ms; 0 a starts 0; 0 a voters 10 11 12; 2 a leads 2"
+    write_logs("; ".join([start, *(f"{at} a ignores c" for at in (3.1, 3.11, 4.5, 4.51))]), tmp_path / "logs")
+
+    assert "at least 2 such attempts" in diagnosed(tmp_path / "logs").findings[0].effect

@@ -59,7 +59,8 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
     own = [it for it in first.do_first if it.mentions.intersection(first.nodes) and not it.mentions.issuperset(nodes)]
     once = [it for it in first.do_first if it.purpose == "new-cluster"]
     values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
-    if once:  # These steps affect all nodes. So the steps before them must be done for each node first.
+    # Some steps affect all nodes, so nobody should repeat them: a new cluster, or a check of the network.
+    if once or first.kind == "slow-requests":
         too = fill(tr("Do this step for {rest}, too."), values)
         new = {it: replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes)) for it in own}
         return tuple(it if it in once else new.get(it, it) for it in first.do_first)

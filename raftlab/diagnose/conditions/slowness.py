@@ -46,13 +46,34 @@ def add_waiting_reads(case: Case) -> None:
     case.slowness.reads_wait = waits >= OFTEN
 
 
+def add_slow_requests(case: Case) -> None:
+    """Add how many requests are slow, and which other running nodes log no slow request."""
+    history = case.history
+    case.slowness.requests = _several_requests(case.signs)
+    slow = {it.node for name in ("slow-requests", "slow-writes") for it in history.all(name)}
+    down = {it.node for it in history.down_at(history.files, case.end_us)}
+    case.slowness.not_slow = sorted(set(case.voters).intersection(history.files) - slow - down)
+
+
+def _several_requests(signs: list[Sign]) -> int:
+    """Return the lowest number of requests that can explain these lines, or 0 if one request is enough.
+
+    etcd can log a request when it applies it, and again when it answers. For a `get`, we import only the first line.
+    A line about ReadIndex has no duration, and can repeat for one request.
+    """
+    lines = [it.logged for it in signs if it.logged.took]
+    messages = Counter(it.text.partition("(")[0] for it in lines if it.operation != "get")
+    count = sum(it.operation == "get" for it in lines) + max(messages.values(), default=0)
+    return count if count > 1 else 0
+
+
 def add_failed_requests(case: Case) -> None:
     """Add the slow requests that end without a result, and whether only this follower has such requests."""
     if not (failed := [it for it in case.signs if it.logged.no_result]):
         return
     case.marks["failed"] = longest = max(failed, key=lambda it: it.took_us)
     case.slowness.failed_after_us = longest.took_us
-    case.slowness.failures = len(failed) if len(failed) > 1 else 0
+    case.slowness.failures = _several_requests(failed)
     slow = case.history.all("slow-requests", start_us=case.start_us, end_us=case.end_us)
     is_alone = all(it.node == case.node for it in slow if it.logged.no_result)
     most_fail = 2 * len(failed) > sum(bool(it.logged.took) for it in case.signs)
@@ -87,7 +108,7 @@ def add_typical_request(case: Case) -> None:
     case.marks["typical"] = example = min(
         reversed(similar), key=lambda it: (it is case.marks.get("failed"), it.took_us)
     )
-    case.slowness.similar_lines = len(similar)
+    case.slowness.similar = _several_requests(similar)
     only_waits = case.slowness.reads_wait or case.slowness.fails_alone
     case.slowness.asks_much = bool(costly or (example.logged.is_range and not only_waits))
 

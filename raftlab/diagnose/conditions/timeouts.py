@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.times import logged_duration
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.counts import OFTEN, count_moments
 from raftlab.diagnose.ending.state import unreplaced_leader
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.names import SignName
@@ -71,7 +71,9 @@ def find_elections_between_heartbeats(case: Case) -> bool:
     case.marks["leads"], case.marks["vote_request"] = rounds[0]
     case.end_us = max(case.end_us, *(asks.end_us for _, asks in rounds))
     case.mark("timeout", _short_timeout(case, case.marks["vote_request"]))
-    case.timeout.rounds = len(rounds) if len(rounds) > 1 else 0
+    # The leader can log two requests for one attempt: the PreVote request, and then the real one.
+    count = sum(count_moments(it for _, it in rounds if it.node == node) for node in {it.node for _, it in rounds})
+    case.timeout.rounds = count if count > 1 else 0
     case.mark_new_leader(case.node)
     return True
 

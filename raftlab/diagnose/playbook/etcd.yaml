@@ -925,7 +925,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
     - text: "Find the client that reads `{large_read.key}`. Make it ask for less data at a time."
     - text: "{?asks_much}Find the client that sends the requests for `{typical.asked_key}`. If you can safely pause it, check whether other requests become faster."
-      reason: The files don't prove that this client is the cause. If a `request stats` line has this key, its field `remote` shows the sender's address.
+      reason: The files don't prove that this client is the cause. If a `request stats` line has this key, its field `remote` shows the address of the client or of a proxy.
     - text: "{?!large_read}{?!fails_alone}{?!typical}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
     - *own-fsync
     - text: "{?!typical.kilobytes}If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU)."

@@ -32,6 +32,7 @@
 # {?!value} must be unknown or false.
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
 # A case counts only the lines that match its sign, and only in one period. So write "at least" before a count.
+# {count} counts lines. If one request or one start can have several lines, let a condition count.
 # Nodes log much trouble only after a timeout. So say when the files show it, and don't say that it begins then.
 # Write "because" or "so" only if the conditions prove the cause. A missing log line doesn't prove that nothing happened.
 # A translation needs the same {values}. It can leave out the other brackets.
@@ -706,6 +707,7 @@ file-limit:
   until: works-again
   headline:
     - "{?ran_out}Leader {node} ran out of open files, and {new_leader} replaced it."
+    - "{?ran_out}{?was_leader}Leader {node} ran out of open files."
     - "{?ran_out}{node} ran out of open files."
     - "{node} reported a problem with the limit for open files and connections."
   together: ["{?ran_out}{nodes} ran out of open files.", "{nodes} reported a problem with the limit for open files and connections."]
@@ -1685,8 +1687,8 @@ slow-requests:
   least: 3
   unless: [any]
   traits: [spares-the-node]
-  add: [add_waiting_reads, add_largest_read, add_failed_requests, add_typical_request]
-  headline: ["At least {failures} requests on {node} failed.", "{?failed}Requests on {node} were slow, and at least one failed.", "{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
+  add: [add_slow_requests, add_waiting_reads, add_largest_read, add_failed_requests, add_typical_request]
+  headline: ["At least {failures} requests on {node} failed.", "{?failed}Requests on {node} were slow, and at least one failed.", "{?!reads_wait}{node} answered slowly: it logged at least {requests} slow requests.", "{node} answered slowly."]
   together: ["{?failures}Requests on {nodes} failed.", "Requests on {nodes} were slow."]
   effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!large_read}The files show this from {time} to {end}. raftlab can't tell why."]
   steps:
@@ -1694,11 +1696,21 @@ slow-requests:
     worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{?!worst.no_result}{node} needs {took} for a request."]
     large_read: *large-read
     typical:
-      - "{typical} logs a slow request with a value of {typical.kilobytes} kB for the key `{typical.asked_key}`. At least {similar_lines} lines show values of 100 kB or more."
-      - "{?typical.is_range}{typical} logs a slow `{typical.operation}` request for a range of keys that begins at `{typical.asked_key}`. At least {similar_lines} lines show such requests."
-      - "{typical} logs a slow `{typical.operation}` request for the key `{typical.asked_key}`. At least {similar_lines} lines show such requests. Perhaps they only wait for something else."
-    first: ["{?first.no_result}{node} logs a failed request.", "{node} logs a slow request."]
-    last: ["{?last.no_result}{node} logs another failed request.", "{node} logs another slow request."]
+      - "{typical} logs a slow request with a value of {typical.kilobytes} kB for the key `{typical.asked_key}`. At least {similar} requests have values of 100 kB or more."
+      - "{?typical.is_range}{typical} logs a slow `{typical.operation}` request for a range of keys that begins at `{typical.asked_key}`. It logs at least {similar} such requests."
+      - "{typical} logs a slow `{typical.operation}` request for the key `{typical.asked_key}`. It logs at least {similar} such requests. Perhaps they only wait for the network, a disk or other requests."
+    first:
+      - "{?first.no_result}{node} logs a failed request."
+      - "{node} needs {first.took} for a request with the key `{first.asked_key}`."
+      - "{node} needs {first.took} for a request with the key `{first.key}`."
+      - "{node} needs {first.took} for a request."
+      - &read-waits "A read request on {node} waits for a majority to confirm the leader."
+    last:
+      - "{?last.no_result}{node} logs another failed request."
+      - "{node} needs {last.took} for a request with the key `{last.asked_key}`."
+      - "{node} needs {last.took} for a request with the key `{last.key}`."
+      - "{node} needs {last.took} for a request."
+      - *read-waits
 clock-difference:
   minor: true
   least: 2
@@ -1723,4 +1735,4 @@ slow-writes:  # Other lines can report the same requests, so this kind doesn't a
   headline: "{node} answered slowly: at least {count} requests waited 1 s or more."
   together: "Requests on {nodes} were slow."
   effect: "The files show this from {time} to {end}. These requests waited before {node} applied them. The cause can be a slow network, slow disks or a busy node."
-  steps: {worst: "A request waits {took}. This is the longest wait.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
+  steps: {worst: "A request waits {took}. This is the longest wait.", first: "The first of these requests waits {first.took}.", last: "The last of these requests waits {last.took}."}

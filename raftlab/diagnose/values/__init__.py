@@ -38,6 +38,8 @@ def values_of(known: Evidence, case: Case, together: Collection[str]) -> dict[st
     for mark, sign in marks.items():
         values |= {f"{mark}.{key}": value for key, value in sign.placeholders().items()}
         values |= {mark: sign.node or True, f"{mark}.time": known.time(sign.at_us)}
+        if sign.logged.took and sign.took_us:
+            values[f"{mark}.took"] = known.span(sign.took_us)
         values[f"{mark}.is_earliest"] = all(sign.at_us <= it.at_us for it in marks.values())
     if case.has("exits") and known.is_untimed(marks["exits"]):
         values["exits.time"] = tr("{time} or later", time=values["exits.time"])

@@ -43,6 +43,15 @@ class CaseFacts:
         return sorted(self._together)
 
     @property
+    def was_leader(self) -> bool:
+        """The node is the newest leader at the first line, and has neither stepped down nor stopped since its win."""
+        history, at_us = self._history, self._case.first.at_us
+        won = history.last("new-leader", end_us=at_us)
+        if not won or won.node != self.node or history.has_stepped_down(self.node, at_us):
+            return False
+        return not history.first("down", self.node, won.at_us, at_us - 1)
+
+    @property
     def size(self) -> int:
         """The number of voters at the time of the trouble."""
         return len(self._case.voters)

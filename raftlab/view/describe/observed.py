@@ -94,7 +94,8 @@ def _noted(event: e.SourceNoted) -> str:
         return tr("A process has {owner}'s ID, so it refuses a connection meant for {expected}", **ids)
     if event.text.startswith((_RAFT_PART, _WHOLE_REQUEST)) and (took_us := logged_duration(event.text)):
         if event.text.startswith(_RAFT_PART):  # etcd can log both lines for the same request.
-            return tr("{node} spends {duration} on the Raft part of a request", node=event.node, duration=span(took_us))
+            text = tr("A request on {node} waits {duration} for its commit and for earlier requests")
+            return text.format(node=event.node, duration=span(took_us))
         return tr("{node} spends {duration} on a request in total", node=event.node, duration=span(took_us))
     if event.node and event.text:
         return tr("{node}: {quotation}", node=event.node, quotation=shown(event.text))
