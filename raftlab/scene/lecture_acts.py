@@ -12,8 +12,8 @@ from raftlab.scene.details.checks import with_check, with_coming_check
 from raftlab.scene.details.links import with_late_votes
 from raftlab.scene.lecture_details import (
     next_to_time_out,
-    old_voters,
     racing_followers,
+    voter_lists,
     with_answer,
     with_buyers,
     with_buyers_of,
@@ -52,7 +52,7 @@ class LectureActs:
         self._timeline, self._beats, self._authors_reasons = story.timeline, story.beats, authors_reasons(story)
         self.follows_action = story.start > 0  # Only a teacher's action, such as a crash, starts a story later.
         self._sales = sales_in(story.timeline)
-        self._old_voters = old_voters(story.timeline) if shows_groups else ()
+        self._voter_lists = voter_lists(story.timeline) if shows_groups else None
 
     def detailed(self, act: Act, number: int) -> Act:
         """Return the act of a simulated beat with the details that its states provide."""
@@ -65,11 +65,11 @@ class LectureActs:
             # A frame must not show a crash before it happens. A buyer with a ticket must not appear only to vanish.
             buyers = tuple(it for it in start.waiting if it.is_waiting or it in end.waiting)
             start = replace(start, frames=(), waiting=buyers)
-        if self._old_voters:
+        if self._voter_lists:
             # When a leader steps down, the picture keeps its log for a later beat. So the leader keeps its list, too.
             stored = start if beat.is_about("down.term") else end
-            start = with_used_lists(start, timeline.state(start.position), self._old_voters)
-            end = with_used_lists(end, timeline.state(stored.position), self._old_voters)
+            start = with_used_lists(start, timeline.state(start.position), *self._voter_lists)
+            end = with_used_lists(end, timeline.state(stored.position), *self._voter_lists)
         act = with_late_votes(Act(start, end, act.flights), beat, timeline)
         if beat.is_about("message"):
             return with_check(act, beat, timeline)
@@ -90,7 +90,7 @@ class LectureActs:
             act = replace(act, flights=tuple(replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights))
         elif beat.question and (asked := beat.look.picture_of) and asked.look.coming_position:
             act = with_coming_check(act, self._timeline.event(asked.look.coming_position))
-        return without_covered_groups(act) if self._old_voters else act
+        return without_covered_groups(act) if self._voter_lists else act
 
     def _with_tickets(self, picture: Picture, coming: Sequence[Beat]) -> Picture:
         """Return the picture with its tickets and buyers. A buyer waits if one of the `coming` beats has the answer."""

@@ -130,16 +130,16 @@ def entries_on_their_way(picture: Picture, cluster: Cluster) -> list[Flight]:
     return [*found.values()]
 
 
-def old_voters(timeline: Timeline) -> Collection[str]:
-    """Return the voters before the run's first membership change. Without such a change, return no voters."""
+def voter_lists(timeline: Timeline) -> tuple[Sequence[str], Sequence[str]] | None:
+    """Return the voters before and after the run's first membership change, or None if it has no change."""
     for position in timeline.postings("CommandGiven"):
         event = timeline.event(position)
         if isinstance(event, CommandGiven) and isinstance(event.command, ChangeMembers):
-            return voters_of(configuration(timeline.state(position)))
-    return ()
+            return voters_of(configuration(timeline.state(position))), event.command.voters
+    return None
 
 
-def with_used_lists(picture: Picture, cluster: Cluster, old: Collection[str]) -> Picture:
+def with_used_lists(picture: Picture, cluster: Cluster, old: Sequence[str], new: Sequence[str]) -> Picture:
     """Label each node with the list of voters that it uses. No node is dashed, because these lists can disagree."""
 
     def label(name: str) -> str:
@@ -149,7 +149,8 @@ def with_used_lists(picture: Picture, cluster: Cluster, old: Collection[str]) ->
         return tr("uses old list") if set(config.voters) == set(old) else tr("uses new list")
 
     picture = picture.with_each_row(lambda it: replace(it, group=label(it.name), is_learner=False))
-    return replace(picture, groups=tuple((it.name, it.group) for it in picture.rows))
+    lists = tr("old list: {nodes}", nodes=" ".join(old)), tr("new list: {nodes}", nodes=" ".join(new))
+    return replace(picture, voter_lists=lists, groups=tuple((it.name, it.group) for it in picture.rows))
 
 
 def _without_groups(picture: Picture, names: Collection[str]) -> Picture:

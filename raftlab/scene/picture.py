@@ -297,6 +297,7 @@ class Picture(Struct, frozen=True):
         late_voters: These nodes have voted for the winner, but their votes haven't arrived.
         frames: Each pair is a label and the nodes that its frame encloses.
         groups: Each pair is a node and its `Row.group`. A pair stays even while a message crosses the node's row.
+        voter_lists: These labels name the old and the new voters of a membership change in a lecture.
         deleted: Each pair is a node and an entry that this node has just deleted.
         broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
         one_way: In these pairs of `broken`, only the messages from the first to the second node get lost.
@@ -332,6 +333,7 @@ class Picture(Struct, frozen=True):
     marked: Marks = Marks()
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     groups: tuple[tuple[str, str], ...] = ()
+    voter_lists: tuple[str, ...] = ()
     deleted: tuple[tuple[str, Cell], ...] = ()
     broken: tuple[tuple[str, str], ...] = ()
     one_way: tuple[tuple[str, str], ...] = ()

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.scene.colours import mix
+from raftlab.scene.colours import contrast, mix
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -159,7 +159,9 @@ def _mixed(one: Shape, other: Shape, part: float) -> Shape:
         elif isinstance(b, tuple) and len(a) == len(b):
             values.append(tuple(p + (q - p) * part for p, q in zip(a, b, strict=True)))
         elif isinstance(b, str) and a[:1] == b[:1] == "#" and len(a) == len(b) == 7:
-            values.append(mix(a, b, round(part, 2)))
+            # Halfway between dark and light, a text would be invisible on its node. So its colour jumps.
+            jumps = isinstance(other, Text) and contrast(a, b) > 7
+            values.append(mix(a, b, round(part, 0 if jumps else 2)))
         else:
             values.append(b if part >= 0.5 else a)
     return type(other)(*values)

@@ -528,3 +528,10 @@ def test_the_progress_bar_says_what_it_counts() -> None:
     story = show("split-vote")
 
     assert f"picture 2 of {len(story.beats)}" in CellDrawing(95, 36, DARK).draw(story.scene(1, 0)).lines()[-1]
+
+
+def test_the_terms_below_the_heading_entry_have_their_own_label() -> None:
+    log = tuple(Cell(it, 1, "", "committed") for it in range(1, 13))
+    picture = Picture(tuple(Row(name, log=log) for name in "abcdefg"), columns=tuple(range(1, 13)))
+
+    assert any("node term" in it for it in CellDrawing(80, 13, DARK).draw(still(picture)).lines())

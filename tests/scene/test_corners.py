@@ -38,6 +38,10 @@ APART = "partition: [[n1, n2], [n3]]"
         (5, "", "100 partition: [[n1], [n2], [n3, n4, n5]]", "and from each other", "from the others."),
         (3, "", "100 set: {max-inflight-msgs: 2, back-off: by-term}", "`max-inflight-msgs` is 2", "by_term"),
         (3, "", "100 remove: n3", "n3 is not running", "are not running"),
+        (
+            3, "", "100 members: {voters: [n3, n4, n5], leave: explicit}|400 partition: [[n1, n2, n3], [n4, n5]]",
+            "both the old voters", "enough running",
+        ),
         (3, "", "100 members: [n2]", "n3 as well as itself", "removes n1"),
         (
             3, "", "100 set: {pre-vote: true, check-quorum: true, noop-on-election: true, separate-heartbeats: true}",

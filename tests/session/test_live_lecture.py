@@ -13,13 +13,13 @@ from msgspec.structs import replace
 from raftlab.content import data_path
 from raftlab.core.model import Workload
 from raftlab.core.scenario import StoryLine
-from raftlab.scene.colours import DARK
+from raftlab.scene.colours import DARK, text_on_term
 from raftlab.scene.drawing.arrows import draw_refusal
 from raftlab.scene.drawing.deleted import draw_deleted
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.picture import YES
-from raftlab.scene.shapes import Box, Path, Text
+from raftlab.scene.shapes import Box, Path, Text, between
 from raftlab.scene.show import Show
 from raftlab.scene.stage import Stage
 from raftlab.scene.story import recite, tell
@@ -1531,3 +1531,28 @@ def test_a_buyer_stands_beside_a_paused_leader_and_gets_no_answer(keys: str) -> 
     scene = scene_of(it)
     assert scene.reason == "n1 is paused, so Kim gets no answer and no ticket."
     assert [one.name for one in (scene.after.client, *scene.after.waiting) if one] == ["Kim"]
+
+
+def test_the_last_slide_leaves_out_skipped_scenes_and_offers_the_next_extra_scene() -> None:
+    it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml")))
+    it.show_title()
+    press(it, "s", "7", "pagedown", "s", "8", "s", "1", "0", "pagedown", "end")
+
+    assert it.view().rules == tuple(part.rule for part in (*it.parts[:7], it.parts[9]))
+    assert it.view().keys == (("s", "extra scenes, from scene 11 on"),)
+
+
+def test_captions_name_the_old_list_and_a_candidate_without_old_votes() -> None:
+    assert after(12, 1, "3 c").reason.startswith("n1 and n2 still use the old list")
+    assert after(12, 1, "3 c > > >").sentence == "n4 asks for votes, but has no vote from an old voter."
+
+
+@pytest.mark.parametrize("scene", [11, 12])
+def test_a_membership_change_shows_both_lists(scene: int) -> None:
+    shapes = LectureDrawing(DARK).frame(acted(scene, 1, "").view()).still
+    assert {"old list: n1 n2 n3", "new list: n3 n4 n5"} <= {it.text for it in shapes if isinstance(it, Text)}
+
+
+def test_a_name_never_gets_the_brightness_of_its_node_while_the_node_fades() -> None:
+    dark, light = (Text("n3 name", 1, 0, 0, "n3", 40, it) for it in (text_on_term(2), DARK.ink))
+    assert {between([dark], [light], it / 10)[0] for it in range(11)} == {dark, light}

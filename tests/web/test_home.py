@@ -176,3 +176,14 @@ def test_the_warning_stays_as_long_as_no_majority_runs():
     sentences(reader, 3)
 
     assert "Too few nodes run" not in reader.view.text
+
+
+def test_the_arrow_leaves_when_the_note_about_hidden_entries_needs_its_place():
+    reader, seen = Reader(""), set()
+    for _ in range(50):
+        reader.send({"tick": 1000})
+        has_arrow = any(it.attributes.get("class") == "arrow" for it in reader.view.walk())
+        seen.add((has_arrow, "off screen" in str(reader.now)))
+
+    assert {(True, False), (False, True)} <= seen
+    assert (True, True) not in seen

@@ -44,6 +44,8 @@ def paint_columns(painting: Painting) -> None:
         if place == 0:  # A node looks much like an entry. But in "node 1 2 3", the numbers would seem to be nodes.
             heading = tr("entry") if title == str(index) else tr("node")
             painting.canvas.text(places.follower_x, top, heading, palette.muted)
+            if title == str(index):
+                _label_nodes(painting, bottom + 1)
         if place == 0 and index > 1:
             painting.canvas.text(x - 1, top, "…", palette.muted)
 
@@ -88,6 +90,14 @@ def _hidden_end(painting: Painting, last: Cell | LogEnd, y: int) -> None:
             for down, line in enumerate(lines):
                 painting.canvas.text(places.log_x, y + down, line, painting.palette.muted)
             return
+
+
+def _label_nodes(painting: Painting, y: int) -> None:
+    """Label the followers from below, if there is room. Under the heading "entry", a term looks like an entry."""
+    picture, places, label = painting.picture, painting.places, tr("node term")
+    if y < painting.canvas.height - 1 and not (picture.without_terms or picture.has_ballots):
+        x = places.follower_x + places.follower_width + 1 - cells(label)
+        painting.canvas.text(x, y, label, painting.palette.muted)
 
 
 def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> None:

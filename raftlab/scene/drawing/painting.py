@@ -61,7 +61,7 @@ class Painting(Layout):
             found += _row(self, row)
         if picture.check is not None and picture.check.index in self.columns:
             found += draw_check(self, picture.check)
-        found += _clients(self) + draw_bars(self) + draw_last_terms(self)
+        found += _clients(self) + draw_bars(self) + draw_last_terms(self) + _voter_lists(self)
         if picture.diagram == "roles":
             found += draw_roles(self.theme, self.places.log_x + 305, self.places.top + 75)
         if picture.without_terms:  # A node's term is a text on a dot.
@@ -84,6 +84,15 @@ def _partition_lines(layout: Layout) -> list[Shape]:
             right -= width_of(tr("no connection"), 36) + 20
         found.append(Path(f"cut {place}", 1, (left, y, right, y), red, 5, DASHED))
     return found
+
+
+def _voter_lists(layout: Layout) -> list[Shape]:
+    """Write the old and the new list of voters at the lower left, beside the sold tickets."""
+    x, y = layout.places.margin, 990
+    return [
+        Text(f"voters {at}", 1, x + 325 * at, y, text, size_to_fit(text, 34, 305), layout.theme.ink)  # not translated
+        for at, text in enumerate(layout.picture.voter_lists if layout.groups else ())
+    ]
 
 
 def _links(layout: Layout) -> list[Shape]:

@@ -10,7 +10,6 @@ from raftlab.scene.reach import (
     config_of,
     conflicting_logs,
     has_majority,
-    is_voter,
     longer_logs,
     members,
     reached,
@@ -18,7 +17,7 @@ from raftlab.scene.reach import (
     sides,
     weakest,
 )
-from raftlab.scene.story.faults.majority import NO_PART
+from raftlab.scene.story.faults.majority import no_part
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
@@ -141,9 +140,7 @@ def no_majority(cluster: Cluster) -> str:
         are_too_few = len(running) < len(cluster.nodes) and not is_quorum(configuration(cluster), running)
         is_stuck = are_too_few and not cluster.leader()
         return tr("Too few nodes can vote, so nobody can win an election.") if is_stuck else ""
-    if all(is_voter(cluster, node) for node in cluster.nodes.values()):
-        return NO_PART
-    return tr("No part of the network has enough running voters for a majority.")
+    return no_part(cluster)
 
 
 def why_logs_differ(cluster: Cluster) -> str:

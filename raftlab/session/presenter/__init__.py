@@ -62,6 +62,7 @@ class Presenter:
         self.layers: list[Layer] = [self.story]
         self.reply = Reply()
         self._before_detour: list[Layer] = []  # The layers above the story, which return after a detour.
+        self._begun: set[str] = set()  # The rules of the parts in which the teacher has got past the title slide.
         self._reaction_left_ms = 0.0  # While this is above 0, a click counts as too early.
 
     @cached_property
@@ -87,6 +88,16 @@ class Presenter:
     def rules(self) -> tuple[str, ...]:
         """Return the rules that the students should remember."""
         return tuple(part.rule for part in self.parts if part.rule)
+
+    @property
+    def taught_rules(self) -> tuple[str, ...]:
+        """Return the rules up to the current part, without those of skipped parts.
+
+        The parts before the first begun one aren't skipped: the teacher can continue the lecture of another day.
+        """
+        rules = [part.rule for part in self.parts[: self.at + 1] if part.rule]
+        first = next((at for at, rule in enumerate(rules) if rule in self._begun), len(rules))
+        return tuple(rule for at, rule in enumerate(rules) if at < first or rule in self._begun)
 
     @property
     def part_with_rule(self) -> Part | None:
@@ -152,6 +163,8 @@ class Presenter:
 
     def press(self, key: str) -> None:
         """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", "f5", or a character."""
+        if self.top is self.story:
+            self._begun.add(self.part.rule)
         is_early = key in NEXT and self._reaction_left_ms > 0 and self.top is self.story
         closes_help = key in ("escape", *HELP) and self.reply.shows_help
         numbered_part, undone = self.reply.longer_numbers.get(key), self.reply.undone

@@ -74,7 +74,7 @@ class PartTitle(TitleSlide):
 
 
 class RuleList(Layer):
-    """The last picture of a lecture. It lists the rules up to the current part, or all rules if there are none yet."""
+    """The last picture of a lecture. It lists the taught rules, or all rules if there are none yet."""
 
     def press(self, key: str) -> None:
         if key in BACK:
@@ -87,9 +87,9 @@ class RuleList(Layer):
 
     def view(self) -> LectureScreen:
         presenter = self.presenter
-        taught = tuple(part.rule for part in presenter.parts[: presenter.at + 1] if part.rule)
+        taught = presenter.taught_rules
         hints: tuple[Key, ...] = GENERAL_HINTS if presenter.reply.shows_help else ()
-        if not hints and any(part.is_extra for part in presenter.parts[presenter.at + 1 :]):
-            extra = next(at for at, part in enumerate(presenter.planned, 1) if part.is_extra)
-            hints = (("s", tr("extra scenes, from scene {number} on", number=extra)),)
+        extra = next((part for part in presenter.parts[presenter.at + 1 :] if part.is_extra), None)
+        if extra and not hints:
+            hints = (("s", tr("extra scenes, from scene {number} on", number=presenter.planned.index(extra) + 1)),)
         return LectureScreen(rules=taught or presenter.rules, scene=presenter.player.scene(), keys=hints)

@@ -13,7 +13,7 @@ from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
 from raftlab.language import tr, tr_as
-from raftlab.scene.picture import Picture, Row
+from raftlab.scene.picture import COLUMNS, Picture, Row
 from raftlab.scene.scene import Scene
 from raftlab.scene.show import AFTER_A_KEY_MS, Show
 from raftlab.scene.story import tell
@@ -81,6 +81,7 @@ class Home(Page):
         hint = tr("Click a crashed node to restart it.") if down else tr("Click a node to crash it.")
         if 2 * down >= len(scene.after.rows):  # A caption says this, too, but the next caption replaces it.
             hint = tr("Too few nodes run. Click a crashed node to restart it.")
+        points = not down and self._commands <= COLUMNS  # Later, a note about hidden entries is in the arrow's place.
         pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
         stage = self._stage.view(self._scene, node=partial(self._node_button, self._player.state()))
         hero = tag(
@@ -95,7 +96,9 @@ class Home(Page):
                 tag("a.button.game", tr("Play a game"), href="#/break/game"),
                 tag("p", tag("b", tr("Do you teach Raft?")), lecture_links("a", "a")),
             ),
-            tag("section", tag("div.row", tag("b" if down else "b.arrow", hint), pause), stage, words, aria_label=hint),
+            tag(
+                "section", tag("div.row", tag("b.arrow" if points else "b", hint), pause), stage, words, aria_label=hint
+            ),
         )
         foot = tag("footer.muted", tag("a", tr("Licences"), href="licences.txt"))
         return tag("div.home", header(menu()), tag("main", hero, self._cards), foot)

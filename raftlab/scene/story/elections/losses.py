@@ -38,6 +38,10 @@ _LOST: Final = {
     ),
 }
 """This has a sentence and a reason for a lost election. The keys are those of `_SPLIT`."""
+_NO_VOTE: Final = {
+    "old": tr("{node} asks for votes, but has no vote from an old voter."),
+    "new": tr("{node} asks for votes, but has no vote from a new voter."),
+}
 _NAMED_RIVALS: Final = 2
 """A caption has room for the voters of this many candidates."""
 
@@ -48,6 +52,8 @@ def add_loss(walk: Walk, election: Election, position: int, cause: str = "") -> 
         return  # The candidate has enough votes, but perhaps its own vote isn't on disk yet.
     yes, total, title = weakest(election.config, election.yes)
     text, needs = (it.format(node=election.node, yes=yes, total=total, need=majority(total)) for it in _LOST[title])
+    if not yes and title in _NO_VOTE:
+        text = _NO_VOTE[title].format(node=election.node)
     then = tr("Later, it can ask again in a new term.")
     if _is_open(election, walk.cluster):
         then = tr("Requests or answers are still on their way.")

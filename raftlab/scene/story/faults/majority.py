@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
 from raftlab.language import sentences, tr, tr_as, tr_count
-from raftlab.scene.reach import loses_all, runs, share_in_words, sides, weakest
+from raftlab.scene.reach import is_voter, loses_all, runs, share_in_words, sides, weakest
 from raftlab.scene.words import list_or_count
 from raftlab.view.quorum import configuration, count_words, is_quorum, voters_of
 
@@ -15,9 +15,19 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Config
 
 
-NO_PART: Final = tr("No part of the network has enough running nodes for a majority.")
+_NO_PART_HAS_BOTH: Final = tr("No part of the network has a majority of both the old voters and the new voters.")
 _NAMED_SIDE: Final = 5
 """The reason has room for the names of this many nodes."""
+
+
+def no_part(cluster: Cluster) -> str:
+    """Return a sentence that says that no part of the network has a majority."""
+    config = configuration(cluster)
+    if config.outgoing and not any(is_quorum(config, part) for part in sides(cluster)):
+        return _NO_PART_HAS_BOTH
+    if all(is_voter(cluster, node) for node in cluster.nodes.values()):
+        return tr("No part of the network has enough running nodes for a majority.")
+    return tr("No part of the network has enough running voters for a majority.")
 
 
 def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
@@ -31,7 +41,7 @@ def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
         return tr("No node is running now.") if are_all_voters else tr("No voter is running now.")
     parts = sides(cluster, only_running=True)
     side = next((part for part in parts if is_quorum(config, part)), None)  # This part of the network can go on.
-    if side is None and (text := _majority_of_other_list(cluster, parts)):
+    if side is None and (text := _majority_of_other_list(cluster, config, parts)):
         return text
     running = _running_voters(cluster, config, live, has_returns=has_returns)
     if not is_quorum(config, live) and _majority_has_waiting_entry(cluster, config):
@@ -39,7 +49,7 @@ def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
     if not is_quorum(config, live):
         return sentences(running, tr("Without a majority, no leader can commit new entries."))
     if side is None and config.outgoing:
-        return tr("No part of the network has a majority of both the old voters and the new voters.")
+        return _NO_PART_HAS_BOTH
     if side is None:
         return sentences(running, tr("But no part of the network has a majority."))
     if config.outgoing:
@@ -65,7 +75,7 @@ def _running_voters(cluster: Cluster, config: Config, live: list[str], *, has_re
     return tr_count("{share} still runs.", "{share} still run.", left, share=share)
 
 
-def _majority_of_other_list(cluster: Cluster, parts: list[list[str]]) -> str:
+def _majority_of_other_list(cluster: Cluster, config: Config, parts: list[list[str]]) -> str:
     """Return a text if a part of the network is a majority of its own list of voters. Otherwise return "".
 
     This happens if the nodes of this part have missed a membership change.
@@ -81,6 +91,8 @@ def _majority_of_other_list(cluster: Cluster, parts: list[list[str]]) -> str:
                 nodes=list_or_count(who),
                 voters=list_or_count(voters_of(own)),
             )
+            if len(who) > 1 and set(voters_of(own)) == set(config.outgoing) and not own.outgoing:
+                known = tr("{nodes} still use the old list of voters.", nodes=list_or_count(who))
             return sentences(known, tr("{count} nodes are a majority.", count=count_words(own, who)))
     return ""
 

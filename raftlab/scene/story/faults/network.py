@@ -10,7 +10,7 @@ from raftlab.core.model import Config
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, has_majority, loses_all, members, reached, runs, share_in_words, sides
 from raftlab.scene.story.beat import Beat, Draft
-from raftlab.scene.story.faults.majority import NO_PART, can_elect
+from raftlab.scene.story.faults.majority import can_elect, no_part
 from raftlab.scene.words import list_or_count
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
@@ -74,7 +74,7 @@ def describe_links(walk: Walk, links: list[e.LinkChanged], position: int) -> Dra
         return Draft(_cut_off(cluster, away, rest), because)
     if len(smaller) > 1:
         text = tr("The network is in {count} parts.", count=len(smaller) + 1)
-        return Draft(text, "" if has_majority(cluster) else NO_PART)
+        return Draft(text, "" if has_majority(cluster) else no_part(cluster))
     return _some_links(cluster, [(event.source, event.target) for event in links if event.cut])
 
 
@@ -122,7 +122,7 @@ def _side_of_leader(cluster: Cluster, away: list[str]) -> str:
 def _side_of_rest(cluster: Cluster, rest: list[str], voters: tuple[str, ...]) -> str:
     """Say whether the voters among the `rest` are a majority. During joint consensus, one count isn't enough."""
     if not has_majority(cluster):
-        return NO_PART
+        return no_part(cluster)
     if any(node.config is not UNKNOWN and node.config.outgoing for node in cluster.nodes.values()):
         return ""
     on_this_side = [name for name in voters if name in rest]
