@@ -81,7 +81,8 @@ def command(
     form: str,
 ) -> None:
     """Print each event as a sentence."""
-    timeline = open_to_read(traces, import_kind, form).timeline
+    opened = open_to_read(traces, import_kind, form)
+    timeline = opened.timeline
     for node in nodes:
         _check_node(node, timeline)
     asked = asked_range(timeline, first, last) if len(timeline) else range(0)
@@ -97,7 +98,7 @@ def command(
     if not has_match:
         say(tr("no event matches") if len(timeline) else tr("the trace has no events"), err=True)
         if grep:
-            say(search_limit(timeline), err=True)
+            say(search_limit(timeline, opened), err=True)
 
 
 def _check_node(node: str, timeline: Timeline) -> None:

@@ -14,6 +14,8 @@ from raftlab.core.log import Log
 from raftlab.core.model import FOLLOWER, REMOVED, Node
 from tests.cli.test_contract import LOGS, document, raftlab
 
+RECORDING = Path(__file__).parents[2] / "assets" / "recorders" / "double-vote.jsonl"
+
 
 def test_a_node_that_nobody_named_is_a_mistake() -> None:
     result = raftlab("events", *LOGS, "--node", "n9", code=2)
@@ -25,7 +27,7 @@ def test_nothing_that_matches_is_told_beside_the_output(more: list[str]) -> None
     result = raftlab("events", *LOGS, *more)
     assert result.stdout == ""
     assert "no event matches" in result.stderr
-    assert ("lines without an event" in result.stderr) == ("--grep" in more)
+    assert ("Only some log lines" in result.stderr) == ("--grep" in more)
 
 
 @pytest.mark.parametrize("bounds", [("50", "40"), ("999999", "9999999"), ("10", "-1")])
@@ -115,3 +117,20 @@ def test_grep_reads_the_log_lines_but_no_file_that_only_a_trace_names(tmp_path: 
 
     assert found.stdout == raftlab("events", *LOGS, *leaders).stdout != ""
     assert "only the event sentences" in raftlab("events", trace, "--grep", "became leader at").stderr
+
+
+@pytest.mark.parametrize("text", ["became leader at", "becomes the leader"])
+def test_grep_finds_the_line_and_the_sentence_in_a_utf_16_file(text: str, tmp_path: Path) -> None:
+    (log := tmp_path / "all.log").write_text("".join(Path(it).read_text() for it in LOGS), "utf-16")
+
+    assert raftlab("events", str(log), "--kind", "BecameLeader", "--grep", text).stdout
+
+
+def test_grep_admits_that_it_cannot_read_standard_input_again() -> None:
+    found = raftlab("events", "-", "--grep", "became follower at", stdin=Path(LOGS[0]).read_text())
+
+    assert "raftlab can't read stdin again" in found.stderr
+
+
+def test_grep_ignores_the_field_names_of_a_recording() -> None:
+    assert not raftlab("events", str(RECORDING), "--grep", '"commit"').stdout

@@ -543,3 +543,13 @@ def test_machines_are_equal_by_what_they_hold() -> None:
     session = Machine()
     session.record(session.plan([entry("get x", "c1", 1)]))
     assert session != Machine()
+
+
+def test_a_batch_has_the_same_results_as_its_single_entries() -> None:
+    entries = [entry("x=1"), Entry(2, 1, "noop", ""), entry("x=2"), entry("add x 1"), entry("y=1")]
+    machine, results = Machine(), []
+    for one in entries:
+        results += machine.plan([one])
+        machine.record(results[-1:])
+
+    assert list(Machine().plan(entries)) == results

@@ -347,3 +347,17 @@ def test_an_older_file_or_another_node_takes_no_rotated_line_away(tmp_path: Path
         shutil.copy(other, tmp_path)
 
     assert list(following.read().timeline) == list(open_traces([str(path) for path in logs(COPY)]).timeline)
+
+
+async def test_after_a_rotation_a_search_does_not_trust_the_line_numbers(tmp_path: Path) -> None:
+    paths, _ = halves(tmp_path)
+    names = [str(path) for path in paths]
+    opened = open_traces(names)
+    screen = debug_screen(opened, names, Following(names, None, opened))
+    async with showing(lambda: screen, WIDE) as (app, pilot):
+        paths[0].write_bytes(b"zzz\n" * 200)
+        screen._follow._take(screen._follow._read())
+        await pilot.press("home", "/", *"zzz", "enter")
+        await pilot.pause()
+
+        assert "raftlab searches only the event sentences" in words_on(app)

@@ -191,3 +191,17 @@ async def test_backspace_deletes_one_character_of_a_setting() -> None:
         await pilot.press("e", "backspace", "7", "enter")
 
         assert "ETCD_NAME=n7" in words_on(app)
+
+
+async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> None:
+    lesson, words = open_lesson("quorum-math")
+    (progress := Progress()).finish_lesson(lesson.name)
+    screen = LearnScreen(LessonPlay(lesson, words, progress))
+    async with showing(lambda: screen) as (app, pilot):
+        assert "Press n to skip a step" in words_on(app)
+        for index in range(1, len(lesson.steps)):
+            await pilot.press("n")
+            assert screen.play.index == index
+        await pilot.press("b")
+
+        assert screen.play.credit == 0

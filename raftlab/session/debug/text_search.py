@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from functools import cache, partial
 from time import perf_counter
 from typing import TYPE_CHECKING
@@ -15,19 +16,25 @@ from raftlab.view.describe import describe
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
+    from raftlab.session.opening import Opened
     from raftlab.trace import Timeline
     from raftlab.trace.postings import Alternatives
     from raftlab.trace.search import Matcher
 
 
 def _lines_with(text: str, path: str, named: int | None = None) -> set[int]:
-    """Return the numbers of the lines that contain the lower-case `text`. The line `named` always matches."""
+    """Return the numbers of the lines that contain the lower-case `text`, if the file can be read.
+
+    The line `named` always matches.
+    """
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     try:
         check_readable(path, TraceError)
         source = Source(path)
-        lines = () if source.is_binary else source.lines()
+        is_text = not source.is_binary or source.head.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
+        # Without its zeros, English UTF-16 text is ASCII.
+        lines = ((number, it.replace(b"\0", b"")) for number, it in source.lines()) if is_text else ()
         return {number for number, line in lines if number == named or text in line.decode("utf-8", "replace").lower()}
     except (TraceError, OSError):
         return set()
@@ -57,11 +64,13 @@ def _reads_lines(timeline: Timeline) -> bool:
     return not (timeline.is_from_file or timeline.header.is_own_raft or timeline.header.is_simulation)
 
 
-def search_limit(timeline: Timeline) -> str:
+def search_limit(timeline: Timeline, opened: Opened | None) -> str:
     """Return a sentence that says what a `LineMatcher` can't find."""
-    if _reads_lines(timeline):
-        return tr("Only some log lines become events. To search all lines, use grep.")
-    return tr("raftlab searches only the event sentences.")
+    if not _reads_lines(timeline):
+        return tr("raftlab searches only the event sentences.")
+    if opened and opened.input_copy:
+        return tr("raftlab can't read stdin again. To search its log lines, save them in a file.")
+    return tr("Only some log lines become events. To search all lines, use grep.")
 
 
 class TextSearch:

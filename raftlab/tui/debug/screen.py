@@ -89,7 +89,7 @@ class DebugScreen(Screen[None]):
         self.breaks, self.watches, self.notes = BreakKeys(self), WatchKeys(self), NoteKeys(self)
         self.diagnosing = Diagnosing(self, self._title)
         self._background, self._scenes = Background(self), Scenes()
-        self._following = following
+        self.following = following
         self._follow = None if following is None else Follow(self, following)
         self._message = ""
         self._frames = 0
@@ -115,8 +115,8 @@ class DebugScreen(Screen[None]):
     def on_mount(self) -> None:
         if isinstance(self.app, RaftlabApp):
             self.app.at_hang_up.insert(0, self.notes.save)
-            if self._following is not None:
-                self.app.at_hang_up.append(self._following.close)
+            if self.following is not None:
+                self.app.at_hang_up.append(self.following.close)
         self.set_timer(LOAD_AFTER_S, self._load)
         if self._follow is not None:
             self.set_interval(LOOK_EVERY_S, self._follow.look)

@@ -13,7 +13,7 @@ from raftlab.language import sentences, tr
 from raftlab.session.debug.breakpoints import checked_query
 from raftlab.session.debug.text_search import LineMatcher, TextSearch, search_limit
 from raftlab.session.places import parse_place
-from raftlab.trace.search import Matcher, QueryMatcher
+from raftlab.trace.search import Matcher, QueryMatcher, TextMatcher
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
 
@@ -130,9 +130,13 @@ class Searches:
             matcher: Matcher
             if self._is_condition:
                 matcher = QueryMatcher(Query(text, describe, self.screen.workbench.breakpoints.nodes), rising=True)
+            elif self.screen.following and self.screen.following.may_lack_lines():
+                # After a rotation, the line numbers of the events no longer fit the files.
+                matcher = TextMatcher(text, session.timeline.sentences(describe))
+                nothing = sentences(nothing, tr("raftlab searches only the event sentences."))
             else:
                 matcher = self._matcher(text, session.timeline)
-                nothing = sentences(nothing, search_limit(session.timeline))
+                nothing = sentences(nothing, search_limit(session.timeline, self.screen.opened))
             self.begin(TextSearch(session.timeline, text, session.position, way, matcher=matcher), nothing)
 
     def go(self) -> None:
