@@ -1604,3 +1604,11 @@ def test_a_narrow_entry_names_both_new_voters(size: tuple[int, int]) -> None:
 
     assert any("+n4" in it for it in lines)
     assert not [it for it in lines if re.search(r"\+n4[ +n]*…|…\S*n5", it)]
+
+
+def test_after_going_back_the_last_picture_shows_the_stored_entry() -> None:
+    controls = LessonControls(at("log-replication", 2).play, lambda: None)
+
+    controls.back()
+
+    assert [len(it.log) for it in controls.show.players[0].scene().nearer.rows] == [2] * 5

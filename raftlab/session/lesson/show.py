@@ -237,6 +237,7 @@ class LessonShow:
                     beat = player.show.beats[player.beat]
                     beat.sentence = tr("Last picture: {sentence}", sentence=beat.sentence)
                     beat.wording.is_summary = False  # One label is enough.
+                    player.go(player.beat)  # A longer sentence can make the beat end later.
 
     def solve(self) -> None:
         """Show the step's solution."""
