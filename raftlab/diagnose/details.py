@@ -162,7 +162,7 @@ class Slowness(Struct):
     failed_after_us: int = 0  # The longest duration of a failed request.
     fails_alone: bool = False  # Most slow requests of this follower fail, and no other node logs a failed request.
     similar: int = 0  # One node logs this many slow requests like the one with the mark "typical".
-    asks_much: bool = False  # These requests have large values, or ask for a range of keys.
+    asks_much: bool = False  # These requests have large values, or are a `txn` or `del` for a range of keys.
     blames_disk: bool = False  # etcd's warning about the late heartbeat blames the disk.
     quiet_followers: list[str] = []  # These followers log nothing during the leader's pause.
     all_paused: list[str] = []  # The leader and the `quiet_followers`, if there are such followers.

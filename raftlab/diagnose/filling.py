@@ -32,6 +32,8 @@ _CHANGED: Final = r",? ?… |(?: \(|, )[a-z-]+: |(?<=… )[a-z-]+: | ?[`\n] ?"
 """Matches a cut, the name of a field that the importer has joined to a message, or a character that we can't quote."""
 _QUOTATION: Final = re.compile(r"`\{([a-z_.]*(?:error|text|news))\}`")
 """Matches a value that comes from a log line. `_only_logged_words` decides where its backticks go."""
+_CLIENT_KEYS: Final = (".key", ".asked_key")
+"""A client's key is never the name of a node, and its brackets belong to it."""
 _CHOICE: Final = re.compile(r"<(\w+):([\w' ]+)\|([\w' ]+)>")
 
 
@@ -47,7 +49,8 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 
     def insert(found: re.Match[str]) -> str:
         is_hidden, key = found.groups()
-        text = "" if is_hidden else _words(values[key])
+        words = _shortened if key.endswith(_CLIENT_KEYS) else _words
+        text = "" if is_hidden else words(values[key])
         if key in quoted:
             return _only_logged_words(text, values.get("renamed", ()))
         is_code = found.string.count("`", 0, found.start()) % 2
@@ -120,18 +123,22 @@ def node_words(name: str) -> str:
 
 
 def _words(value: object) -> str:
-    """Return a value or a list of nodes as text. Leave out the middle of a very long text."""
+    """Return a value or a list of nodes as text."""
     items = value if isinstance(value, list) else [str(value)]
     # Before another name, "the node with ID" could seem to have two IDs.
     text = listed(map(node_words, sorted(items, key=lambda it: bool(re.fullmatch(UUID, it)))))
-    text = _without_extra_brackets(text)
+    return _without_extra_brackets(_shortened(_without_extra_brackets(text)))
+
+
+def _shortened(text: str) -> str:
+    """Return the text, but leave out the middle of a very long text."""
     if len(text) <= _LONGEST_VALUE:
         return text
     cause = text.rpartition(": ")[2]  # The cause of an error comes after the last colon. Keep all of it.
     # The two patterns drop the rest of a word that the cut has broken, unless this word is very long.
     end = cause if _SHORTEST_END <= len(cause) <= _LONGEST_END else re.sub(r"^\S{0,30} ", "", text[-_SHORTEST_END:])
     start = re.sub(r" \S{0,30}$", "", text[: _START_AND_END - max(_SHORTEST_END, len(end))])
-    return _without_extra_brackets(f"{start} … {end}")
+    return f"{start} … {end}"
 
 
 def _without_extra_brackets(text: str) -> str:

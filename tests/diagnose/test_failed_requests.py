@@ -101,6 +101,12 @@ SMALL = PUT | {"request content": 'key:"x" value_size:1 '}
 LARGE = PUT | {"request content": 'key:"big" value_size:150000 '}
 RANGE = 'key:"/jobs/" range_end:"/jobs0" '
 SCAN = READ | {"request": f'header:<ID:1 > txn:<compare:<key:"lock" > success:<request_range:<{RANGE}> > >'}
+DELETE = PUT | {"response type": "/etcdserverpb.KV/DeleteRange"}
+ALL = r'key:"\000" range_end:"\000" '
+
+
+def put(key: str, size: int, took: str = "3s") -> dict[str, object]:
+    return PUT | {"request content": f'key:"{key}" value_size:{size} ', "time spent": took}
 
 
 @pytest.mark.parametrize(
@@ -108,7 +114,12 @@ SCAN = READ | {"request": f'header:<ID:1 > txn:<compare:<key:"lock" > success:<r
     [
         ([SMALL] * 9 + [LARGE] * 3, "a value of 150 kB for the key `big`", "Measure the bandwidth"),
         ([SMALL] * 9 + [SCAN] * 3, "`txn` request for a range of keys that begins at `/jobs/`", "Find the client"),
-        ([READ | {"request": RANGE}] * 3, "`get` request for a range", "Find the client"),
+        ([READ | {"request": RANGE}] * 3, "`get` request for a range", "Measure the speed"),
+        ([DELETE | {"request content": RANGE}] * 3, "`del` request for a range", "Find the client"),
+        ([DELETE | {"request content": ALL}] * 3, "`del` request for all keys", "Find the client that sends"),
+        ([READ | {"request": r'key:"\000" range_end:"b" '}] * 3, "`get` request for a range", "Measure the speed"),
+        ([put("x", 99_999)] * 3, "`put` request for the key `x`", "Measure the speed"),
+        ([put("x", 100_000)] * 3, "a value of 100 kB", "Measure the bandwidth"),
         ([SMALL] * 9 + [LARGE, SCAN], "`put` request for the key `x`. It logs at least 9 such", "Measure the speed"),
         ([SMALL] * 30 + [LARGE] * 3, "for the key `x`", "Measure the speed"),
         ([READ | {"request": f'key:"{it}" '} for it in "xxxyyzz"], "a request with the key `z`", "Compare the keys"),
@@ -120,6 +131,49 @@ def test_the_slow_requests_choose_the_first_advice(lines: list[object], fact: st
     assert fact in text
     assert f"Do this first: {advice}" in text
     assert "raftlab can't tell why" in text
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        {"c": [put("hog", 900_000)] * 12 + [put("other", 100_000, "1.1s")]},
+        {"c": [put("hog", 900_000)] * 3 + [put("other", 1_400_000, "1.1s")]},
+        {"c": [put("hog", 900_000)] + [put("other", 100_000, "1.1s")] * 5},
+        {"c": [put("hog", 900_000) | {"response size": 0}] + [put("other", 100_000, "1.1s")] * 5},
+        {"b": [put("hog", 900_000)] * 3, "c": [put("other", 100_000)] * 5},
+    ],
+)
+def test_the_advice_names_the_key_with_the_most_bytes(lines: dict[str, list[object]], tmp_path: Path) -> None:
+    text = answer_to(tmp_path, **lines)
+
+    assert "900 kB for the key `hog`" in text
+    assert "the requests for `hog`" in text
+
+
+@pytest.mark.parametrize(
+    "key",
+    [
+        "/jobs/leadership transfer failed",
+        "no data-dir provided",
+        "waiting for ReadIndex",
+        "a, key: b, size: 9000000)",
+        "123e4567-e89b-12d3-a456-426614174000",
+        "c++",
+    ],
+)
+def test_the_text_of_a_key_changes_nothing_else(key: str, tmp_path: Path) -> None:
+    odd, plain = (answer_to(tmp_path, c=[put(it, 1) | {"response size": 0}] * 8) for it in (key, "plain"))
+
+    assert odd.split() == plain.replace("`plain`", f"`{key}`").split()
+
+
+def test_a_large_answer_leaves_only_one_client_to_find(tmp_path: Path) -> None:
+    read = READ | {"request": RANGE, "response": "range_response_count:9 size:5000000"}
+
+    text = answer_to(tmp_path, c=[LARGE] * 3 + [read])
+
+    assert "Do this first: Find the client that reads `/jobs/`" in text
+    assert text.count("Find the client") == 1
 
 
 def test_a_finding_for_several_nodes_shows_the_large_values_of_a_follower(tmp_path: Path) -> None:

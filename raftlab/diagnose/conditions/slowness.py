@@ -16,6 +16,8 @@ _LONG_DEFRAGMENTATION: Final = SECOND
 """A node answers nobody during a defragmentation. We report one that takes longer than this."""
 _LONG_AFTER: Final = 2 * REPORT_DELAY
 """Requests that are still slow this long after an election are no effect of the election."""
+_LARGE_VALUE_KB: Final = 100
+"""The importer keeps the size of a value only if it is at least this large."""
 _NOT_RARE: Final = 0.1
 """Costly requests matter if they have at least this share of a node's slow requests."""
 
@@ -42,7 +44,7 @@ def add_earlier_delay(case: Case) -> None:
 
 def add_waiting_reads(case: Case) -> None:
     """Add whether reads often wait for ReadIndex. These reads are slow because of Raft, not the database."""
-    waits = sum("waiting for ReadIndex" in it.logged.text for it in case.signs)  # not translated
+    waits = sum("waiting for ReadIndex" in it.logged.text for it in case.signs if not it.logged.took)  # not translated
     case.slowness.reads_wait = waits >= OFTEN
 
 
@@ -87,9 +89,19 @@ def add_largest_read(case: Case) -> None:
 
 
 def add_typical_request(case: Case) -> None:
-    """Add an example of the slow requests: a costly one from any node, or else this node's usual one.
+    """Add an example of the slow requests, unless a large answer already explains them."""
+    if case.has("large_read") or not (similar := _similar_requests(case)):
+        return
+    case.marks["typical"] = example = _example(case, similar)
+    case.slowness.similar = _several_requests(similar)
+    case.slowness.asks_much = _is_costly(example)
+
+
+def _similar_requests(case: Case) -> list[Sign]:
+    """Return a group of costly requests from any node, or else this node's usual requests, or an empty list.
 
     Small requests wait behind costly ones. So the most frequent request is often not the cause.
+    A node's large values are one group, because a client can use a new key for each value.
     """
     slow = case.history.all("slow-requests", start_us=case.start_us, end_us=case.end_us)
     totals = Counter(it.node for it in slow if it.logged.took)
@@ -101,16 +113,25 @@ def add_typical_request(case: Case) -> None:
     frequent = [it for it in groups.values() if len(it) >= OFTEN]
     costly = [it for it in frequent if _is_costly(it[0]) and len(it) >= _NOT_RARE * totals[it[0].node]]
     usual = [it for it in frequent if it[0].node == case.node and 2 * len(it) > totals[case.node]]
-    if case.has("large_read") or not (costly or usual):
-        return
-    similar = max(costly or usual, key=len)
-    # A line gets only one step. The slowest request and the slowest failed request already have theirs.
-    case.marks["typical"] = example = min(
-        reversed(similar), key=lambda it: (it is case.marks.get("failed"), it.took_us)
-    )
-    case.slowness.similar = _several_requests(similar)
-    only_waits = case.slowness.reads_wait or case.slowness.fails_alone
-    case.slowness.asks_much = bool(costly or (example.logged.is_range and not only_waits))
+    return max(costly or usual, key=lambda group: sum(map(_weight, group)), default=[])
+
+
+def _example(case: Case, similar: list[Sign]) -> Sign:
+    """Return a request for the key with the most bytes. Prefer a line without a step, because a line gets only one."""
+    weights = Counter[str]()
+    for sign in similar:
+        weights.update({sign.logged.asked_key: _weight(sign)})
+    most = max(weights.values())
+    heaviest = [it for it in similar if weights[it.logged.asked_key] == most]
+    # The slowest request of each node gets a step, and so does the slowest failed request.
+    used = (max(similar, key=lambda it: it.took_us), case.marks.get("failed"))
+    unused = [it for it in heaviest if it not in used]
+    return min(reversed(unused or heaviest), key=lambda it: it.took_us)
+
+
+def _weight(sign: Sign) -> int:
+    """Return the kilobytes of a large value. Any other request counts as much as the smallest large value."""
+    return int(sign.logged.kilobytes or _LARGE_VALUE_KB)
 
 
 def _is_costly(sign: Sign) -> bool:

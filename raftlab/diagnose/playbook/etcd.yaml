@@ -9,6 +9,11 @@
 # If the files can't tell, the action `perhaps-repaired` comes first. Each such kind needs `until` in kinds.yaml.
 # A wait before an action that can lose data must last minutes: an election can take much longer than its timeout.
 signs:
+  slow-requests:  # This sign comes first, because a client's key can contain the words of any other sign.
+    - '^apply request took too long \(took: {took}, key: (?P<key>.+), size: (?P<megabytes>\d+)\d{6}\)'
+    - '^(request stats \(time spent|apply \w+ took too long \(took): {took}(?P<no_result>, response size: 0|, error: )?(…, (?P<operation>get|put|del|txn): (?P<is_range>range from |all keys)?("(?P<asked_key>.+)")?(, value_size: (?P<kilobytes>\d{1,7})\d{3})?\)$)?'
+    - '^(warning: )?waiting for ReadIndex'
+    - '^timed out waiting for read index'
   setting: ['^(--|(?=etcd-version|listen-peer-urls=))(?P<flag>[\w-]+)=(?P<value>.*)']
   default-directory: ['data-dir. was empty; using default|no data-dir provided']
   auth-enabled: ['^enabled authentication']
@@ -26,7 +31,6 @@ signs:
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
   slow-disk: ['^slow fdatasync \(took: {took}']
   heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
-  slow-requests: ['^(request stats \(time spent|apply \w+ took too long \(took): {took}(?P<no_result>, response size: 0|, error: )?(.*?, (?P<operation>get|put|del|txn): (?P<is_range>range from )?"(?P<asked_key>.+)"(, value_size: (?P<kilobytes>\d+)\d\d\d)?)?(.*, key: (?P<key>.+), size: (?P<megabytes>\d+)\d\d\d\d\d\d\))?', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
   slow-writes: ['^process raft request \(duration: {took}']
   clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
   defragmentation: ['^starting defragment']
@@ -926,6 +930,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Find the client that reads `{large_read.key}`. Make it ask for less data at a time."
     - text: "{?asks_much}Find the client that sends the requests for `{typical.asked_key}`. If you can safely pause it, check whether other requests become faster."
       reason: The files don't prove that this client is the cause. If a `request stats` line has this key, its field `remote` shows the address of the client or of a proxy.
+    - text: "{?asks_much}{?!typical.asked_key}Find the client that sends the requests for all keys. If you can safely pause it, check whether other requests become faster."
+      reason: The files don't prove that this client is the cause.
     - text: "{?!large_read}{?!fails_alone}{?!typical}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
     - *own-fsync
     - text: "{?!typical.kilobytes}If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU)."

@@ -1692,12 +1692,13 @@ slow-requests:
   together: ["{?failures}Requests on {nodes} failed.", "Requests on {nodes} were slow."]
   effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!large_read}The files show this from {time} to {end}. raftlab can't tell why."]
   steps:
-    failed: "A request on {node} fails after {failed_after}."
-    worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{?!worst.no_result}{node} needs {took} for a request."]
+    failed: ["A request on {node} fails after {failed_after}. It has a value of {failed.kilobytes} kB for the key `{failed.asked_key}`.", "A request on {node} fails after {failed_after}."]
+    worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{?!worst.no_result}{node} needs {took} for a request. The request has a value of {worst.kilobytes} kB for the key `{worst.asked_key}`.", "{?!worst.no_result}{node} needs {took} for a request."]
     large_read: *large-read
     typical:
       - "{typical} logs a slow request with a value of {typical.kilobytes} kB for the key `{typical.asked_key}`. At least {similar} requests have values of 100 kB or more."
       - "{?typical.is_range}{typical} logs a slow `{typical.operation}` request for a range of keys that begins at `{typical.asked_key}`. It logs at least {similar} such requests."
+      - "{?typical.is_range}{typical} logs a slow `{typical.operation}` request for all keys. It logs at least {similar} such requests."
       - "{typical} logs a slow `{typical.operation}` request for the key `{typical.asked_key}`. It logs at least {similar} such requests. Perhaps they only wait for the network, a disk or other requests."
     first:
       - "{?first.no_result}{node} logs a failed request."

@@ -9,6 +9,7 @@ from typing import Final
 _KEY: Final = r'key:("(?:[^"\\]++|\\.)++")'
 _PARTS: Final = (
     (re.compile(_KEY + r" value_size:(\d{6,10})\b"), "{0}, value_size: {1}"),
+    (re.compile(r'key:"\\(?:000|x00)" range_end:"\\(?:000|x00)"'), "all keys"),
     (re.compile(_KEY + r' range_end:"[^"]'), "range from {0}"),
     (re.compile(_KEY), "{0}"),
 )
