@@ -158,7 +158,7 @@ class Machine:
             self.record((result,))
 
     def _continue(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
-        """Apply entries at the end of the history. Call this with the history's lock, on a temporary copy."""
+        """Apply entries at the end of the history. The caller must have the history's lock."""
         history, start, revision = self._history, self._length, self.revision
         for entry in entries:
             if entry.client is None and entry.kind == "normal":
@@ -172,6 +172,7 @@ class Machine:
             result = execute(self, entry)
             history.write(result)
             revision = result.revision or revision
+        self._length, self.revision = len(history.results), revision
         history.remember(start, entries)
         return tuple(history.results[start:])
 

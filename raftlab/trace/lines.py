@@ -41,7 +41,7 @@ class Lines:
             sizes = list(map(len, islice(buffer, wanted - lines)))
             if not self._buffer.endswith(b"\n", 0, buffer.tell()):
                 sizes.pop()  # The buffer ends in the middle of this line.
-            new_empty = sizes.count(1) + sizes.count(2)  # Each size includes the line break.
+            new_empty = sizes.count(1) + sizes.count(2)  # An empty line is "\n" or "\r\n". No event is so short.
             lines, empty, offset = lines + len(sizes) - new_empty, empty + new_empty, offset + sum(sizes)
             if empty > _MOST_EMPTY:
                 words = tr("this trace has too many empty lines. Record the trace again")

@@ -150,7 +150,8 @@ class DebugScreen(Screen[None]):
 
     def symbols(self) -> Iterator[tuple[str, str]]:
         """Yield this screen's own symbols for the help window, each with its meaning."""
-        yield "─ n1 ─", tr("on the time scale: n1 leads. A thin line means no known leader")
+        yield "─ n1 ─", tr("on the time scale: n1 leads")
+        yield "──────", tr("on the time scale: no known leader")
         yield "▼ / !", tr("on the time scale: the current time, a network cut, a broken rule")
         if self.session.timeline.header.is_own_raft:
             yield tr("filled"), tr("the node's commit index has reached this entry")
