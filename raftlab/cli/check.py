@@ -202,7 +202,7 @@ def _exit(runs: list[Run], *, has_run_tests: bool, has_wrong_history: bool) -> N
         sys.exit(MISTAKE)
     if has_run_tests and recorded_only_starts(runs):
         raise RaftlabError(
-            tr("no test recorded a change of a running node. `raftlab adapter --help` shows how to record")
+            tr("the recordings show only starts and crashes. `raftlab adapter --help` shows how to record")
         )
 
 

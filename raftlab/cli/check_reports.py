@@ -156,8 +156,9 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
         # Without the results, the recording of a failed test would earn a point.
         runs, error = [it for it in runs if it.result], "\n".join(unknown)
     tests: list[dict[str, Any]] = []
+    can_earn = not (strict and recorded_only_starts(runs))
     for name, each in by_test(runs).items():
-        score, status = (1, "passed") if all(_earns_point(it, strict) for it in each) else (0, "failed")
+        score, status = (1, "passed") if can_earn and all(_earns_point(it, strict) for it in each) else (0, "failed")
         texts = [_test_words(each), _rule_words(each), *(text for _, text in _explanation(each[0]))]
         if any(it.is_undecided for it in each):
             texts.append(

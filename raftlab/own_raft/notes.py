@@ -46,7 +46,8 @@ _UNCHECKED: Final = {
         "are missing. To be sure, give each line a number in the field `n`: 1, 2, 3 and so on."
     ),
     Assumption.VOTES: tr(
-        "The field `vote` never contains the name of a node. So raftlab can't check the rules about votes."
+        "The field `vote` never contains the name of a node. So raftlab can't check the rules about votes. "
+        "Record each vote, and use the same names in `node` and `vote`."
     ),
     Assumption.ORDER: tr(
         "With several files, raftlab can't be sure about the order of the lines. So it can miss a node that becomes "
@@ -95,9 +96,10 @@ def notes_on(
         len(recording.nodes) > 1 and not recording.violations and not any(it.role is LEADER for it in recording.states)
     ):
         yield tr(
-            "The recording shows no node that becomes the leader. If your test needs a leader, check three things. "
+            "The recording shows no node that becomes the leader. If your test needs a leader, check four things. "
             "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
-            "higher term. A candidate must count its own vote."
+            "higher term. A candidate must count its own vote. "
+            "A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."
         )
     if snapshot := recording.termless_snapshot:
         yield tr(

@@ -38,6 +38,12 @@ _PREVIOUS: Final = tr(
     "Before the node changes its log, it needs an entry at `prevLogIndex` with the term `prevLogTerm`. "
     "Otherwise the node must refuse the request."
 )
+_MAJORITY_SIZE: Final = tr("Check the size of the majority: it is more than half of all nodes.")
+_LATE_VOTE: Final = tr(
+    "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
+    "changed since the request."
+)
+_COUNT_ONCE: Final = tr("Count each voter only once. Reset the count at the start of each election.")
 _ONLY_NEW: Final = tr("Append only the entries that the log doesn't have yet.")
 _CREATOR: Final = tr("Also check that only the leader creates entries.")
 
@@ -88,14 +94,7 @@ RULES: Final = {
         tr("A leader needs votes from a majority in its own term."),
         _TWO_LEADERS,
         _COUNTING,
-        checklist=(
-            tr("Check the size of the majority: it is more than half of all nodes."),
-            tr(
-                "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
-                "changed since the request."
-            ),
-            tr("Count each voter only once. Reset the count at the start of each election."),
-        ),
+        checklist=(_MAJORITY_SIZE, _LATE_VOTE, _COUNT_ONCE),
     ),
     "Election Safety": RuleTexts(
         "5.2",
@@ -301,9 +300,8 @@ def texts_for(
             "starts an election. Then it must refuse all other candidates of this term."
         )
         return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice, checklist=())
-    if invariant == "Election Quorum" and broken.old_voters:
-        size, late_vote, *rest = RULES[invariant].checklist
-        return replace(RULES[invariant], checklist=(late_vote, size, *rest))
+    if invariant == "Election Quorum" and broken.voters_from_older_terms:
+        return replace(RULES[invariant], checklist=(_LATE_VOTE, _MAJORITY_SIZE, _COUNT_ONCE))
     if invariant == "Log Matching" and "Same Index" in all_broken:
         return replace(RULES[invariant], advice=sentences(_ONLY_NEW, _CONFLICT, _PREVIOUS, _CREATOR))
     if is_leader and invariant == "Leader Creates Entries":

@@ -183,7 +183,9 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
 
 def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> str:
     """If the proof shows that a leader counted votes from older terms, return a label for them. Else return ""."""
-    votes = {str(node): at for at, _ in broken.proofs if (node := timeline.event(at).node) in broken.old_voters}
+    votes = {
+        str(node): at for at, _ in broken.proofs if (node := timeline.event(at).node) in broken.voters_from_older_terms
+    }
     if broken.invariant != "Election Quorum" or not votes or position < broken.proofs[-1][0]:
         return ""
     if len(votes) > 1:

@@ -716,3 +716,13 @@ def test_a_hint_about_a_follower_is_in_the_table_and_before_the_output_of_the_te
     text = raftlab("check -- sh -c", 'cp run "$RAFTLAB"; echo Traceback; false').stdout
 
     assert text.index("a possible bug") < text.index("`nextIndex`") < text.index("Traceback")
+
+
+@pytest.mark.parametrize(("options", "score"), [("--strict", 0), ("", 1), ("--strict --test good", 2)])
+def test_strict_gives_no_point_if_all_recordings_show_only_starts(options, score) -> None:
+    Path("idle").write_text(recording("a down=true; a boot=5 down=false"))
+    Path("good").write_text(recording(STORED))
+
+    raftlab(f"check --gradescope points.json --test idle {options} -- sh -c", 'cp {} "$RAFTLAB"')
+
+    assert json.loads(Path("points.json").read_text())["score"] == score

@@ -199,3 +199,14 @@ def test_an_entry_of_an_old_leader_is_not_told_as_a_needless_truncation(tmp_path
     (tmp_path / "run.jsonl").write_text(recording(f"{RIVAL}; b log=2; b log=1"))
 
     assert "an entry that leader c doesn't have" in str(check(tmp_path / "run.jsonl").first)
+
+
+@pytest.mark.parametrize("changes", ["b log=1", "b log=2; b log=1"])
+def test_in_a_term_with_two_leaders_a_node_may_follow_the_second_one(tmp_path, changes):
+    path = tmp_path / "run.jsonl"
+    path.write_text(recording(f"{RIVAL}; a term=2 role=candidate; a role=leader; {changes}"))
+
+    rules = {it.invariant for it in check(path).broken}
+
+    assert "Election Safety" in rules
+    assert "Current Leader" not in rules

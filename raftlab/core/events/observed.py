@@ -84,7 +84,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     `index` is the log index that the violation is about. If a snapshot has a wrong term for this index, `snapshot_term`
     is that term. `index` and `snapshot_term` are 0 if the violation doesn't need them.
     `lacks_own_vote` means that the node was a candidate in its previous line, and its vote is now for another node.
-    `old_voters` has the nodes whose votes in the proofs are from a lower term than the violation.
+    `voters_from_older_terms` has the nodes whose votes in the proofs are from a lower term than the violation.
     """
 
     weight = ALARM
@@ -96,4 +96,4 @@ class InvariantBroken(Event, frozen=True, gc=False):
     index: int = 0
     snapshot_term: int = 0
     lacks_own_vote: bool = False
-    old_voters: tuple[str, ...] = ()
+    voters_from_older_terms: tuple[str, ...] = ()

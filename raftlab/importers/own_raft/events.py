@@ -124,7 +124,7 @@ class _Trace:
             old = tuple(it.state.node for it in violation.proofs if it.field == "vote" and it.state.term < state.term)
             self.emit(
                 e.InvariantBroken, last, invariant=violation.invariant, text=text, proofs=tuple(proofs),
-                index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, old_voters=old,
+                index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, voters_from_older_terms=old,
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 

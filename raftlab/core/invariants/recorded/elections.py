@@ -30,6 +30,7 @@ class Elections:
     def __init__(self, found: Findings, states: Sequence[State]) -> None:
         self._nodes = {it.node for it in states}
         self.leaders: dict[int, State] = {}  # the first state of each term's first leader
+        self.terms_with_two_leaders: set[int] = set()
         self.votes: dict[tuple[int, str], State] = {}  # the first vote for each (term, voter)
         # The votes for each (term, candidate), by voter. They come from all lines, so a check also sees later votes.
         self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)
@@ -156,8 +157,9 @@ class Elections:
         """
         node, proofs = leader.node, []
         voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}
-        # If the leader has waited for a new vote, then the votes for its earlier wins are an unlikely cause.
-        wins = [term for term, it in self.leaders.items() if it.node == node] if len(voters) > 1 else []
+        has_vote_from_another_node = len(voters) > 1
+        # With such a vote in this term, the votes for the leader's earlier wins are an unlikely cause.
+        wins = [term for term, it in self.leaders.items() if it.node == node] if has_vote_from_another_node else []
         last_win = max(wins, default=-1)
         for (term, other), state in reversed(self.votes.items()):
             if self._found.is_majority(len(voters)):
@@ -208,6 +210,7 @@ class Elections:
     def _check_only_leader(self, leader: State) -> None:
         first = self.leaders.setdefault(leader.term, leader)
         if first.node != leader.node:
+            self.terms_with_two_leaders.add(leader.term)
             text = stored(
                 "{node} and {second} have both been the leader of term {term}.",
                 node=first.node,

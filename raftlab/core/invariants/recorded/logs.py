@@ -111,6 +111,8 @@ class Logs:
         leader, new = self._elections.leaders.get(term), state.log.entry(index)
         leader_has = self.proof_that_leader_has(leader, entry) if leader and leader.node != node else None
         is_conflict = new is not None and (index, new.term) in self._first_copies  # The new entry isn't invented.
+        if is_conflict and term in self._elections.terms_with_two_leaders:
+            return  # The new entry can come from the other leader.
         rule = "Current Leader" if is_conflict else "Needless Truncation"
         if is_conflict and new and new.term < term and leader and leader.node == node:
             text = stored(
@@ -186,7 +188,7 @@ class Logs:
                 index=index,
             )
             self._found.add("Leader Creates Entries", text, before, now, needs=(Assumption.EVERY_CHANGE,), index=index)
-        elif creator.term < term and leader.node != node:
+        elif creator.term < term and leader.node != node and term not in self._elections.terms_with_two_leaders:
             text = stored(
                 "In term {term}, {node} stores an entry that leader {leader} doesn't have.",
                 term=term, node=node, leader=leader.node,
@@ -211,7 +213,7 @@ class Logs:
             )
             text = stored(
                 "{node} replaces this entry with an entry from term {term}, but keeps entry {kept}. "
-                "So its old and new log don't match up to entry {kept}.",
+                "Entry {kept} came after the replaced entry, so {node} must delete it too.",
                 node=node,
                 term=before,
                 kept=entry.index,
