@@ -115,7 +115,7 @@ def _shared_period(known: Evidence, groups: list[list[Case]]) -> str:
     time, end = known.time(min(starts_us)), known.time(max(ends_us))
     if max(starts_us) > min(ends_us) or time == end:
         return ""
-    return tr("The files show this from {time} to {end}.", time=time, end=end)
+    return tr("The files show slow requests from {time} to {end}.", time=time, end=end)
 
 
 def _last_time(known: Evidence, cases: list[Case], steps: list[ProofStep]) -> str:

@@ -54,7 +54,7 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
         if key in quoted:
             return _only_logged_words(text, values.get("renamed", ()))
         is_code = found.string.count("`", 0, found.start()) % 2
-        return text.replace("\n", " ").replace("`", "'" if is_code else "`")  # A backtick would end the code.
+        return text.replace("\n", " ").replace("`", r"\x60" if is_code else "`")  # A backtick would end the code.
 
     if not (sentence := first_known(choices, values)):
         return ""

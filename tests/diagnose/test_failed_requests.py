@@ -228,7 +228,14 @@ def test_several_slow_nodes_keep_the_waiting_reads_and_repeat_only_the_step_for_
 
 
 @pytest.mark.parametrize(
-    ("before", "node", "leads"), [("", "a", True), ("", "b", False), ("10 a asks 3; ", "a", False)]
+    ("before", "node", "leads"),
+    [
+        ("", "a", True),
+        ("", "b", False),
+        ("10 a asks 3; ", "a", False),
+        ("10 a stops; ", "a", False),
+        ("10 a stops; 20 a starts 2; ", "a", False),
+    ],
 )
 def test_the_headline_says_if_the_leader_runs_out_of_files(before: str, node: str, leads: bool, tmp_path: Path) -> None:
     text = answer(f"{before}30 {node} fails too many open files", tmp_path)
@@ -250,3 +257,53 @@ def test_a_pre_vote_and_its_election_are_one_attempt(tmp_path: Path) -> None:
     write_logs("; ".join([start, *(f"{at} a ignores c" for at in (3.1, 3.11, 4.5, 4.51))]), tmp_path / "logs")
 
     assert "at least 2 such attempts" in diagnosed(tmp_path / "logs").findings[0].effect
+
+
+@pytest.mark.parametrize("nodes", ["a", "ab"])
+def test_the_period_belongs_to_the_slow_requests_and_not_to_the_failures(nodes: str, tmp_path: Path) -> None:
+    lines: list[object] = [PUT, FAILED, FAILED]
+
+    assert "The files show slow requests from" in answer_to(tmp_path, **dict.fromkeys(nodes, lines))
+
+
+@pytest.mark.parametrize(("forces", "has_step"), [("", True), ("11 c forces; ", False)])
+def test_late_heartbeats_do_not_explain_a_forced_leader(forces: str, has_step: bool, tmp_path: Path) -> None:
+    late = "; ".join(f"{at} a is-late 200ms" for at in range(5, 11))
+    write_logs(f"healthy; {late}; {forces}12 c asks 3; 12 c leads 3", tmp_path / "logs")
+
+    found = next(it for it in diagnosed(tmp_path / "logs").findings if "too late" in it.headline)
+
+    assert any("c leads" in it.text for it in found.steps) == has_step
+
+
+def txn(*parts: str) -> dict[str, object]:
+    return TXN | {"request content": " ".join(f"success:<request_{it}> >" for it in parts)}
+
+
+@pytest.mark.parametrize(
+    ("line", "words"),
+    [
+        (txn('put:<key:"small" value_size:900000 ', 'put:<key:"huge" value_size:1300000 '), "requests for `huge`"),
+        (txn('put:<key:"lock" ', f"range:<{RANGE}limit:1 sort_target:CREATE "), "first: Measure the speed"),
+        (txn('put:<key:"lock" ', f"range:<{RANGE}limit:1000 "), "first: Find the client"),
+        (READ | {"request": f"{RANGE}limit:1 "}, "`get` request for a range"),
+        (put("a`b", 100_000), r"requests for `a\x60b`"),
+    ],
+)
+def test_the_answer_names_the_costly_part_of_a_request(line: object, words: str, tmp_path: Path) -> None:
+    assert words in answer_to(tmp_path, c=[line] * 4)
+
+
+def test_a_read_index_that_times_out_is_a_waiting_read(tmp_path: Path) -> None:
+    line = "timed out waiting for read index response (local node might have slow network)"
+
+    assert answer_to(tmp_path, a=[line] * 4) == answer_to(tmp_path, a=[WAITS] * 4)
+
+
+def test_a_stopped_node_is_not_named_as_free_of_slow_requests(tmp_path: Path) -> None:
+    read = 'read-only range request "key:x" with result "size:5" took too long (3s) to execute'
+    write_logs(
+        "healthy; 5 c fails boom; " + "; ".join(f"{at} a warns {read}" for at in (500, 502, 504)), tmp_path / "logs"
+    )
+
+    assert any("On b, raftlab found no slow request." in it.effect for it in diagnosed(tmp_path / "logs").findings)

@@ -51,6 +51,9 @@ def test_a_source_says_what_it_does_not_know() -> None:
     step = at(e.SourceNoted, text="process raft request (duration: 1.450015825s)")
     assert step == "A request on n1 waits 1.45 s for its commit and for earlier requests."
     assert at(e.SourceNoted, text="request stats (time spent: 1.45s)") == "n1 spends 1.45 s on a request in total."
+    assert (
+        at(e.SourceNoted, text="request stats (time spent: 7s, response size: 0)") == "A request on n1 fails after 7 s."
+    )
     assert "state: term 2. From here on, raftlab doesn't know n1's vote" in at(
         e.NodeObserved, term=2, unknown=("vote",)
     )

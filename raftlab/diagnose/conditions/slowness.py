@@ -8,7 +8,7 @@ from typing import Final
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SECOND
+from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SECOND, START_TIME
 
 _SMALL_DELAY: Final = SECOND // 10
 """A heartbeat that is less late than etcd's default heartbeat interval does no harm."""
@@ -24,8 +24,11 @@ _NOT_RARE: Final = 0.1
 
 def find_delay_that_matters(case: Case) -> bool:
     """Find out whether late heartbeats matter: a delay is large, the delays go on, or they cost the leader its role."""
-    if (new := case.marks.get("new_leader")) and case.history.period("down", case.node, new.at_us):
-        del case.marks["new_leader"]  # The node's end explains the election.
+    if (new := case.marks.get("new_leader")) and (
+        case.history.period("down", case.node, new.at_us)
+        or case.history.first("forced-new-cluster", new.node, new.at_us - START_TIME, new.at_us)
+    ):
+        del case.marks["new_leader"]  # The node's end or the forced start explains the election.
         case.marks.pop("election", None)
     goes_on = len(case.signs) >= OFTEN and case.last.at_us - case.first.at_us > MOMENT
     is_small = case.logged.took and case.slowness.took_us < _SMALL_DELAY
@@ -44,7 +47,7 @@ def add_earlier_delay(case: Case) -> None:
 
 def add_waiting_reads(case: Case) -> None:
     """Add whether reads often wait for ReadIndex. These reads are slow because of Raft, not the database."""
-    waits = sum("waiting for ReadIndex" in it.logged.text for it in case.signs if not it.logged.took)  # not translated
+    waits = sum(not it.logged.took for it in case.signs)  # Only the lines about ReadIndex have no duration.
     case.slowness.reads_wait = waits >= OFTEN
 
 
@@ -117,7 +120,11 @@ def _similar_requests(case: Case) -> list[Sign]:
 
 
 def _example(case: Case, similar: list[Sign]) -> Sign:
-    """Return a request for the key with the most bytes. Prefer a line without a step, because a line gets only one."""
+    """Return a request for the key with the most bytes.
+
+    A line appears in only one step of a finding, and other steps show the slowest and the first request.
+    So choose the fastest request, and among equally fast ones the latest.
+    """
     weights = Counter[str]()
     for sign in similar:
         weights.update({sign.logged.asked_key: _weight(sign)})

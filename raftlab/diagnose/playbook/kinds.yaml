@@ -1690,7 +1690,7 @@ slow-requests:
   add: [add_slow_requests, add_waiting_reads, add_largest_read, add_failed_requests, add_typical_request]
   headline: ["At least {failures} requests on {node} failed.", "{?failed}Requests on {node} were slow, and at least one failed.", "{?!reads_wait}{node} answered slowly: it logged at least {requests} slow requests.", "{node} answered slowly."]
   together: ["{?failures}Requests on {nodes} failed.", "Requests on {nodes} were slow."]
-  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!large_read}The files show this from {time} to {end}. raftlab can't tell why."]
+  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!large_read}The files show slow requests from {time} to {end}. raftlab can't tell why."]
   steps:
     failed: ["A request on {node} fails after {failed_after}. It has a value of {failed.kilobytes} kB for the key `{failed.asked_key}`.", "A request on {node} fails after {failed_after}."]
     worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{?!worst.no_result}{node} needs {took} for a request. The request has a value of {worst.kilobytes} kB for the key `{worst.asked_key}`.", "{?!worst.no_result}{node} needs {took} for a request."]

@@ -96,6 +96,8 @@ def _noted(event: e.SourceNoted) -> str:
         if event.text.startswith(_RAFT_PART):  # etcd can log both lines for the same request.
             text = tr("A request on {node} waits {duration} for its commit and for earlier requests")
             return text.format(node=event.node, duration=span(took_us))
+        if event.text.partition(", ")[2].startswith("response size: 0"):  # not translated
+            return tr("A request on {node} fails after {duration}", node=event.node, duration=span(took_us))
         return tr("{node} spends {duration} on a request in total", node=event.node, duration=span(took_us))
     if event.node and event.text:
         return tr("{node}: {quotation}", node=event.node, quotation=shown(event.text))
