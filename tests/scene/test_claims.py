@@ -226,7 +226,7 @@ def false_claims(timeline: Timeline) -> Iterator[tuple[str, Beat]]:
 
 
 def test_the_captions_of_random_runs_are_true(full: bool) -> None:
-    seeds = range(150) if full else [*range(20), 26, 44, 49, 58, 226, 227, 582]
+    seeds = range(150) if full else [*range(20), 26, 44, 49, 58, 65, 226, 227, 582]
 
     assert [(seed, beat.at_us, text) for seed in seeds for text, beat in false_claims(run(seed))] == []
 

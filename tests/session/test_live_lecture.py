@@ -1544,7 +1544,7 @@ def test_the_last_slide_leaves_out_skipped_scenes_and_offers_the_next_extra_scen
 
 def test_captions_name_the_old_list_and_a_candidate_without_old_votes() -> None:
     assert after(12, 1, "3 c").reason.startswith("n1 and n2 still use the old list")
-    assert after(12, 1, "3 c > > >").sentence == "n4 asks for votes, but has no vote from an old voter."
+    assert after(12, 1, "3 c > > >").sentence == "In its election, n4 has no vote from an old voter."
 
 
 @pytest.mark.parametrize("scene", [11, 12])

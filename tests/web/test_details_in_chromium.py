@@ -373,7 +373,7 @@ def at_step(visit, lesson, step):
 
 def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
     page = at_step(visit, "joint-consensus", "empty-node")
-    page.get_by_text("step 6 of").wait_for()
+    page.get_by_text("step 8 of").wait_for()
 
     for key, dialogs in (("m", 1), ("a", 1), ("Enter", 0)):
         page.keyboard.press(key)
@@ -410,7 +410,7 @@ def test_the_focus_does_not_move_to_another_node_after_a_crash(visit, how):
 
 
 def test_the_lecture_drops_keys_that_only_move_while_the_next_scene_loads(visit):
-    page = visit("#/present/lecture?scene=9&step=99", reduced_motion="reduce")
+    page = visit("#/present/lecture?scene=8&step=99", reduced_motion="reduce")
     page.evaluate("""() => {
       const { postMessage } = Worker.prototype, late = [];
       Worker.prototype.postMessage = function (message) { late.push(() => this.postMessage(message)); };
@@ -422,7 +422,7 @@ def test_the_lecture_drops_keys_that_only_move_while_the_next_scene_loads(visit)
     page.evaluate("goOn()")
 
     page.wait_for_selector("[data-black]")
-    assert page.url.endswith("?scene=10&step=1")
+    assert page.url.endswith("?scene=9&step=1")
 
 
 def test_on_a_phone_an_experiment_opens_at_its_title(visit):

@@ -39,8 +39,8 @@ _LOST: Final = {
 }
 """This has a sentence and a reason for a lost election. The keys are those of `_SPLIT`."""
 _NO_VOTE: Final = {
-    "old": tr("{node} asks for votes, but has no vote from an old voter."),
-    "new": tr("{node} asks for votes, but has no vote from a new voter."),
+    "old": tr("In its election, {node} has no vote from an old voter."),
+    "new": tr("In its election, {node} has no vote from a new voter."),
 }
 _NAMED_RIVALS: Final = 2
 """A caption has room for the voters of this many candidates."""
