@@ -129,7 +129,7 @@ def test_grep_finds_the_line_and_the_sentence_in_a_utf_16_file(text: str, tmp_pa
 def test_grep_admits_that_it_cannot_read_standard_input_again() -> None:
     found = raftlab("events", "-", "--grep", "became follower at", stdin=Path(LOGS[0]).read_text())
 
-    assert "raftlab can't read stdin again" in found.stderr
+    assert "raftlab can't read standard input again" in found.stderr
 
 
 def test_grep_ignores_the_field_names_of_a_recording() -> None:

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from raftlab.core.errors import QueryError
 from raftlab.core.events import TURN, Event, SourceNoted, TimerFired
 from raftlab.session.debug.event_index import EventIndex
-from raftlab.session.debug.text_search import TextSearch
+from raftlab.session.debug.text_search import LineMatcher, TextSearch
 from raftlab.trace import Timeline
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.node_view import NodeView
@@ -217,7 +217,7 @@ def test_a_search_folds_a_block_once_and_asks_for_no_single_state(monkeypatch: p
 
 
 def test_a_text_search_looks_at_one_block_a_slice_and_shows_how_far_it_is() -> None:
-    search = TextSearch(TIMELINE, "no such text", -1, 1)
+    search = TextSearch(TIMELINE, "no such text", LineMatcher("no such text", TIMELINE), -1, 1)
     slices, parts = 0, []
     while not search.over:
         search.step(0)
@@ -233,7 +233,7 @@ def test_a_text_search_looks_at_one_block_a_slice_and_shows_how_far_it_is() -> N
 def test_a_text_search_finds_the_nearest_one_beside_where_it_begins(way: int) -> None:
     places = [at for at, said in enumerate(SENTENCES) if "becomes the leader" in said]
     for start in (-1, 0, places[0], places[-1], len(EVENTS) - 1):
-        search = TextSearch(TIMELINE, "becomes the LEADER", start, way)
+        search = TextSearch(TIMELINE, "", LineMatcher("becomes the LEADER", TIMELINE), start, way)
         while not search.over:
             search.step(0)
         beside = [at for at in places if (at > start if way > 0 else at < start)]

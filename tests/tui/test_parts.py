@@ -9,7 +9,7 @@ from raftlab.core.events import BecameCandidate, CommitAdvanced
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import round_times, row_time, scale_time, short_time
 from raftlab.session.debug.event_index import LEVELS, EventIndex
-from raftlab.session.debug.text_search import TextSearch
+from raftlab.session.debug.text_search import LineMatcher, TextSearch
 from raftlab.session.places import parse_place
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
@@ -68,7 +68,8 @@ def test_jumps_find_the_nearest_one_each_way() -> None:
 
 
 def find_text(timeline: Timeline, what: str, start: int, way: int = 1, *, query: bool = False) -> int | None:
-    it = TextSearch(timeline, what, start, way, matcher=QueryMatcher(Query(what), rising=True) if query else None)
+    matcher = QueryMatcher(Query(what), rising=True) if query else LineMatcher(what, timeline)
+    it = TextSearch(timeline, what, matcher, start, way)
     while not it.over:
         it.step(0.0)
     return it.found

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
-from functools import cache, partial
 from time import perf_counter
 from typing import TYPE_CHECKING
 
@@ -14,7 +13,7 @@ from raftlab.trace.search import TextMatcher, sweep
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
 
     from raftlab.session.opening import Opened
     from raftlab.trace import Timeline
@@ -23,10 +22,7 @@ if TYPE_CHECKING:
 
 
 def _lines_with(text: str, path: str, named: int | None = None) -> set[int]:
-    """Return the numbers of the lines that contain the lower-case `text`, if the file can be read.
-
-    The line `named` always matches.
-    """
+    """Return the numbers of the lines that contain the lower-case `text`, and the line `named` if it exists."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     try:
@@ -45,14 +41,26 @@ class LineMatcher(TextMatcher):
 
     def __init__(self, text: str, timeline: Timeline, *required: Alternatives) -> None:
         super().__init__(text, timeline.sentences(describe), *required)
-        self._lines_in = cache(partial(_lines_with, text.lower()))
+        self._lines: dict[str, set[int]] = {}
+
+    def lines_in(self, file: str) -> set[int]:
+        """Return the numbers of all matching lines of a log file, including lines without an event."""
+        if file not in self._lines:
+            self._lines[file] = _lines_with(self._needle, file)
+        return self._lines[file]
+
+    def add_line(self, file: str, number: int) -> None:
+        """Let a line match even if it doesn't contain the text."""
+        self._lines[file] = _lines_with(self._needle, file, number)
 
     def among(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
-        found = super().among(timeline, positions)
+        return sorted({*super().among(timeline, positions), *self._in_lines(timeline, positions)})
+
+    def _in_lines(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
+        """Return the positions whose log line matches."""
         if not _reads_lines(timeline):
-            return found
-        in_lines = (at for at in positions if (it := timeline.origin(at)) and it.line in self._lines_in(it.file))
-        return sorted({*found, *in_lines})
+            return []
+        return [at for at in positions if (it := timeline.origin(at)) and it.line in self.lines_in(it.file)]
 
 
 def _reads_lines(timeline: Timeline) -> bool:
@@ -69,38 +77,22 @@ def search_limit(timeline: Timeline, opened: Opened | None) -> str:
     if not _reads_lines(timeline):
         return tr("raftlab searches only the event sentences.")
     if opened and opened.input_copy:
-        return tr("raftlab can't read stdin again. To search its log lines, save them in a file.")
+        return tr("raftlab can't read standard input again. To search its log lines, save them in a file.")
     return tr("Only some log lines become events. To search all lines, use grep.")
 
 
 class TextSearch:
     """Looks for the next (`way` 1) or previous (`way` -1) event that `matcher` accepts.
 
-    Without a matcher, the event's sentence must contain `text`. `found` is the position of the match. `over` means that
-    the search has ended. If the trace is still loading, the search waits.
-
-    `place` makes a name such as "n2.log:100" from a file and a line number. With `place`, the search also looks at each
-    event's line in the log file. A line matches if it contains the text, or if the text is the line's name. The events
-    for which `is_hidden` is true don't count as events of a line.
+    `text` names the search in the status line. `found` is the position of the match. `over` means that the search has
+    ended. If the trace is still loading, the search waits.
     """
 
-    def __init__(
-        self,
-        timeline: Timeline,
-        text: str,
-        start: int,
-        way: int,
-        *,
-        matcher: Matcher | None = None,
-        place: Callable[[str, int], str] | None = None,
-        is_hidden: Callable[[int], bool] = lambda _: False,
-    ) -> None:
+    def __init__(self, timeline: Timeline, text: str, matcher: Matcher, start: int, way: int) -> None:
         self.text, self.way = text, way
         self.found: int | None = None
         self.over = False
-        self._timeline, self._place, self._is_hidden = timeline, place, is_hidden
-        self._lines: dict[str, set[int]] = {}
-        self._matcher: Matcher = matcher or TextMatcher(text, timeline.sentences(describe))
+        self._timeline, self._matcher = timeline, matcher
         self._begin = self._at = start + 1 if way > 0 else start
         self._sweep = self._sweep_the_rest()
 
@@ -127,34 +119,12 @@ class TextSearch:
                     return
                 self.over = True
                 return
-            end, matches = block
-            if self._place:
-                in_lines = filter(self._line_matches, range(min(self._at, end), max(self._at, end)))
-                matches = sorted({*matches, *in_lines}, reverse=self.way < 0)
-            self._at = end
+            self._at, matches = block
             if matches:
                 self.found, self.over = matches[0], True
                 return
             if perf_counter() >= until:
                 return
-
-    def lines_in(self, file: str) -> set[int]:
-        """Return the numbers of all matching lines of a log file, including lines without an event."""
-        if self._place and file not in self._lines:
-            text = self.text.lower()
-            digits = text.rpartition(":")[2][:20]  # `int` refuses thousands of digits.
-            named = int(digits) if digits.isdecimal() and self._place(file, int(digits)).lower() == text else None
-            self._lines[file] = _lines_with(text, file, named)
-        return self._lines.get(file, set())
-
-    def _line_matches(self, position: int) -> bool:
-        origin = self._timeline.origin(position)
-        if origin is None or origin.line not in self.lines_in(origin.file) or self._is_hidden(position):
-            return False
-        # If one line gave several events in a row, only the first event counts as a match.
-        earlier = (it for it in reversed(range(position)) if not self._is_hidden(it))
-        before = next(map(self._timeline.origin, earlier), None)
-        return before is None or (before.file, before.line) != (origin.file, origin.line)
 
     def _sweep_the_rest(self) -> Iterator[tuple[int, list[int]]]:
         """Return an iterator over the remaining loaded blocks. It yields where each block ends, and its matches."""

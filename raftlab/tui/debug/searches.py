@@ -137,7 +137,7 @@ class Searches:
             else:
                 matcher = self._matcher(text, session.timeline)
                 nothing = sentences(nothing, search_limit(session.timeline, self.screen.opened))
-            self.begin(TextSearch(session.timeline, text, session.position, way, matcher=matcher), nothing)
+            self.begin(TextSearch(session.timeline, text, matcher, session.position, way), nothing)
 
     def go(self) -> None:
         """Ask for an event's number or for a time, and go there."""

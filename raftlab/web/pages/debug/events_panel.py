@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import groupby
 from typing import Final
@@ -10,8 +10,9 @@ from typing import Final
 from raftlab.core.events import SourceNoted
 from raftlab.core.origin import Origin
 from raftlab.language import tr
-from raftlab.session.debug.text_search import TextSearch
+from raftlab.session.debug.text_search import LineMatcher, TextSearch
 from raftlab.session.debug.view import FILTERS
+from raftlab.trace import Timeline
 from raftlab.web.elements import Child, Element, button, highlighted, tag
 from raftlab.web.pages.debug.cursor import Cursor, progress
 from raftlab.web.pages.debug.event_rows import EventRow, event_list, event_words
@@ -25,6 +26,27 @@ _STARTED_AGAIN: Final = {
     1: tr("The search started again at the first event."),
     -1: tr("The search started again at the last event."),
 }
+
+
+class _RowMatcher(LineMatcher):
+    """This matcher finds each log line only once, at its first row. It also finds a line by name: "n2.log:100"."""
+
+    def __init__(self, text: str, cursor: Cursor) -> None:
+        super().__init__(text, cursor.run.timeline)
+        self._is_hidden = cursor.run.is_own_note
+        digits = text.rpartition(":")[2][:20]  # `int` refuses thousands of digits.
+        for file in (it.file for it in cursor.run.diagnosed.opened.files):
+            if digits.isdecimal() and cursor.place(file, int(digits)).lower() == text.lower():
+                self.add_line(file, int(digits))
+
+    def _in_lines(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
+        return [it for it in super()._in_lines(timeline, positions) if self._is_first_row_of_line(timeline, it)]
+
+    def _is_first_row_of_line(self, timeline: Timeline, position: int) -> bool:
+        earlier = (timeline.origin(it) for it in reversed(range(position)) if not self._is_hidden(it))
+        before, origin = next(earlier, None), timeline.origin(position)
+        is_same_line = before and origin and (before.file, before.line) == (origin.file, origin.line)
+        return not (is_same_line or self._is_hidden(position))
 
 
 class EventsPanel:
@@ -88,8 +110,8 @@ class EventsPanel:
     def _search(self, text: str, way: int) -> Iterator[str]:
         """Go to the next (`way` = 1) or previous (-1) match. At the end of the trace, start again at its other end."""
         cursor, run = self._cursor, self._cursor.run
-        place = cursor.place if run.has_lines else None
-        search_from = partial(TextSearch, run.timeline, text, way=way, place=place, is_hidden=run.is_own_note)
+        matcher = _RowMatcher(text, cursor)
+        search_from = partial(TextSearch, run.timeline, text, matcher, way=way)
         yield from progress(search := search_from(cursor.selection.position))
         if search.found is not None:
             cursor.seek_match(search.found)
@@ -99,13 +121,13 @@ class EventsPanel:
             cursor.seek(search.found)
             cursor.message = _STARTED_AGAIN[way]
         else:
-            self._name_lines(search)
+            self._name_lines(matcher)
 
-    def _name_lines(self, search: TextSearch) -> None:
+    def _name_lines(self, matcher: LineMatcher) -> None:
         """Say that no event matches. If lines of the log files match, name the first few, and show the first one."""
         cursor = self._cursor
         files = (it.file for it in cursor.run.diagnosed.opened.files)
-        lines = [Origin(file, line) for file in files for line in sorted(search.lines_in(file))]
+        lines = [Origin(file, line) for file in files for line in sorted(matcher.lines_in(file))]
         if not lines:
             cursor.message = tr("No event matches.")
             return
