@@ -142,11 +142,12 @@ class EventList(Cells):
 
     def _read(self, view: DebugView, position: int) -> tuple[Event | None, tuple[str, ...]]:
         """Return an event and the lines of its sentence. If the file can't be read, return None and the error."""
+        width, height = self.size  # Textual needs some time to find the size.
         try:
             event = view.timeline.event(position)
         except TraceError as error:
-            return None, (fit(str(error), self.size.width - 1),)
-        return event, _wrapped(words_of_event(view.timeline, position, ()), self.size.width - self._left, self.rows)
+            return None, (fit(str(error), width - 1),)
+        return event, _wrapped(words_of_event(view.timeline, position, ()), width - self._left, max(1, height - TOP))
 
     def _row(
         self, canvas: Canvas, y: int, view: DebugView, position: int, event: Event, lines: tuple[str, ...], before: str
