@@ -87,7 +87,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     lasts = [cases[-1] for cases in groups]
     if effect and all(it.first.logged.fatal for it in lasts):  # "Several times" would sound like repeated crashes.
         effect = tr("Each of these nodes logs an error, for example at {time}.", time=steps[0].when)
-    period = _shared_period(known, groups) if effect and first.kind == "slow-requests" else ""
+    period = _shared_period(known, groups) if effect and first.kind in kinds_with("slows-clients") else ""
     waiting = sorted({it.node for cases in groups for it in cases if it.slowness.reads_wait})
     reads = fill(tr("On {nodes}, read requests wait for a majority to confirm the leader."), {"nodes": waiting})
     effect = sentences(period or effect, reads)
@@ -96,7 +96,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts))
     last_time = "" if period else _last_time(known, lasts, steps)
     effect = sentences(effect, undone_flags(known, lasts), how_all_ended(known, lasts) or last_time)
-    examples = {it.marks["typical"].position for it in groups[0] if it.has("typical")} - {it.event for it in steps}
+    examples = {it.marks["costly"].position for it in groups[0] if it.has("costly")} - {it.event for it in steps}
     example = [it for it in first.steps if it.event in examples]  # The advice can depend on this step.
     return replace(
         first, headline=_headline(kinds()[first.kind].together, values), effect=effect,

@@ -161,8 +161,7 @@ class Slowness(Struct):
     failures: int = 0  # The number of slow requests that have failed, if there are several.
     failed_after_us: int = 0  # The longest duration of a failed request.
     fails_alone: bool = False  # Most slow requests of this follower fail, and no other node logs a failed request.
-    similar: int = 0  # One node logs this many slow requests like the one with the mark "typical".
-    asks_much: bool = False  # These requests have large values, or are a `txn` or `del` for a range of keys.
+    similar: int = 0  # One node logs this many slow requests like the one with the mark "costly".
     blames_disk: bool = False  # etcd's warning about the late heartbeat blames the disk.
     quiet_followers: list[str] = []  # These followers log nothing during the leader's pause.
     all_paused: list[str] = []  # The leader and the `quiet_followers`, if there are such followers.

@@ -147,7 +147,9 @@ def _quiet_majority(known: Evidence) -> str:
     )
     # A follower ignores vote requests only while it hears the leader.
     refusals = (known.history.last("refused-lease", it) for it in known.ending.support.majority)
-    heard_us = max([last_us, *(it.at_us for it in refusals if it)])
+    # A write succeeds only with a leader. A `get` can be a local read.
+    writes = (it for it in known.history.all("slow-requests") if it.logged.operation not in ("", "get"))
+    heard_us = max([last_us, *(it.at_us for it in (*refusals, *writes) if it and not it.logged.no_result)])
     is_quiet = heard_us + _LONG_SILENCE < known.history.end_us and not (known.has_alarm() or known.lacks_old_data())
     return fill(text, {"leader": known.ending.leader, "time": known.time(last_us)}) if is_quiet else ""
 

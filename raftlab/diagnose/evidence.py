@@ -126,7 +126,7 @@ class Evidence:
         ending = self.ending
         if nodes := ending.support.majority or ending.support.half_cut:
             # A test on a healthy node can succeed while the clients of a slow node fail.
-            return sorted(nodes, key=lambda it: main.kind == "slow-requests" and it not in main.nodes)
+            return sorted(nodes, key=lambda it: main.kind in kinds_with("slows-clients") and it not in main.nodes)
         if ending.cannot_commit or ending.shutdown:  # The user can have to choose which nodes run after the repair.
             return ending.searching if main.kind == "new-voter-missing" else []
         return [it for it in self.history.files if it in self.voters.difference(ending.down, ending.searching)]

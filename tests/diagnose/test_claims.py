@@ -431,7 +431,7 @@ def test_requests_that_wait_for_seconds_in_raft_are_a_finding(
     found = diagnosed(tmp_path / "logs")
 
     assert [it.kind for it in found.findings] == kinds
-    assert ("ping ADDRESS" if kinds else "`etcdctl endpoint health --cluster`") in as_text(found)
+    assert ("ping -c 20 OTHER_NODE" if kinds else "`etcdctl endpoint health --cluster`") in as_text(found)
 
 
 def test_the_headline_names_a_known_stop_and_no_other_finding_repeats_it() -> None:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.diagnose import as_text
+from raftlab.diagnose import Finding, as_text
 from tests.diagnose.test_outages import diagnosed
 from tests.diagnose.test_short_outages import write_logs
 from tests.diagnose.test_undone_changes import answer
@@ -118,17 +118,18 @@ def put(key: str, size: int, took: str = "3s") -> dict[str, object]:
         ([DELETE | {"request content": RANGE}] * 3, "`del` request for a range", "Find the client"),
         ([DELETE | {"request content": ALL}] * 3, "`del` request for all keys", "Find the client that sends"),
         ([READ | {"request": r'key:"\000" range_end:"b" '}] * 3, "`get` request for a range", "Measure the speed"),
-        ([put("x", 99_999)] * 3, "`put` request for the key `x`", "Measure the speed"),
-        ([put("x", 100_000)] * 3, "a value of 100 kB", "Measure the bandwidth"),
-        ([SMALL] * 9 + [LARGE, SCAN], "`put` request for the key `x`. It logs at least 9 such", "Measure the speed"),
-        ([SMALL] * 30 + [LARGE] * 3, "for the key `x`", "Measure the speed"),
-        ([READ | {"request": f'key:"{it}" '} for it in "xxxyyzz"], "a request with the key `z`", "Compare the keys"),
+        ([put("x", 99_999)] * 3, "3 s for a request.", "Measure the speed"),
+        ([put("big", 100_000)] * 3, "a value of 100 kB", "Measure the bandwidth"),
+        ([SMALL] * 9 + [LARGE, SCAN], "3 s for a request.", "Measure the speed"),
+        ([SMALL] * 30 + [LARGE] * 3, "3 s for a request.", "Measure the speed"),
+        ([READ | {"request": f'key:"{it}" '} for it in "xxxyyzz"], "3 s for a request.", "Measure the speed"),
     ],
 )
 def test_the_slow_requests_choose_the_first_advice(lines: list[object], fact: str, advice: str, tmp_path: Path) -> None:
     text = answer_to(tmp_path, c=lines)
 
     assert fact in text
+    assert "`x`" not in text  # A small request only waits, so its key would mislead.
     assert f"Do this first: {advice}" in text
     assert "raftlab can't tell why" in text
 
@@ -162,7 +163,7 @@ def test_the_advice_names_the_key_with_the_most_bytes(lines: dict[str, list[obje
     ],
 )
 def test_the_text_of_a_key_changes_nothing_else(key: str, tmp_path: Path) -> None:
-    odd, plain = (answer_to(tmp_path, c=[put(it, 1) | {"response size": 0}] * 8) for it in (key, "plain"))
+    odd, plain = (answer_to(tmp_path, c=[put(it, 100_000) | {"response size": 0}] * 8) for it in (key, "plain"))
 
     assert odd.split() == plain.replace("`plain`", f"`{key}`").split()
 
@@ -211,7 +212,7 @@ def test_the_first_and_the_last_step_say_what_their_lines_show(tmp_path: Path) -
     text = answer_to(tmp_path, c=[WAITS, PUT, GET])
 
     assert "A read request on c waits for a majority to confirm the leader." in text
-    assert "c needs 284 ms for a request with the key `k`." in text
+    assert "c needs 284 ms for a request." in text
 
 
 @pytest.mark.parametrize(("lines", "nodes"), [([], "a and b"), ([PUT], "b")])
@@ -300,10 +301,58 @@ def test_a_read_index_that_times_out_is_a_waiting_read(tmp_path: Path) -> None:
     assert answer_to(tmp_path, a=[line] * 4) == answer_to(tmp_path, a=[WAITS] * 4)
 
 
-def test_a_stopped_node_is_not_named_as_free_of_slow_requests(tmp_path: Path) -> None:
+def slow_reads_after(before: str, folder: Path) -> list[Finding]:
     read = 'read-only range request "key:x" with result "size:5" took too long (3s) to execute'
-    write_logs(
-        "healthy; 5 c fails boom; " + "; ".join(f"{at} a warns {read}" for at in (500, 502, 504)), tmp_path / "logs"
-    )
+    write_logs(f"healthy; {before}; " + "; ".join(f"{at} b warns {read}" for at in (500, 502, 504)), folder / "logs")
+    return [it for it in diagnosed(folder / "logs").findings if it.kind == "slow-requests"]
 
-    assert any("On b, raftlab found no slow request." in it.effect for it in diagnosed(tmp_path / "logs").findings)
+
+@pytest.mark.parametrize("before", ["5 c fails boom", "5 c stops", "5 a removes c"])
+def test_a_stopped_or_removed_node_is_not_named_as_free_of_slow_requests(before: str, tmp_path: Path) -> None:
+    assert "On a, raftlab found no slow request." in slow_reads_after(before, tmp_path)[0].effect
+
+
+@pytest.mark.parametrize(
+    ("before", "explains"),
+    [
+        ("5 a stops; 7 c leads 3; 7 b follows c 3", False),
+        ("5 a stops; 498 c leads 3; 498 b follows c 3", True),
+        ("5 a stops", True),
+        ("498 c stops", True),
+        ("5 b stops; 498 b starts 2; 498 b follows a 2", True),
+    ],
+)
+def test_a_stop_explains_slow_requests_only_until_the_cluster_recovers(
+    before: str, explains: bool, tmp_path: Path
+) -> None:
+    assert bool(slow_reads_after(before, tmp_path)) != explains
+
+
+@pytest.mark.parametrize(("line", "can_hang"), [(SMALL, False), (SMALL | {"response size": 0}, True), (GET, True)])
+def test_a_leader_that_commits_writes_does_not_hang(line: object, can_hang: bool, tmp_path: Path) -> None:
+    assert ("a leader that hangs" in answer_to(tmp_path, a=[line] * 3)) == can_hang
+
+
+@pytest.mark.parametrize(("key", "shown"), [("\ud800", "\ufffd"), ("x\udfff", "x\ufffd"), ("\U00020000", "\U00020000")])
+def test_half_a_character_does_not_hide_a_line(key: str, shown: str, tmp_path: Path) -> None:
+    assert f"requests for `{shown}`" in answer_to(tmp_path, c=[put(key, 100_000)] * 3)
+
+
+@pytest.mark.parametrize(("listed", "host"), [("abc", "c"), ("ab", "a"), ("b", "OTHER_NODE")])
+def test_the_ping_goes_to_the_leader_or_else_to_another_node(listed: str, host: str, tmp_path: Path) -> None:
+    lines = [*(f"0 b lists {it}" for it in listed), "0 abc voters 10 11 12; 1 c leads 2; 1 ab follows c 2"]
+    waits = (f"{at} b warns timed out waiting for read index response" for at in (20, 22, 24))
+    write_logs("; ".join([*lines, *waits]), tmp_path / "logs")
+
+    assert diagnosed(tmp_path / "logs").findings[0].do_first[0].command == f"ping -c 20 {host}"
+
+
+def test_an_old_stop_does_not_hide_waiting_writes(tmp_path: Path) -> None:
+    write_logs("healthy; 5 c stops", tmp_path / "logs")
+    line = {"msg": "trace[7] put", "duration": "3s", "steps": ["trace[7] 'process raft request'  (duration: 3s)"]}
+    with (tmp_path / "logs" / "a.log").open("a", encoding="utf-8") as file:
+        for at in (10, 20, 30):
+            start = {"level": "info", "ts": f"2026-03-09T02:02:{at}Z"}
+            print(json.dumps({**start, **line}, separators=(",", ":")), file=file)
+
+    assert [it.kind for it in diagnosed(tmp_path / "logs").findings] == ["stopped", "slow-writes"]

@@ -379,7 +379,7 @@ def test_disks_that_are_slow_at_the_same_time_are_one_finding(second: int, expec
 def test_reads_that_wait_for_a_majority_point_to_the_network(tmp_path: Path) -> None:
     line = "W | etcdserver: waiting for ReadIndex response took too long, retrying (retry-timeout: 500ms)"
 
-    assert of_lines(tmp_path, LEADS, line, line, line).findings[0].do_first[0].command == "ping ADDRESS"
+    assert of_lines(tmp_path, LEADS, line, line, line).findings[0].do_first[0].command == "ping -c 20 OTHER_NODE"
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.outcome import State
-from raftlab.diagnose.playbook import Action, Advice, System
+from raftlab.diagnose.playbook import Action, Advice, System, kinds_with
 from raftlab.language import sentences, tr
 
 _SIGNS_TO_READ: Final = 1000
@@ -60,7 +60,7 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
     once = [it for it in first.do_first if it.purpose == "new-cluster"]
     values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
     # Some steps affect all nodes, so nobody should repeat them: a new cluster, or a check of the network.
-    if once or first.kind == "slow-requests":
+    if once or first.kind in kinds_with("shared-advice"):
         too = fill(tr("Do this step for {rest}, too."), values)
         new = {it: replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes)) for it in own}
         return tuple(it if it in once else new.get(it, it) for it in first.do_first)

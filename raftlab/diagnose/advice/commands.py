@@ -23,7 +23,7 @@ _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
     "CERT": tr("CERT is the certificate file."),
-    "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`."),
+    "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`, such as `http://HOST:2379`."),
     "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
     "DATA_DIR": tr("DATA_DIR is the node's data directory."),
     "DIRECTORY": tr("DIRECTORY is the node's data directory."),

@@ -45,8 +45,10 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
         return False
     if cause.is_minor and not (is_about or kind.minor):
         return False
-    if cause.is_small_delay and sign.name == "slow-requests" and sign.took_us > cause.slowness.took_us + SECOND:
+    if cause.is_small_delay and effect.is_request and sign.took_us > cause.slowness.took_us + SECOND:
         return False  # The request has waited much longer than any heartbeat.
+    if effect.is_request and not is_about and _has_recovered(cause, sign.at_us - effect.after_s * SECOND):
+        return False
     if effect.is_stop and not (is_named or "stop" in kinds()[cause.kind].steps):
         return False  # The finding of the cause wouldn't mention this stop.
     is_its_election = sign is cause.marks.get("new_leader") and cause.kind in kinds_with("explains-earlier-election")
@@ -54,6 +56,13 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
         return True
     from_us, to_us = cause.start_us - effect.before_s * SECOND, cause.end_us + effect.after_s * SECOND
     return from_us <= sign.at_us and sign.start_us <= to_us
+
+
+def _has_recovered(cause: Case, at_us: int) -> bool:
+    """Return whether the cause is only an earlier stop of a node, and another node leads at this time."""
+    is_stop = cause.first.name == "down" and cause.kind not in kinds_with("stops-writes")
+    leader = cause.history.last("new-leader", end_us=at_us)
+    return is_stop and cause.start_us < at_us and leader is not None and leader.node not in cause.nodes
 
 
 def _is_about(cause: Case, node: str, sign: Sign, effect: Effect) -> bool:

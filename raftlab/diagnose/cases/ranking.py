@@ -22,9 +22,9 @@ _WELL_BEFORE: Final = 2 * REPORT_DELAY
 def ranked(cases: list[Case]) -> list[Case]:
     """Return the cases, the most important one first."""
     # Among the nodes with slow requests, failures come first. Then comes the leader, because all nodes wait for it.
-    slow = (it for it in cases if it.kind == "slow-requests")
+    slow = (it for it in cases if it.kind in kinds_with("slows-clients"))
     in_order = iter(sorted(slow, key=lambda it: (not it.slowness.failures, it.last_leader != it.node)))
-    cases = [next(in_order) if it.kind == "slow-requests" else it for it in cases]
+    cases = [next(in_order) if it.kind in kinds_with("slows-clients") else it for it in cases]
     return list(dict.fromkeys(it for case in _urgent_first(cases) for it in (case.later_error, case) if it))
 
 
@@ -34,7 +34,9 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
     # A long log file has thousands of cases, so compare only with the newest case of each kind.
     newest = {it.kind: it for it in sorted(serious, key=lambda it: (_lasts(it), it.end_us))}.values()
     places = {case: at for at, case in enumerate(cases)}
-    long_waits = (it for it in cases if it.kind == "slow-requests" and it.slowness.took_us >= ELECTION_TIMEOUT)
+    long_waits = (
+        it for it in cases if it.kind in kinds_with("slows-clients") and it.slowness.took_us >= ELECTION_TIMEOUT
+    )
     last_wait = max((places[it] for it in long_waits), default=-1)
 
     def place(case: Case) -> tuple[bool, float]:

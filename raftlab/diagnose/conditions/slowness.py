@@ -16,8 +16,6 @@ _LONG_DEFRAGMENTATION: Final = SECOND
 """A node answers nobody during a defragmentation. We report one that takes longer than this."""
 _LONG_AFTER: Final = 2 * REPORT_DELAY
 """Requests that are still slow this long after an election are no effect of the election."""
-_LARGE_VALUE_KB: Final = 100
-"""The importer keeps the size of a value only if it is at least this large."""
 _NOT_RARE: Final = 0.1
 """Costly requests matter if they have at least this share of a node's slow requests."""
 
@@ -57,7 +55,7 @@ def add_slow_requests(case: Case) -> None:
     case.slowness.requests = _several_requests(case.signs)
     slow = {it.node for name in ("slow-requests", "slow-writes") for it in history.all(name)}
     down = {it.node for it in history.down_at(history.files, case.end_us)}
-    case.slowness.not_slow = sorted(set(case.voters).intersection(history.files) - slow - down)
+    case.slowness.not_slow = sorted(set(case.voters).intersection(history.files) - slow - down - history.gone())
 
 
 def _several_requests(signs: list[Sign]) -> int:
@@ -91,59 +89,30 @@ def add_largest_read(case: Case) -> None:
     case.mark("large_read", max(reads, key=lambda it: float(it.logged.megabytes), default=None))
 
 
-def add_typical_request(case: Case) -> None:
-    """Add an example of the slow requests, unless a large answer already explains them."""
-    if case.has("large_read") or not (similar := _similar_requests(case)):
+def add_costly_request(case: Case) -> None:
+    """Add an example of the costly requests with the most bytes, unless a large answer explains the slowness."""
+    if case.has("large_read") or not (groups := _costly_requests(case)):
         return
-    case.marks["typical"] = example = _example(case, similar)
+    similar = max(groups, key=lambda group: (sum(int(it.logged.kilobytes or 0) for it in group), len(group)))
+    kilobytes = Counter[str]()
+    for sign in similar:
+        kilobytes[sign.logged.asked_key] += int(sign.logged.kilobytes or 0)
+    # The slowest and the first request have their own steps, so take a fast and late one.
+    case.marks["costly"] = max(similar, key=lambda it: (kilobytes[it.logged.asked_key], -it.took_us, it.position))
     case.slowness.similar = _several_requests(similar)
-    case.slowness.asks_much = _is_costly(example)
 
 
-def _similar_requests(case: Case) -> list[Sign]:
-    """Return a group of costly requests from any node, or else this node's usual requests, or an empty list.
-
-    Small requests wait behind costly ones. So the most frequent request is often not the cause.
-    A node's large values are one group, because a client can use a new key for each value.
-    """
+def _costly_requests(case: Case) -> list[list[Sign]]:
+    """Return the frequent groups of costly requests: a node's large values, or its `txn` or `del` for one range."""
     slow = case.history.all("slow-requests", start_us=case.start_us, end_us=case.end_us)
     totals = Counter(it.node for it in slow if it.logged.took)
     groups: dict[tuple[str, ...], list[Sign]] = {}
     for sign in slow:
-        if (line := sign.logged).operation:
-            request = () if line.kilobytes else (line.operation, line.is_range, line.asked_key)
-            groups.setdefault((sign.node, *request), []).append(sign)
-    frequent = [it for it in groups.values() if len(it) >= OFTEN]
-    costly = [it for it in frequent if _is_costly(it[0]) and len(it) >= _NOT_RARE * totals[it[0].node]]
-    usual = [it for it in frequent if it[0].node == case.node and 2 * len(it) > totals[case.node]]
-    return max(costly or usual, key=lambda group: sum(map(_weight, group)), default=[])
-
-
-def _example(case: Case, similar: list[Sign]) -> Sign:
-    """Return a request for the key with the most bytes.
-
-    A line appears in only one step of a finding, and other steps show the slowest and the first request.
-    So choose the fastest request, and among equally fast ones the latest.
-    """
-    weights = Counter[str]()
-    for sign in similar:
-        weights.update({sign.logged.asked_key: _weight(sign)})
-    most = max(weights.values())
-    heaviest = [it for it in similar if weights[it.logged.asked_key] == most]
-    # The slowest request of each node gets a step, and so does the slowest failed request.
-    used = (max(similar, key=lambda it: it.took_us), case.marks.get("failed"))
-    unused = [it for it in heaviest if it not in used]
-    return min(reversed(unused or heaviest), key=lambda it: it.took_us)
-
-
-def _weight(sign: Sign) -> int:
-    """Return the kilobytes of a large value. Any other request counts as much as the smallest large value."""
-    return int(sign.logged.kilobytes or _LARGE_VALUE_KB)
-
-
-def _is_costly(sign: Sign) -> bool:
-    """Return whether a request has a large value, or has a range of keys and is no plain read."""
-    return bool(sign.logged.kilobytes or (sign.logged.is_range and sign.logged.operation != "get"))
+        if (line := sign.logged).kilobytes:  # A client can use a new key for each value.
+            groups.setdefault((sign.node,), []).append(sign)
+        elif line.is_range and line.operation != "get":
+            groups.setdefault((sign.node, line.operation, line.asked_key), []).append(sign)
+    return [it for it in groups.values() if len(it) >= max(OFTEN, _NOT_RARE * totals[it[0].node])]
 
 
 def add_lasting_slowness(case: Case) -> None:

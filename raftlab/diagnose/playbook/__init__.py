@@ -48,12 +48,14 @@ Trait = Literal[
     "refused-by-all",  # Every other voter refuses the node, even if only some files show this.
     "refused-node",  # The cluster can lose its majority by refusing this node, and no other finding reports this loss.
     "refuses-clients",  # Our test of writes can succeed while the clients' requests fail.
+    "slows-clients",  # The node's clients wait, while the clients of other nodes can be fine.
     "spares-the-cluster",  # The cluster only refuses this node, so this trouble can't explain an outage.
     "still-answers",  # The node still answers the other nodes.
     "stops-writes",  # No client can write.
     # What this means for the advice
     "explained",  # The cause is known, so the advice doesn't suspect a new flag.
     "needs-only-a-start",  # The node can start with its old data.
+    "shared-advice",  # With several nodes, the user repeats only the steps that name a node.
     "spares-the-node",  # If the node works with the majority again, it can answer our commands.
     "stops-again",  # Without a repair, the node will stop again after its next start.
 ]
@@ -123,6 +125,7 @@ class Effect(Struct, frozen=True, forbid_unknown_fields=True):
     after_s: int = 3
     is_failed_connection: bool = False
     can_be_old_request: bool = False
+    is_request: bool = False
     is_stop: bool = False
 
 

@@ -7,6 +7,7 @@
 #            (the traits `still-connects` and `restart`). A cause also explains failed connections to its `unused_id`,
 #            and to the `quiet` nodes that were paused together with it.
 # can_be_old_request:  The trouble can also be at the node that logs the sign (the trait `reads-old-requests`).
+# is_request:  A much shorter delay doesn't explain this sign. Nor does a stop from which the cluster has recovered.
 # is_stop:   Only a kind that has a step "stop" explains this sign, or a kind that `unless` names. A slow disk doesn't.
 
 # etcd reports failed connections up to 6 s late. So the line that shows the cause can come after its effect.
@@ -19,7 +20,8 @@ client-expired: {before_s: 6}
 snapshot-fails: {after_s: 6}
 
 # By default, etcd lets a request wait for 7 s before the request fails.
-slow-requests: {after_s: 8}
+slow-requests: {after_s: 8, is_request: true}
+slow-writes: {is_request: true}
 error: {after_s: 8}
 
 # Both ends log a wrong cluster ID, but not at the same times.

@@ -924,19 +924,19 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?fails_alone}{?!large_read}Check whether {node} is behind the other nodes."
       command: *status
       reason: "If {node}'s `RAFT INDEX` stays lower, new entries don't reach its log in time. Then send your clients to the other nodes."
-    - text: "{?typical.kilobytes}Measure the bandwidth between the nodes. Also test whether large packets arrive (MTU)."
+    - text: "{?costly.kilobytes}Measure the bandwidth between the nodes. Also test whether large packets arrive (MTU)."
       reason: The leader must send each large value to each follower. Small requests can wait behind these values.
-    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
+    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: "ping -c 20 {other_node}", reason: &ping "Run this command on {node}. In one data center, a round trip usually takes less than 2 ms."}
     - text: "Find the client that reads `{large_read.key}`. Make it ask for less data at a time."
-    - text: "{?asks_much}Find the client that sends the requests for `{typical.asked_key}`. If you can safely pause it, check whether other requests become faster."
+    - text: "Find the client that sends the requests for `{costly.asked_key}`. If you can safely pause it, check whether other requests become faster."
       reason: The files don't prove that this client is the cause. If a `request stats` line has this key, its field `remote` shows the address of the client or of a proxy.
-    - text: "{?asks_much}{?!typical.asked_key}Find the client that sends the requests for all keys. If you can safely pause it, check whether other requests become faster."
+    - text: "{?costly}{?!costly.asked_key}Find the client that sends the requests for all keys. If you can safely pause it, check whether other requests become faster."
       reason: The files don't prove that this client is the cause.
-    - text: "{?!large_read}{?!fails_alone}{?!typical}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
+    - text: "{?!large_read}{?!fails_alone}{?!costly}{?!worst.operation}Compare the keys of the slow requests in the log file. If the keys are always the same, perhaps one client asks for too much data."
     - *own-fsync
-    - text: "{?!typical.kilobytes}If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU)."
+    - text: "{?!costly.kilobytes}If the disks are fast, measure the bandwidth between the nodes. Also test whether large packets arrive (MTU)."
   slow-writes:
-    - {text: "Measure the network delay between the nodes.", command: ping ADDRESS, reason: *ping}
+    - {text: "Measure the network delay between the nodes.", command: "ping -c 20 {other_node}", reason: *ping}
     - {<<: *fsync, text: "Measure the speed of each node's disk."}
   defragmentation: [{text: "If the defragmentation is still running, let it finish. Defragment only one node at a time. Defragment the leader last."}]
   returning-node:

@@ -1686,8 +1686,8 @@ slow-requests:
   minor: true
   least: 3
   unless: [any]
-  traits: [spares-the-node]
-  add: [add_slow_requests, add_waiting_reads, add_largest_read, add_failed_requests, add_typical_request]
+  traits: [spares-the-node, slows-clients, shared-advice]
+  add: [add_slow_requests, add_waiting_reads, add_largest_read, add_failed_requests, add_costly_request]
   headline: ["At least {failures} requests on {node} failed.", "{?failed}Requests on {node} were slow, and at least one failed.", "{?!reads_wait}{node} answered slowly: it logged at least {requests} slow requests.", "{node} answered slowly."]
   together: ["{?failures}Requests on {nodes} failed.", "Requests on {nodes} were slow."]
   effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "{?!large_read}The files show slow requests from {time} to {end}. raftlab can't tell why."]
@@ -1695,20 +1695,19 @@ slow-requests:
     failed: ["A request on {node} fails after {failed_after}. It has a value of {failed.kilobytes} kB for the key `{failed.asked_key}`.", "A request on {node} fails after {failed_after}."]
     worst: ["{node} needs {took} for a read request with the key `{worst.key}`. The answer has at least {worst.megabytes} MB.", "{?!worst.no_result}{node} needs {took} for a request. The request has a value of {worst.kilobytes} kB for the key `{worst.asked_key}`.", "{?!worst.no_result}{node} needs {took} for a request."]
     large_read: *large-read
-    typical:
-      - "{typical} logs a slow request with a value of {typical.kilobytes} kB for the key `{typical.asked_key}`. At least {similar} requests have values of 100 kB or more."
-      - "{?typical.is_range}{typical} logs a slow `{typical.operation}` request for a range of keys that begins at `{typical.asked_key}`. It logs at least {similar} such requests."
-      - "{?typical.is_range}{typical} logs a slow `{typical.operation}` request for all keys. It logs at least {similar} such requests."
-      - "{typical} logs a slow `{typical.operation}` request for the key `{typical.asked_key}`. It logs at least {similar} such requests. Perhaps they only wait for the network, a disk or other requests."
+    costly:
+      - "{costly} logs a slow request with a value of {costly.kilobytes} kB for the key `{costly.asked_key}`. At least {similar} requests have values of 100 kB or more."
+      - "{?costly.is_range}{costly} logs a slow `{costly.operation}` request for a range of keys that begins at `{costly.asked_key}`. It logs at least {similar} such requests."
+      - "{?costly.is_range}{costly} logs a slow `{costly.operation}` request for all keys. It logs at least {similar} such requests."
     first:
       - "{?first.no_result}{node} logs a failed request."
-      - "{node} needs {first.took} for a request with the key `{first.asked_key}`."
+      - "{?first.is_range}{node} needs {first.took} for a `{first.operation}` request for a range of keys that begins at `{first.asked_key}`."
       - "{node} needs {first.took} for a request with the key `{first.key}`."
       - "{node} needs {first.took} for a request."
       - &read-waits "A read request on {node} waits for a majority to confirm the leader."
     last:
       - "{?last.no_result}{node} logs another failed request."
-      - "{node} needs {last.took} for a request with the key `{last.asked_key}`."
+      - "{?last.is_range}{node} needs {last.took} for a `{last.operation}` request for a range of keys that begins at `{last.asked_key}`."
       - "{node} needs {last.took} for a request with the key `{last.key}`."
       - "{node} needs {last.took} for a request."
       - *read-waits

@@ -15,6 +15,7 @@ from raftlab.diagnose.client_urls import usable_urls
 from raftlab.diagnose.ending.splits import has_left
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import Sign
 
 
@@ -99,11 +100,18 @@ class RepairFacts:
     def client_url(self) -> str:
         """The node's client URL. If several nodes have this kind of trouble, most advice is about all of them."""
         is_shared = any(it.node != self._case.node for it in self._known.outcomes if it.kind == self._case.kind)
-        if is_shared and self._case.kind != "slow-requests":
+        if is_shared and self._case.kind not in kinds_with("shared-advice"):
             return ""
         return usable_urls(self._known.timeline.header.client_urls, self._known.members()).get(self._case.node, "")
 
     # Other nodes in a command
+
+    @property
+    def other_node(self) -> str:
+        """The host of another working voter, if possible of the leader."""
+        nodes = (it for it in (self._case.last_leader, *sorted(self._known.working_voters())) if it != self._case.node)
+        urls = (self._history.peer_urls.get(it, "") for it in nodes if not self._history.about("address-updated", it))
+        return next((found[1] for it in urls if (found := re.match(r"https?://(\w[\w.-]*):", it))), "")
 
     @property
     def tested(self) -> str:

@@ -183,5 +183,6 @@ def json_object(line: bytes) -> dict[str, Any] | None:
     """Return the fields of a JSON object, or None for other lines."""
     try:
         return _decode(line)
-    except JSON_ERRORS:
-        return None
+    except JSON_ERRORS:  # The decoder refuses half a character (a lone surrogate), so try again without surrogates.
+        repaired, count = re.subn(rb"\\u[dD][89a-fA-F][0-9a-fA-F]{2}", rb"\\ufffd", line)
+        return json_object(repaired) if count else None
