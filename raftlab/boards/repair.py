@@ -22,7 +22,7 @@ class Repair(Board, frozen=True):
 
     The follower has confirmed `confirmed` entries, and the checks of the entries in `refused` have failed.
     `sent` is the index of the entry in the last message, and `answer` says what the follower did with it.
-    `messages` counts the messages that the learner has sent.
+    `messages` counts the messages that the learner has sent. `original` is the follower's log before the repair.
     """
 
     leader: tuple[int, ...]
@@ -32,6 +32,7 @@ class Repair(Board, frozen=True):
     sent: int = 0
     answer: str = ""
     messages: int = 0
+    original: tuple[int, ...] = ()
     moves = ("send",)
 
     @classmethod
@@ -40,7 +41,8 @@ class Repair(Board, frozen=True):
         logs = {name: tuple(it.integer(1, 99) for it in log.items()) for name, log in fields.items()}
         leader, follower = logs.get("leader", ()), logs.get("follower", ())
         # The first heartbeat has already checked the last entry.
-        return cls(leader, follower, refused=() if follower[: len(leader)] == leader else (len(leader),))
+        refused = () if follower[: len(leader)] == leader else (len(leader),)
+        return cls(leader, follower, refused=refused, original=follower)
 
     @property
     def _indices(self) -> range:
@@ -51,10 +53,12 @@ class Repair(Board, frozen=True):
         unknown = [Box(tr("no"), "bad") if it in self.refused else Box("?", "muted") for it in self._indices]
         if self.confirmed == len(self.follower):
             unknown = [Box() for _ in self._indices]
+        original = (Box(tr("its old log"), "muted"), *(Box(f"t{term}", "dashed", term) for term in self.original))
         rows = (
             (Box(tr("entry"), "muted"), *(Box(str(it), "muted") for it in self._indices)),
             (Box(tr("you"), "strong"), *own),
             (Box(tr("follower"), "strong"), *own[: self.confirmed], *unknown[self.confirmed :]),
+            *([original] if self.confirmed == len(self.leader) else []),
             (Box(tr("Messages sent: {count}", count=self.messages), "muted"),),
         )
         if self.sent == 0:

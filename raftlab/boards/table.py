@@ -31,13 +31,12 @@ class WordTable(Board, frozen=True):
         pages = []
         rows: Rows = ()
         for item in reader.items() if reader.is_list else [reader]:
-            fields = item.fields((), ("say", "why", "rows", "point"))
+            fields = item.fields((), ("say", "why", "rows", "point", "wait"))
             if "rows" in fields:
                 rows = tuple(tuple(map(_box, row.items())) for row in fields["rows"].items())
             say, why = (tr(fields[name].text()) if name in fields else "" for name in ("say", "why"))
-            pages.append(
-                Sheet(say, why, rows, fields["point"].integer(1, len(rows)) - 1 if "point" in fields else None)
-            )
+            cursor = fields["point"].integer(1, len(rows)) - 1 if "point" in fields else None
+            pages.append(Sheet(say, why, rows, cursor, waits="wait" in fields and fields["wait"].boolean()))
         return cls(tuple(pages) or (Sheet(),))
 
     def sheet(self) -> Sheet:

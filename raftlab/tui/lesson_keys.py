@@ -77,8 +77,8 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
     if action == "open_menu":
         return not screen.controls.allowed.isdisjoint(CLUSTER_KEYS[str(parameters[0])].commands or _MORE_COMMANDS)
     match parameters[0] if action == "do" else action:
-        case "solve":
-            return not screen.controls.typed  # People type a unit after their number, as in "300ms".
+        case "solve":  # People type a unit after a single number, as in "300ms".
+            return not screen.controls.typed or play.step.kind in ("order", "numbers")
         case "hint":
             return play.hints_left > 0 and screen.controls.is_open
         case "tab":

@@ -478,13 +478,13 @@ def test_a_caption_that_two_clusters_share_gives_the_result_of_each() -> None:
     assert all("160 ms" in it.sentence and "20 ms" in it.sentence for it in last_scenes("odd-node-sizing", 5))
 
 
-def test_the_race_shows_the_winner_and_then_the_commit_of_the_four_nodes() -> None:
+def test_the_race_ends_while_the_four_nodes_still_wait() -> None:
     show = at("odd-node-sizing", 5)
     moments = [[it.scene().after for it in show.players] for _ in results(show)]
 
     assert [[(it.rows[0].log[0].state, it.bars[0].label) for it in pair] for pair in moments[-2:]] == [
+        [("waiting", "1 of 3 confirmed"), ("waiting", "1 of 4 confirmed")],
         [("committed", "2 of 3 confirmed"), ("waiting", "2 of 4 confirmed")],
-        [("committed", "3 of 3 confirmed"), ("committed", "4 of 4 confirmed")],
     ]
 
 
@@ -775,7 +775,7 @@ def test_three_and_four_nodes_end_with_their_bars() -> None:
 @pytest.mark.parametrize(
     ("name", "step", "labels"),
     [
-        ("odd-node-sizing", 5, ["3 of 3 confirmed", "4 of 4 confirmed"]),
+        ("odd-node-sizing", 5, ["2 of 3 confirmed", "2 of 4 confirmed"]),
         ("split-votes", 4, ["1 of 3 votes", "3 of 3 votes"]),
     ],
 )
@@ -1505,7 +1505,7 @@ def test_a_screen_for_one_picture_shows_each_moment_in_both_clusters() -> None:
         fronts.add((lesson.front, lesson.players[lesson.front].scene().sentence[:8]))
         lesson.skip()
 
-    assert fronts >= {(cluster, it) for cluster in (0, 1) for it in ("Both lea", "After 20")}
+    assert fronts >= {(cluster, it) for cluster in (0, 1) for it in ("Both lea", "Three no")}
 
 
 def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:

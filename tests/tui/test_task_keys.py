@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from raftlab.core.commands import Crash, Propose, Read
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.keys import bindings_of
@@ -205,3 +207,40 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
         await pilot.press("b")
 
         assert screen.play.credit == 0
+
+
+@pytest.mark.parametrize(
+    ("name", "number", "keys", "words"),
+    [
+        ("odd-node-sizing", 5, "1 enter n", "2 of 4 confirmed"),
+        ("split-votes", 4, "1 enter n", "1 of 3 votes each"),
+        ("log-replication", 10, "s n", "its old log"),
+        ("snapshots", 4, "s n", "n3 installs the snapshot."),
+        ("reads", 3, "s n", "This value is old."),
+        ("tuning", 7, "s n", "x=6 → n2"),
+        ("cost", 1, "1 enter n", "7 of 7 confirmed"),
+        ("uses", 6, "s n", "✓file=bob"),
+        ("final-exam", 18, "1 s", "This is the solution."),
+    ],
+)
+async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, keys: str, words: str) -> None:
+    async with showing(lambda: screen_at(name, number), SMALL) as (app, pilot):
+        assert words not in words_on(app)
+
+        await pilot.press(*keys.split())
+
+        assert words in words_on(app)
+
+
+@pytest.mark.parametrize("key", ["enter", "space"])
+async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
+    screen = screen_at("vote-rule", 11)
+    async with showing(lambda: screen) as (_, pilot):
+        for page in range(1, 6):
+            await pilot.press(key)
+            screen.show.tick(60_000)
+
+            assert screen.show.board is not None
+            assert screen.show.board.sheet == screen.play.boards[page].sheet()
+            assert not screen.show.moving
+        assert screen.controls.reply() is not None

@@ -39,7 +39,7 @@ def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation in which a small box shows a command's effect.
 
-    "if x==1 then x=2" becomes "x=2?". After the commit, it becomes "x=2", or "✗x=2" if the check fails.
+    "if x==1 then x=2" becomes "x=2?". After the commit, it becomes "✓x=2", or "✗x=2" if the check fails.
     """
     outcomes = outcomes_in(timeline)
 
@@ -52,6 +52,8 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
             return replace(cell, text=cut(f"✗{text}", _LONGEST_LABEL), command=f"✗ {cell.command}")
         if " @" in cell.command and not text.endswith("?"):
             text += "…"  # Otherwise the key would seem to have no lease.
+        elif is_committed and found and outcomes.get(cell.index) == "ok":
+            text = f"✓{text}"
         return replace(cell, text=cut(text, _LONGEST_LABEL))
 
     return _with_labels(act, labelled)
