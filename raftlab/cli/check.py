@@ -254,10 +254,11 @@ def _print(
         _explain(failed[0], groups, offers_page)
         say()
     _explain(shown, groups, offers_page)
-    print_other_rules([it for runs in groups.values() for it in runs], shown)
+    all_runs = [it for runs in groups.values() for it in runs]
+    print_other_rules(all_runs, shown)
     print_other_hints(groups, shown)
-    answers = [it.answer for runs in groups.values() for it in runs if it.answer]
-    if not all(it.has_only_starts for it in answers) and not any(it.went_wrong for it in worst):
+    answers = [it.answer for it in all_runs if it.answer]
+    if answers and not recorded_only_starts(all_runs) and not any(it.went_wrong for it in worst):
         print_limits(answers)
     for page in pages:
         print_history(page, shown.answer.files if shown.answer else ())

@@ -99,22 +99,22 @@ def command(
             check_export(Path(path), endings)
         refuse_input(path, (what, kind))
     found = find_parts(what or "healthy-cluster", kind, first, last, short=short)
-    shows = [part.begin().whole_show() for part in found]
-    if (moment := shows[0].moment(0)) and moment[0].cut_short:
+    first_show = found[0].begin().whole_show()
+    if (moment := first_show.moment(0)) and moment[0].cut_short:
         say_note(shown(moment[0].cut_short))
     if target is not None:
         with keeping_edits(Path(target)), progress_bar(tr("drawing")) as progress:
-            export(shows[0], Path(target), THEMES[theme], pixels, fps, progress)
+            export(first_show, Path(target), THEMES[theme], pixels, fps, progress)
         say(tr("written to {file}", file=target))
-        if len(shows) > 1:
+        if len(found) > 1:
             say(
-                tr("There are {count} scenes, but this file shows only the first scene.", count=len(shows)),
+                tr("There are {count} scenes, but this file shows only the first scene.", count=len(found)),
                 tr("For pictures of all scenes, use `--storyboard FILE.pdf`."),
                 tr("For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`."),
             )
     if handout is not None:
         with keeping_edits(Path(handout)):
-            storyboard(shows, Path(handout), THEMES[theme], [part.rule for part in found if part.rule])
+            storyboard(found, Path(handout), THEMES[theme])
         say(tr("written to {file}", file=handout))
 
 

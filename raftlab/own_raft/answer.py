@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from itertools import takewhile
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
-from raftlab.core.model import LEADER
+from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.core.times import has_date
 from raftlab.importers.imported import without_collector
 from raftlab.importers.own_raft.events import trace_of
@@ -27,6 +27,12 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from raftlab.importers.imported import Imported
+
+_ONLY_STARTS: Final = tr(
+    "The recording shows each node only when it starts or crashes. Record each change, too: in Python, call "
+    "`self.record()`. The top of the recorder's file shows how. If you already do this, check that your "
+    "election timers run."
+)
 
 
 class Finding(Struct, frozen=True):
@@ -66,7 +72,7 @@ class Answer(Struct, frozen=True):
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
-    has_only_starts: bool = False
+    has_only_starts: bool = False  # The lines show one cluster with no mistake, and only starts and crashes.
 
     @property
     def file(self) -> str:
@@ -77,6 +83,12 @@ class Answer(Struct, frozen=True):
     def first(self) -> Finding | None:
         """The first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
+
+    def unbroken_words(self) -> str:
+        """Return the result in a few words, for a recording without a broken rule."""
+        if self.has_only_starts:
+            return tr("no change recorded")
+        return tr("perhaps a rule is broken") if self.is_undecided else tr("no rule broken")
 
     def as_json(self) -> dict[str, Any]:
         """Return what `--format json` prints."""
@@ -97,21 +109,24 @@ def check(*paths: Path | str) -> Answer:
     trace = trace_of(recording)
     broken = tuple(_findings(recording, trace))
     unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
-    hints = [] if recording.has_only_starts else list(election_hints(recording))
     states, start_us = recording.states, recording.states[0].at_us
+    starts = (it.role is FOLLOWER and (it.is_first or it.restarted) for it in states if not it.dead)
+    has_only_starts = recording.clusters == 1 and not (broken or recording.termless_snapshot) and all(starts)
+    hints = [] if has_only_starts else list(election_hints(recording))
+    notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace, unrest, hints))
     logs = {it.node: it.log for it in states}
     advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
     if recording.clusters > 1 and not broken:
         scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.")
         summary = sentences(scope, summary)
-    shows_all_entries = recording.clusters == 1 and Assumption.ENTRIES in recording.assumptions
+    shows_all_entries = recording.clusters == 1 and Assumption.ENTRIES in recording.verdict.assumptions
     return Answer(
         files=tuple(recording.texts),
         lines=sum(it.lines for it in recording.files),
         events=len(trace.events),
         nodes=recording.nodes,
         broken=broken,
-        notes=tuple(notes_on(recording, trace, unrest, hints)),
+        notes=(shown(recording.cut_short), *notes) if recording.cut_short else tuple(notes),
         clusters=recording.clusters,
         facts=summary,
         advice=advice,
@@ -120,7 +135,7 @@ def check(*paths: Path | str) -> Answer:
         is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
-        has_only_starts=recording.has_only_starts,
+        has_only_starts=has_only_starts,
     )
 
 
@@ -154,8 +169,8 @@ def is_one_cluster(answers: Sequence[Answer | None]) -> bool:
 def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
     """Yield a finding for each violation. The trace has their events in the same order."""
     events = ((position, it) for position, it in enumerate(trace.events) if type(it) is InvariantBroken)
-    all_broken = {it.invariant for it in recording.violations}
-    for violation, (position, event) in zip(recording.violations, events, strict=False):
+    all_broken = {it.invariant for it in recording.verdict.violations}
+    for violation, (position, event) in zip(recording.verdict.violations, events, strict=False):
         proofs = zip(violation.proofs, event.proofs, strict=True)
         steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}

@@ -61,15 +61,6 @@ def notes_on(
     recording: Recording, trace: Imported, unrest: timers.Unrest | None, hints: Sequence[tuple[State, str]]
 ) -> Iterator[str]:
     """Yield the notes for a recording, in reading order. See `election_hints` for `hints`."""
-    if recording.cut_short:
-        yield shown(recording.cut_short)
-    if recording.has_only_starts:
-        yield tr(
-            "The recording shows each node only when it starts or crashes. Record each change, too: in Python, call "
-            "`self.record()`. The top of the recorder's file shows how. If you already do this, check that your "
-            "election timers run."
-        )
-        return
     back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
     if 2 * len(back_at_zero) > len(recording.nodes):
         yield tr(
@@ -80,10 +71,10 @@ def notes_on(
             "The recording has only one node. If your cluster has more nodes, check the files of all nodes together."
         )
     elif assumption := false_assumption(recording):
-        doubt = recording.doubts.get(assumption)
+        doubt = recording.verdict.doubts.get(assumption)
         yield sentences(_perhaps_broken(*doubt) if doubt else "", _UNCHECKED[assumption])
-    if recording.violations:
-        first, *later = recording.violations
+    if violations := recording.verdict.violations:
+        first, *later = violations
         yield from _other_causes(first, recording)
         if later:
             yield _later_rules(later)
@@ -92,9 +83,7 @@ def notes_on(
     elif hints:
         for state, hint in hints:
             yield sentences(hint, tr("See {places}.", places=_place(state.file, state.line)))
-    elif (
-        len(recording.nodes) > 1 and not recording.violations and not any(it.role is LEADER for it in recording.states)
-    ):
+    elif len(recording.nodes) > 1 and not violations and not any(it.role is LEADER for it in recording.states):
         yield tr(
             "The recording shows no node that becomes the leader. If your test needs a leader, check four things. "
             "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
@@ -111,15 +100,15 @@ def notes_on(
         )
     if unrest:
         yield from _timer_hints(unrest, trace)
-    if not recording.violations:
+    if not recording.verdict.violations:
         yield from _saving_hints(recording)
 
 
 def false_assumption(recording: Recording) -> Assumption | None:
     """Return the most important assumption that is false for a recording, or None."""
     # A doubt about a majority would distract from a rule that is certainly broken.
-    ignored = (Assumption.MAJORITIES, Assumption.ORDER) if recording.violations else ()
-    return next((it for it in _UNCHECKED if it not in recording.assumptions and it not in ignored), None)
+    ignored = (Assumption.MAJORITIES, Assumption.ORDER) if recording.verdict.violations else ()
+    return next((it for it in _UNCHECKED if it not in recording.verdict.assumptions and it not in ignored), None)
 
 
 def _place(file: str, line: int) -> str:
@@ -144,15 +133,15 @@ def _several_clusters(recording: Recording) -> str:
 
 
 def _saving_hints(recording: Recording) -> Iterator[str]:
-    if recording.forgiven:
+    if recording.verdict.forgiven:
         yield tr(
             "{node} changes its term, vote or log, and crashes less than {ms} ms later. After the restart, this "
             "change is lost. raftlab allows this loss, because a test can disconnect the disk just before a "
             "crash. But check that your nodes save each change before they answer.",
-            node=recording.forgiven[0].node,
+            node=recording.verdict.forgiven[0].node,
             ms=KILL_US // 1000,
         )
-    if Assumption.SAVES not in recording.assumptions:
+    if Assumption.SAVES not in recording.verdict.assumptions:
         yield tr(
             "The recording shows no call of the recorder's `saved()` (in Go: `Saved()`). So raftlab can't check "
             "the rule Saved Before Seen."
@@ -195,7 +184,7 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     """Yield the possible causes of the first broken rule that the rule's advice doesn't name."""
     state, states = first.state, recording.states
     lacks_majority = first.invariant in ("Step Down", "Election Quorum", "Quorum Commit")
-    if lacks_majority and state.term and Assumption.NUMBERED in recording.assumptions:
+    if lacks_majority and state.term and Assumption.NUMBERED in recording.verdict.assumptions:
         yield tr(
             "You can also get this result if your code records a change too late, or never. Each node must record its"
             " state before it sends a message."
@@ -259,7 +248,7 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
     if recording.clusters > 1 or len(recording.nodes) == 1:
         return
     states = recording.states
-    in_broken_term = [it for first in recording.violations[:1] for it in states if it.term == first.state.term]
+    in_broken_term = [it for first in recording.verdict.violations[:1] for it in states if it.term == first.state.term]
     if state := _candidate_without_own_vote(in_broken_term) or _candidate_without_own_vote(states):
         yield (
             state,
@@ -283,7 +272,7 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
                 old_term=state.previous.term,
             ),
         )
-    for state in recording.late_votes[:1]:
+    for state in recording.verdict.late_votes[:1]:
         yield (
             state,
             tr(
@@ -302,7 +291,7 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
             "about the change before it saves."
         )
         yield state, text.format(node=state.node, term=state.term)
-    broken = {it.invariant for it in recording.violations}
+    broken = {it.invariant for it in recording.verdict.violations}
     if "Vote Once" not in broken and (state := _first_reset_of_vote(states)):
         yield (
             state,

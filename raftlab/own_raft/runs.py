@@ -175,7 +175,7 @@ def keep(runs: list[Run], folder: Path) -> None:
 
 def recorded_only_starts(runs: list[Run]) -> bool:
     """Return whether there are recordings, but all of them show the nodes only when they start or crash."""
-    return {it.answer.has_only_starts for it in runs if it.answer} == {True}
+    return any(it.answer for it in runs) and all(it.answer.has_only_starts for it in runs if it.answer)
 
 
 def by_test(runs: list[Run]) -> dict[str, list[Run]]:

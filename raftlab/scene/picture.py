@@ -115,6 +115,7 @@ class Row(Struct, frozen=True):
         fault: This red text beside a leader says why the node must not lead, such as "never won term 2".
         has_newer: If true, the log goes on after the last visible entry.
         is_recorded: If true, the row comes from a recording of a user's own Raft.
+        forgot_commit: If true, an entry is dashed, although the node committed this index before its last restart.
     """
 
     name: str
@@ -148,6 +149,7 @@ class Row(Struct, frozen=True):
     fault: str = ""
     has_newer: bool = False
     is_recorded: bool = False
+    forgot_commit: bool = False
 
     @property
     def label(self) -> str:
@@ -353,6 +355,12 @@ class Picture(Struct, frozen=True):
     def is_recording(self) -> bool:
         """Return whether the picture shows a user's own Raft. No lesson explains such a picture."""
         return any(row.is_recorded for row in self.rows)
+
+    @property
+    def restart_note(self) -> str:
+        """Return why a committed entry of a recording is dashed, or ""."""
+        text = tr("{node} has restarted. If a node forgets a commit, the entry is dashed again.")
+        return next((text.format(node=row.name) for row in self.rows if row.forgot_commit), "")
 
     @property
     def candidate_label(self) -> str:

@@ -129,7 +129,11 @@ class Stage:
             role = self._role(cluster, node, position, leader_term, election_term)
             has_rival = role == "leader" and sum(it.current_term == leader_term for it in cluster.leaders()) > 1
             cells = self._cells(cluster, node, position, columns, leader_term if has_rival else None)
-            rows.append(replace(_row(cluster, node, role, cells, columns), is_recorded=self.is_own_raft))
+            row = _row(cluster, node, role, cells, columns)
+            if self.is_own_raft:
+                forgot = any(it.state == "waiting" and it.index <= (node.committed_at_crash or 0) for it in cells)
+                row = replace(row, is_recorded=True, forgot_commit=forgot)
+            rows.append(row)
         return _with_cut_links(tuple(rows), cluster)
 
     def _last_won_term(self, position: int) -> int:

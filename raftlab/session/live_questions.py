@@ -24,11 +24,6 @@ class LiveQuestion(NamedTuple):
     down: int
 
 
-def questions_of(show: Show) -> list[LiveQuestion]:
-    """Return the questions of a prepared part. Each one needs as many crashed nodes as its own picture has."""
-    return [LiveQuestion(it, crashed_count(show, it)) for it in show.beats if it.question]
-
-
 def crashed_count(show: Show, beat: Beat) -> int:
     """Return the number of crashed nodes at a beat."""
     return sum(node.status is CRASHED for node in show.timeline.state(beat.position).nodes.values())

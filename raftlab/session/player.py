@@ -14,7 +14,7 @@ from raftlab.core.events import CommandGiven
 from raftlab.language import tr
 from raftlab.session.action_effects import ActionEffects, simulate_effects
 from raftlab.session.lane import Lane
-from raftlab.session.live_questions import crashed_count, open_questions, questions_of
+from raftlab.session.live_questions import LiveQuestion, crashed_count, open_questions
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
@@ -64,7 +64,7 @@ class Player:
     """
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
-        self._questions = questions_of(show) if is_live else []
+        self._questions = [LiveQuestion(it, crashed_count(show, it)) for it in show.beats if is_live and it.question]
         self.lane = lane
         self.show = show
         self.beat = 0
@@ -154,6 +154,11 @@ class Player:
         most = max([*at_actions, crashed_count(self.show, self.show.beats[-1])])
         waiting = open_questions(self._questions, self.show, self._seen())
         return min((it.down for it in waiting if it.down > most), default=0)
+
+    def has_modified_label(self, beat: int) -> bool:
+        """Return whether a beat says that a rule is off. Before a lecture's question, this would reveal the answer."""
+        is_secret = self.show.is_lecture and any(it.question for it in self.show.beats[beat:])
+        return bool(self.lane.timeline.header.modified) and not is_secret
 
     def _seen(self) -> list[Beat]:
         """Return the beats that the user saw before the last action."""
@@ -334,7 +339,9 @@ class Player:
         self._ahead.clear()
         own_commands = [it.command.text for it in self.actions if isinstance(it.command, Propose)]
         effects = ActionEffects(lane, position, command, self._seen(), own_commands)
-        self.lane, self.show = lane, effects.show(earlier.show, self._questions)
+        # A buyer who came while enough nodes were down has already shown a question's answer.
+        tried = {crashed_count(it.show, it.seen[-1]) for it in self._before if isinstance(it.action.command, Propose)}
+        self.lane, self.show = lane, effects.show(earlier.show, [it for it in self._questions if it.down not in tried])
         if style := self._before[0].show.style:
             style(self.show)
         self._begin(0, by_key=True)

@@ -16,7 +16,10 @@ from typing import IO, TYPE_CHECKING, Final
 from raftlab.core.errors import RaftlabError
 from raftlab.files import Mark, whole_file
 from raftlab.language import tr
+from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
+from raftlab.scene.places import WIDTH
+from raftlab.scene.shapes import Text
 from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 
@@ -31,6 +34,7 @@ if TYPE_CHECKING:
 
     from raftlab.scene.colours import Theme
     from raftlab.scene.show import Show
+    from raftlab.session.part import Part
 
     Progress = Callable[[float], bool | None]
 
@@ -66,12 +70,11 @@ def _ffmpeg() -> str:
         try:
             import imageio_ffmpeg
         except ImportError:
-            raise RaftlabError(
-                tr(
-                    "a film needs ffmpeg. Install ffmpeg, or run: pip install imageio-ffmpeg. A .gif file "
-                    "doesn't need ffmpeg"
-                )
-            ) from None
+            text = tr(
+                "a film needs ffmpeg. Install ffmpeg, or run: pip install imageio-ffmpeg. A .gif file "
+                "doesn't need ffmpeg"
+            )
+            raise RaftlabError(text) from None
         found = str(imageio_ffmpeg.get_ffmpeg_exe())
     return found
 
@@ -182,44 +185,48 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
         raise
     words = process.stderr.read().decode(errors="replace").strip()
     if code := process.wait():
+        text = tr("{path}: ffmpeg can't write this film (exit code {code}). Check the free space on the disk")
         if words:
-            reason = words.splitlines()[0]
-            raise RaftlabError(tr("{path}: ffmpeg can't write this film: {reason}", path=path, reason=reason))
-        raise RaftlabError(
-            tr(
-                "{path}: ffmpeg can't write this film (exit code {code}). Check the free space on the disk",
-                path=path,
-                code=code,
-            )
-        )
+            text = tr("{path}: ffmpeg can't write this film: {reason}")
+        raise RaftlabError(text.format(path=path, code=code, reason=words.partition("\n")[0].strip()))
 
 
-def storyboard(shows: Sequence[Show], path: Path, theme: Theme, rules: Sequence[str] = ()) -> None:
-    """Write a handout with the final picture of each beat of these shows, two pictures in each row.
+def _handout_views(parts: Sequence[Part]) -> list[LectureScreen | None]:
+    """Return the final picture of each beat, and then the rules. A question gets a second picture with its answer."""
+    views: list[LectureScreen | None] = []
+    for number, part in enumerate(parts, 1):
+        if part.lecture:
+            views += [None] * (len(views) % 2)  # An empty place moves the title to a new row.
+            views.append(LectureScreen(slide=(part.title, tr("Scene {number}", number=number))))
+        show = part.begin().whole_show()
+        for at, beat in enumerate(show.beats):
+            for is_revealed in (False, True) if beat.question and beat.question.options else (None,):
+                scene = show.scene(at, show.result_ms(at), is_revealed=is_revealed)
+                is_rule = bool(part.rule) and scene.sentence == part.rule
+                views.append(LectureScreen(scene, is_rule=is_rule, is_modified=part.begin().has_modified_label(at)))
+    rules = tuple(it.rule for it in parts if it.rule)
+    return [*views, LectureScreen(rules=rules)] if rules else views
 
-    A question gets a second picture with its answer. If there are `rules`, the last picture lists them.
 
-    Raises:
-        RaftlabError: The file can't be written.
-    """
+def storyboard(parts: Sequence[Part], path: Path, theme: Theme) -> None:
+    """Write a handout with two pictures in each row. Raise RaftlabError if the file can't be written."""
     check_export(path, STORYBOARDS)
     width, height, gap = 960, 540, 40
-    views = [
-        LectureScreen(show.scene(number, show.result_ms(number), is_revealed=is_revealed))
-        for show in shows
-        for number, beat in enumerate(show.beats)
-        for is_revealed in ((False, True) if beat.question and beat.question.options else (None,))
-    ]
-    views += [LectureScreen(rules=tuple(rules))] if rules else []
+    views = _handout_views(parts)
     drawing, painter = LectureDrawing(theme), Painter((width, height), theme.ground)
     surface, pages = pygame.Surface((width, height)), []
     is_pdf = path.suffix.lower() == ".pdf"
     rows = _PDF_ROWS if is_pdf else (len(views) + 1) // 2  # A PNG file has only one page.
-    for first in range(0, len(views), 2 * rows):
+    for number, first in enumerate(range(0, len(views), 2 * rows), 1):
         page = Image.new("RGB", (2 * width + 3 * gap, rows * (height + gap) + gap), "white")
+        if is_pdf:
+            label = Text("page", 1, WIDTH, 60, str(number), 60, "#000000", "end")
+            Painter((width, height), "#ffffff").paint(Frame([], [label]), surface)
+            page.paste(_image(surface), (page.width - gap - width, page.height - gap))
         for place, view in enumerate(views[first : first + 2 * rows]):
-            painter.paint(drawing.frame(view), surface)
-            page.paste(_image(surface), (gap + place % 2 * (width + gap), gap + place // 2 * (height + gap)))
+            if view:
+                painter.paint(drawing.frame(view), surface)
+                page.paste(_image(surface), (gap + place % 2 * (width + gap), gap + place // 2 * (height + gap)))
         pages.append(page)
     with _new_file(path) as file:
         if is_pdf:

@@ -1261,7 +1261,7 @@ def test_a_vote_that_the_winner_does_not_need_has_a_label() -> None:
 
 
 def test_after_late_restarts_the_captions_explain_each_vote_and_each_copy() -> None:
-    keys = "2 c 3 c 4 c w > > > > > > > 1 c 5 c > 3 r 5 r"
+    keys = "2 c 3 c 4 c w > > 1 c 5 c > 3 r 5 r"
 
     assert "on its way" not in after(5, 1, keys).reason  # The students saw the requests reach the crashed nodes.
     assert after(5, 1, keys + " >" * 8).sentence == "n5 sends Kim's entry to n2 and n3."

@@ -603,6 +603,15 @@ def test_the_live_question_comes_only_if_all_other_nodes_run_and_reach_each_othe
     assert any(beat.question for beat in it.player.show.beats) == is_asked
 
 
+@pytest.mark.parametrize(("keys", "is_asked"), [("w", False), ("w4r4c", False), ("wu", True)])
+def test_the_live_question_is_left_out_after_a_buyer_has_shown_its_answer(keys: str, is_asked: bool) -> None:
+    it = part_of_lecture("crash-any-node")
+    press(it, *"2c3c4c", *keys)
+
+    assert any(beat.question for beat in it.player.show.beats) == is_asked
+    assert not it.player.question_waits_for
+
+
 def test_the_live_question_keeps_the_picture_of_the_third_crash() -> None:
     it = part_of_lecture("crash-any-node")
     press(it, *"2c3c1c")

@@ -207,6 +207,16 @@ async def test_the_picture_explains_dashed_entries(tmp_path: Path, bug: str, is_
         assert ("Dashed = not committed" in words_in(app, "#scene")) == is_dashed
 
 
+@pytest.mark.parametrize("commit", [0, 1])
+async def test_the_picture_explains_a_commit_that_a_restart_has_reset(tmp_path: Path, commit: int) -> None:
+    changes = f"{STORED}; a commit=1; b commit=1; b boot=5 commit={commit}; a log=11; a commit=2"
+    (tmp_path / "run.jsonl").write_text(recording(changes))
+    opened = open_traces([str(tmp_path / "run.jsonl")])
+
+    async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "run"), WIDE) as (app, _):
+        assert ("b has restarted." in words_in(app, "#scene")) == (commit == 0)
+
+
 async def test_the_picture_explains_a_node_without_a_name_and_a_term() -> None:
     opened = open_traces([str(OUTAGES / "addghost-34")])
 

@@ -10,14 +10,20 @@ import pygame
 import pytest
 from PIL import Image, ImageSequence
 
+from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK, rgb
+from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite, tell
+from raftlab.session import Lane
+from raftlab.session.part import Part
+from raftlab.session.parts import lecture_parts
+from raftlab.session.player import Player
 from raftlab.window import film
 from raftlab.window.film import check_export, export, storyboard
-from raftlab.window.paint import _word
+from raftlab.window.paint import Painter, _word
 from tests.scene.shows import show
 
 SIZE = (320, 180)
@@ -60,9 +66,13 @@ def test_a_film_is_as_long_as_the_story(ending: str, short: Show, tmp_path: Path
     assert 0.9 < told[-1] <= 1
 
 
+def part_of(story: Show, rule: str = "") -> Part:
+    return Part("name", "Title", lambda: Player(Lane(story.timeline), story), rule)
+
+
 def test_a_handout_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> None:
-    storyboard([short, short, short], tmp_path / "board.png", DARK)
-    storyboard([short] * 5, tmp_path / "board.pdf", DARK)
+    storyboard([part_of(short)] * 3, tmp_path / "board.png", DARK)
+    storyboard([part_of(short)] * 5, tmp_path / "board.pdf", DARK)
 
     rows = (3 * len(short.beats) + 1) // 2
     with Image.open(tmp_path / "board.png") as board:
@@ -74,12 +84,30 @@ def test_a_handout_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> N
 
 def test_a_handout_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path: Path) -> None:
     asking = Show(recite(short.timeline, [StoryLine(ask="Who?", options=("n1", "n2"), right=1)]))
-    storyboard([asking], tmp_path / "board.png", DARK, ["A rule."])
+    storyboard([part_of(asking, "A rule.")], tmp_path / "board.png", DARK)
 
     with Image.open(tmp_path / "board.png") as board:
         pictures = [board.crop((x, y, x + 960, y + 540)) for x, y in ((40, 40), (1040, 40), (40, 620))]
     assert len({it.tobytes() for it in pictures}) == 3
     assert {it.getpixel((5, 5)) for it in pictures} == {rgb(DARK.ground)}
+
+
+def test_the_handout_of_a_lecture_has_titles_labels_and_page_numbers(tmp_path, monkeypatch) -> None:
+    painted: list[list[str]] = []
+    monkeypatch.setattr(
+        Painter, "paint", lambda _, frame, __: painted.append([it.text for it in frame.moving if isinstance(it, Text)])
+    )
+    parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
+    storyboard([parts[0], parts[10]], tmp_path / "board.pdf", DARK)
+
+    def beside(text: str) -> list[str]:
+        return next(it for it in painted if text in it)
+
+    assert "Scene 2" in beside("New machines")
+    assert "Remember this rule" in beside(parts[0].rule)
+    assert "modified Raft: a rule is off" in beside("One seat has two owners again.")
+    assert "modified Raft: a rule is off" not in beside("One seat has two owners.")
+    assert [it for it in painted if len(it) == 1] == [["1"], ["2"], ["3"], ["4"]]
 
 
 @pytest.mark.parametrize(

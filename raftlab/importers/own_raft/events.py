@@ -26,12 +26,12 @@ def trace_of(recording: Recording) -> Imported:
     trace = _Trace(recording)
     events, reports = trace.events, {it.file: it for it in recording.files}
     origins: list[Origin | None] = [None]
-    in_proofs = {id(proof.state) for it in recording.violations for proof in it.proofs}
+    in_proofs = {id(proof.state) for it in recording.verdict.violations for proof in it.proofs}
     for state in recording.states:
         start = len(events)
         trace.add(state)
         if id(state) in in_proofs:
-            trace.add_proof(state, start, [it for it in recording.violations if it.state is state])
+            trace.add_proof(state, start, [it for it in recording.verdict.violations if it.state is state])
         report, count = reports[state.file], len(events) - start
         if count:
             origins += [Origin(state.file, state.line)] * count
@@ -40,7 +40,7 @@ def trace_of(recording: Recording) -> Imported:
         else:
             report.skip(stored("from a killed process") if state.dead else stored("nothing new"))
     unit = "clock" if recording.has_clock else "step"
-    knows = tuple(it for it in _KNOWS if it != "votes" or Assumption.VOTES in recording.assumptions)
+    knows = tuple(it for it in _KNOWS if it != "votes" or Assumption.VOTES in recording.verdict.assumptions)
     return Imported(
         events, origins, knows, recording.nodes, unit, recording.files, cut_short=recording.cut_short, checked=True
     )
@@ -53,7 +53,7 @@ class _Trace:
         self._has_clock = recording.has_clock
         self._now_us = recording.states[0].at_us if recording.has_clock else 0
         self.events: list[e.Event] = [e.ClusterCreated(self._now_us, None, None, None)]
-        self._config = Config(recording.nodes) if Assumption.VOTERS in recording.assumptions else UNKNOWN
+        self._config = Config(recording.nodes) if Assumption.VOTERS in recording.verdict.assumptions else UNKNOWN
         self._node = ""
         self._down: set[str] = set()
         self._kept_votes = {id(it) for it in recording.kept_votes()}

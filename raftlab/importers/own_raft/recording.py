@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.core.errors import TraceError
-from raftlab.core.invariants.recorded import Assumption, State, Violation, check_states
+from raftlab.core.invariants.recorded import Assumption, State, Verdict, check_states
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.core.origin import OWN_RAFT
 from raftlab.importers.imported import FileReport
@@ -29,16 +29,12 @@ if TYPE_CHECKING:
 MOST_NODES: Final = 100
 
 
-class Recording(Struct):
-    """The states of one cluster's nodes in order, and the broken rules. `Verdict` explains the results of the check."""
+class Recording(Struct, kw_only=True):
+    """The states of one cluster's nodes in order, and the results of their check."""
 
     states: list[State]
     nodes: tuple[str, ...]
-    violations: list[Violation]
-    assumptions: set[Assumption]
-    forgiven: list[State]
-    late_votes: list[State]
-    doubts: dict[Assumption, tuple[str, State]]
+    verdict: Verdict
     files: list[FileReport]
     texts: dict[str, list[bytes]]  # the raw lines of each file
     has_clock: bool
@@ -47,15 +43,9 @@ class Recording(Struct):
     termless_snapshot: FileLine | None  # the first line that has a snapshot, and a `before` of 0 or less
     sets_before: bool  # Some snapshot has a `before` other than 0, which is the default value in Go and Java.
 
-    @property
-    def has_only_starts(self) -> bool:
-        """Whether the lines show one cluster with no mistake, and only crashes and starts of nodes."""
-        starts = (it.role is FOLLOWER and (it.is_first or it.restarted) for it in self.states if not it.dead)
-        return self.clusters == 1 and not (self.violations or self.termless_snapshot) and all(starts)
-
     def kept_votes(self) -> Iterator[State]:
         """Yield each state in which a node keeps its old vote in a new term, although no line shows this candidacy."""
-        if Assumption.NUMBERED not in self.assumptions:
+        if Assumption.NUMBERED not in self.verdict.assumptions:
             return
         # In Go, a request can leave before `Unlock` records the candidate. So the candidate's line can come after the
         # voter's line. If the test ends at this moment, the candidate's line never comes.
@@ -65,7 +55,7 @@ class Recording(Struct):
         can_ask |= {(it.term + 1, it.node) for it in ends if it.role is not LEADER}
         for state in self.states:
             # If lines are missing, the node can have started an election and lost it.
-            can_be_new = state.vote == state.node and Assumption.EVERY_CHANGE not in self.assumptions
+            can_be_new = state.vote == state.node and Assumption.EVERY_CHANGE not in self.verdict.assumptions
             is_unasked = state.term in terms and (state.term, state.vote) not in can_ask
             if is_unasked and state.keeps_vote and not state.restarted and not can_be_new:
                 yield state
@@ -100,12 +90,18 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
             cut_short = stored(
                 "{file} is incomplete. raftlab has read it up to line {line}.", file=source.name, line=file[-1].number
             )
-    nodes = tuple(sorted({it.node for it in states}))
     snapshots = [it for it in cluster if it.line.first > 1]
-    termless = next((it for it in snapshots if it.line.before is not None and it.line.before <= 0), None)
-    sets_before = any(it.line.before for it in snapshots)
     return Recording(
-        states, nodes, *verdict, reports, texts, has_clock, cut_short, len(clusters), termless, sets_before
+        states=states,
+        nodes=tuple(sorted({it.node for it in states})),
+        verdict=verdict,
+        files=reports,
+        texts=texts,
+        has_clock=has_clock,
+        cut_short=cut_short,
+        clusters=len(clusters),
+        termless_snapshot=next((it for it in snapshots if it.line.before is not None and it.line.before <= 0), None),
+        sets_before=any(it.line.before for it in snapshots),
     )
 
 

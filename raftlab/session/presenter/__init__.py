@@ -91,9 +91,9 @@ class Presenter:
 
     @property
     def taught_rules(self) -> tuple[str, ...]:
-        """Return the rules up to the current part, without those of skipped parts.
+        """Return the rules up to the current part, except those of parts that the teacher has jumped over.
 
-        The parts before the first begun one aren't skipped: the teacher can continue the lecture of another day.
+        If the teacher starts in the middle, we assume that the class saw the earlier parts on another day.
         """
         rules = [part.rule for part in self.parts[: self.at + 1] if part.rule]
         first = next((at for at, rule in enumerate(rules) if rule in self._begun), len(rules))
@@ -289,12 +289,9 @@ class Presenter:
     def view(self) -> LectureScreen:
         """Return what the screen shows now."""
         view = self.top.view()
-        if view.scene is None or view.rules or not self.player.lane.timeline.header.modified:
+        if view.scene is None or view.rules:
             return view
-        # Before a lecture's question, the label would give away the answer.
-        show = self.player.show
-        is_secret = show.is_lecture and any(it.question for it in show.beats[self.player.beat :])
-        return replace(view, is_modified=not is_secret)
+        return replace(view, is_modified=self.player.has_modified_label(self.player.beat))
 
     def upcoming(self) -> tuple[str, str]:
         """Return the sentence and the reason of the next step, for the teacher. Both are empty if they aren't known."""

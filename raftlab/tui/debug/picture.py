@@ -57,7 +57,7 @@ def _legends(picture: Picture) -> tuple[str, ...]:
     is_waiting = any(cell.state == "waiting" for it in picture.rows for cell in it.log)
     if picture.is_recording and is_waiting and not picture.deleted:  # A deleted entry is dashed even after a commit.
         dashed = tr("Dashed = not committed on this node.")
-        return sentences(term, dashed), dashed, term
+        return picture.restart_note or sentences(term, dashed), dashed, term
     return (term,)
 
 

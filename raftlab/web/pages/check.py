@@ -198,7 +198,7 @@ class Check(Page):
         def row(it: Answer) -> Element:
             is_ambiguous = names[_name(it.file)] > 1
             name = tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)), is_ambiguous and f" ({_difference(it)})")
-            result = tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", _unbroken_words(it))
+            result = tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", it.unbroken_words())
             current = self._chosen is not None and it is self._chosen.answer and "true"
             return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)
 
@@ -211,12 +211,6 @@ def _difference(answer: Answer) -> str:
     if answer.start_us is None:
         return tr("{count:,} lines", count=answer.lines)
     return tr("recorded at {time} UTC", time=short_time(answer.start_us, "clock"))
-
-
-def _unbroken_words(answer: Answer) -> str:
-    if answer.has_only_starts:
-        return tr("no change recorded")
-    return tr("perhaps a rule is broken") if answer.is_undecided else tr("no rule broken")
 
 
 def _zoomed(stage: Stage, scene: Callable[[], Scene]) -> Element:

@@ -7,9 +7,9 @@ that no line is missing. If the assumption is false for a recording, such a rule
 
 from __future__ import annotations
 
-from raftlab.core.invariants.recorded.checker import check_states
+from raftlab.core.invariants.recorded.checker import Verdict, check_states
 from raftlab.core.invariants.recorded.findings import Assumption, Violation
 from raftlab.core.invariants.recorded.proofs import Proof
 from raftlab.core.invariants.recorded.state import State
 
-__all__ = ["Assumption", "Proof", "State", "Violation", "check_states"]
+__all__ = ["Assumption", "Proof", "State", "Verdict", "Violation", "check_states"]

@@ -47,6 +47,7 @@ def picture_notes(shown: Picture, group: str, without_lines: Sequence[str] = (),
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
     if is_own_raft and any(row.log for row in shown.rows):
         notes.append(tr("A node's entries are filled up to its own commit index. Later entries are dashed."))
+        notes.append(screen_text(shown.restart_note))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if any(row.role == "former" for row in at_the_left):
         notes.append(tr("A bar shows the votes for the node beside it."))
