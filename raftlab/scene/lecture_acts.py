@@ -12,7 +12,7 @@ from raftlab.scene.details.checks import with_check, with_coming_check
 from raftlab.scene.details.links import with_late_votes
 from raftlab.scene.lecture_details import (
     next_to_time_out,
-    racing_followers,
+    racing_nodes,
     voter_lists,
     with_answer,
     with_buyers,
@@ -129,7 +129,7 @@ class LectureActs:
         if beat.look.has_timers:  # A script can change timers, so only its author knows when to show them.
             return with_timers(picture, self._timeline)
         is_race = self.follows_action and shown.is_about("fault")  # In later beats, the clocks would come and go.
-        racing = racing_followers(picture, self._timeline) if is_race else []
+        racing = racing_nodes(picture, self._timeline) if is_race else []
         first = next_to_time_out(self._timeline, picture.position) if racing else ()
         return with_terms_and_timers(picture, self._timeline.state(picture.position), racing, first)
 

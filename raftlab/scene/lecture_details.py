@@ -80,8 +80,8 @@ def next_to_time_out(timeline: Timeline, position: int) -> set[str]:
     return {name for name, timer in timers.items() if timer and timer.due_us == due_us}
 
 
-def racing_followers(picture: Picture, timeline: Timeline) -> list[str]:
-    """Return the followers that no leader reaches, if the shortest of their timers really runs out next.
+def racing_nodes(picture: Picture, timeline: Timeline) -> list[str]:
+    """Return the followers and candidates that no leader reaches, if the shortest of their timers really runs out next.
 
     Otherwise return no node, because people would expect the wrong candidate. For example, a heartbeat can still be
     on its way, or a pale node can have the shortest timer, which the picture doesn't show.
@@ -89,8 +89,8 @@ def racing_followers(picture: Picture, timeline: Timeline) -> list[str]:
     cluster = timeline.state(picture.position)
     leaders = (it.name for it in cluster.leaders() if runs(cluster, it.name))
     led = {name for leader in leaders for name in reached(cluster, leader)}
-    followers = (row.name for row in picture.rows if row.role == "follower" and not row.is_dim)
-    racing = [name for name in followers if name not in led and _time_left(cluster, name)]
+    waiting = (row.name for row in picture.rows if row.role in ("follower", "candidate") and not row.is_dim)
+    racing = [name for name in waiting if name not in led and _time_left(cluster, name)]
     shortest = min(racing, key=lambda name: _time_left(cluster, name), default=None)
     return racing if shortest in next_to_time_out(timeline, picture.position) else []
 

@@ -58,6 +58,13 @@ class Part(Struct):
     minutes: float = 0  # The author has planned this time for the part.
     is_extra: bool = False  # The lecture ends before such a part. The teacher can choose it from the list.
 
+    def title_slide(self, planned: Sequence[Part]) -> tuple[str, str]:
+        """Return the title, and this part's place among the `planned` parts of its lecture."""
+        if self.is_extra:
+            return self.title, tr("Extra scene")
+        number, count = planned.index(self) + 1, sum(not it.is_extra for it in planned)
+        return self.title, tr("Scene {number} of {count}", number=number, count=count)
+
     def begin(self) -> Player:
         """Return the part's player. Create the player at the first call."""
         if self.player is None:

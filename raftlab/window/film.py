@@ -40,7 +40,9 @@ if TYPE_CHECKING:
 
 ENDINGS: Final = (".png", ".gif", ".mp4")
 STORYBOARDS: Final = (".png", ".pdf")
-_PDF_ROWS: Final = 4
+_PDF_ROWS: Final = 5
+_DOTS_PER_MM: Final = 11
+_A4: Final = (210 * _DOTS_PER_MM, 297 * _DOTS_PER_MM)
 _MARK: Final = "Drawn by raftlab show"  # not translated
 """Each file has this text as a comment. raftlab replaces only files that have it."""
 
@@ -191,48 +193,61 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
         raise RaftlabError(text.format(path=path, code=code, reason=words.partition("\n")[0].strip()))
 
 
-def _handout_views(parts: Sequence[Part]) -> list[LectureScreen | None]:
-    """Return the final picture of each beat, and then the rules. A question gets a second picture with its answer."""
-    views: list[LectureScreen | None] = []
-    for number, part in enumerate(parts, 1):
+def _handout_views(parts: Sequence[Part], block: int) -> list[LectureScreen | None]:
+    """Return the final picture of each beat. A question gets a second picture with its answer.
+
+    The rules come before the extra scenes. They fill four places, and share no `block` of places with other pictures.
+    """
+    views: list[LectureScreen | None] = [LectureScreen(slide=parts[0].lecture)] if parts[0].lecture else []
+    main = [it for it in parts if not it.is_extra]
+    rules = tuple(it.rule for it in main if it.rule)
+    for part in parts:
         if part.lecture:
             views += [None] * (len(views) % 2)  # An empty place moves the title to a new row.
-            views.append(LectureScreen(slide=(part.title, tr("Scene {number}", number=number))))
+            views.append(LectureScreen(slide=part.title_slide(parts)))
         show = part.begin().whole_show()
         for at, beat in enumerate(show.beats):
             for is_revealed in (False, True) if beat.question and beat.question.options else (None,):
                 scene = show.scene(at, show.result_ms(at), is_revealed=is_revealed)
                 is_rule = bool(part.rule) and scene.sentence == part.rule
                 views.append(LectureScreen(scene, is_rule=is_rule, is_modified=part.begin().has_modified_label(at)))
-    rules = tuple(it.rule for it in parts if it.rule)
-    return [*views, LectureScreen(rules=rules)] if rules else views
+        if rules and part is main[-1]:
+            views += [None] * (-len(views) % block)
+            views += [LectureScreen(rules=rules), *[None] * max(3, block - 1)]
+    return views
 
 
 def storyboard(parts: Sequence[Part], path: Path, theme: Theme) -> None:
     """Write a handout with two pictures in each row. Raise RaftlabError if the file can't be written."""
     check_export(path, STORYBOARDS)
     width, height, gap = 960, 540, 40
-    views = _handout_views(parts)
-    drawing, painter = LectureDrawing(theme), Painter((width, height), theme.ground)
-    surface, pages = pygame.Surface((width, height)), []
     is_pdf = path.suffix.lower() == ".pdf"
+    views = _handout_views(parts, 2 * _PDF_ROWS if is_pdf else 2)
     rows = _PDF_ROWS if is_pdf else (len(views) + 1) // 2  # A PNG file has only one page.
+    drawing, pages, both = LectureDrawing(theme), [], 2 * width + gap
     for number, first in enumerate(range(0, len(views), 2 * rows), 1):
-        page = Image.new("RGB", (2 * width + 3 * gap, rows * (height + gap) + gap), "white")
+        page = Image.new("RGB", _A4 if is_pdf else (both + 2 * gap, rows * (height + gap) + gap), "white")
+        margin = (page.width - both) // 2
         if is_pdf:
-            label = Text("page", 1, WIDTH, 60, str(number), 60, "#000000", "end")
-            Painter((width, height), "#ffffff").paint(Frame([], [label]), surface)
-            page.paste(_image(surface), (page.width - gap - width, page.height - gap))
+            label = Text("page", 1, WIDTH, 40, str(number), 40, "#000000", "end")
+            page.paste(_painted(Frame([], [label]), both, "#ffffff"), (margin, margin + rows * (height + gap)))
         for place, view in enumerate(views[first : first + 2 * rows]):
             if view:
-                painter.paint(drawing.frame(view), surface)
-                page.paste(_image(surface), (gap + place % 2 * (width + gap), gap + place // 2 * (height + gap)))
+                picture = _painted(drawing.frame(view), both if view.rules else width, theme.ground)
+                page.paste(picture, (margin + place % 2 * (width + gap), margin + place // 2 * (height + gap)))
         pages.append(page)
     with _new_file(path) as file:
         if is_pdf:
-            pages[0].save(file, "PDF", save_all=True, append_images=pages[1:], resolution=200, creator=_MARK.encode())
+            dpi = _DOTS_PER_MM * 25.4
+            pages[0].save(file, "PDF", save_all=True, append_images=pages[1:], resolution=dpi, creator=_MARK.encode())
         else:
             _write_png(pages[0], file)
+
+
+def _painted(frame: Frame, width: int, ground: str) -> Image.Image:
+    surface = pygame.Surface((width, width * 9 // 16))
+    Painter(surface.get_size(), ground).paint(frame, surface)
+    return _image(surface)
 
 
 def _image(surface: pygame.Surface) -> Image.Image:

@@ -532,6 +532,14 @@ def test_after_the_leaders_crash_the_node_with_the_shortest_timer_starts_the_ele
     assert it.player.show.beats[1].sentence.startswith(f"{min(timers, key=timers.get)} asks")
 
 
+def test_a_candidate_that_can_ask_again_has_a_clock_like_the_followers() -> None:
+    it = at_step(parts()["9-new-entry-saves"], 0)
+    press(it, *"1c", "pagedown", "pagedown", *"5r")
+
+    timed = {row.name: row.role for row in scene_of(it).after.rows if row.timer}
+    assert timed == {"n2": "candidate", "n3": "follower", "n5": "follower"}
+
+
 @pytest.mark.parametrize("keys", ["1c", "1/", "2c", "3c", "5c", "5/", "1c2c", "1c3c", "1c4r"])
 @pytest.mark.sample
 def test_the_shortest_arc_never_belongs_to_a_timer_that_restarts_or_runs_out_later(keys: str) -> None:
@@ -541,7 +549,7 @@ def test_the_shortest_arc_never_belongs_to_a_timer_that_restarts_or_runs_out_lat
         press(it, *keys)
         show = it.player.show
         for number in range(len(show.beats)):
-            rows = [row for row in show.act(number).end.rows if row.timer and row.role == "follower" and not row.is_dim]
+            rows = [row for row in show.act(number).end.rows if row.timer and not row.is_dim]
             later = (show.timeline.event(at) for at in show.timeline.postings("BecameCandidate"))
             starts = [event for event in later if event.at_us > show.clock_us(number)]
             first = [event.node for event in starts if event.at_us == starts[0].at_us]

@@ -454,7 +454,9 @@ def test_after_an_action_the_prepared_story_goes_on_where_it_was() -> None:
     press(it, "pagedown")
 
     assert (it.part.name, it.player.beat, given(it)) == ("one", 1, [])
-    assert it.view().scene.sentence == "We undo your change, and return to the story."
+    assert it.view().scene.sentence == "We undo your change. PageUp brings it back."
+    press(it, "pageup")
+    assert given(it)
 
 
 def test_after_the_end_of_a_scenario_the_teacher_can_still_act() -> None:

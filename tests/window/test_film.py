@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -79,7 +80,7 @@ def test_a_handout_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> N
         assert board.size == (2 * 960 + 3 * 40, rows * 580 + 40)
         assert board.getpixel((50, 50)) == board.getpixel((1050, 50)) == rgb(DARK.ground)
     pages = (tmp_path / "board.pdf").read_bytes().count(b"/Type /Page\n")
-    assert pages == -(-5 * len(short.beats) // 8)
+    assert pages == -(-5 * len(short.beats) // 10)
 
 
 def test_a_handout_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path: Path) -> None:
@@ -88,6 +89,7 @@ def test_a_handout_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path
 
     with Image.open(tmp_path / "board.png") as board:
         pictures = [board.crop((x, y, x + 960, y + 540)) for x, y in ((40, 40), (1040, 40), (40, 620))]
+        assert board.getpixel((1990, 1710)) == rgb(DARK.ground)  # The rules are as large as four pictures.
     assert len({it.tobytes() for it in pictures}) == 3
     assert {it.getpixel((5, 5)) for it in pictures} == {rgb(DARK.ground)}
 
@@ -103,11 +105,19 @@ def test_the_handout_of_a_lecture_has_titles_labels_and_page_numbers(tmp_path, m
     def beside(text: str) -> list[str]:
         return next(it for it in painted if text in it)
 
-    assert "Scene 2" in beside("New machines")
+    assert "An introduction to Raft" in painted[1]
+    assert "Scene 1 of 1" in beside(parts[0].title)
+    assert "Extra scene" in beside("New machines")
+    summary = beside("What to remember about Raft")
+    assert (parts[0].rule in summary, parts[10].rule in summary) == (True, False)
+    at = painted.index(summary)
+    assert painted[at - 1 : at + 3] == [["3"], summary, ["4"], beside("New machines")]
+    sizes = re.findall(rb"/MediaBox \[ 0 0 (\d+)\S* (\d+)", (tmp_path / "board.pdf").read_bytes())
+    assert set(sizes) == {(b"595", b"841")}  # A4, in points
     assert "Remember this rule" in beside(parts[0].rule)
     assert "modified Raft: a rule is off" in beside("One seat has two owners again.")
     assert "modified Raft: a rule is off" not in beside("One seat has two owners.")
-    assert [it for it in painted if len(it) == 1] == [["1"], ["2"], ["3"], ["4"]]
+    assert [it for it in painted if len(it) == 1] == [["1"], ["2"], ["3"], ["4"], ["5"]]
 
 
 @pytest.mark.parametrize(

@@ -65,12 +65,7 @@ class PartTitle(TitleSlide):
         self.presenter.player.start()
 
     def view(self) -> LectureScreen:
-        part, planned = self.presenter.part, self.presenter.planned
-        if part.is_extra:
-            return LectureScreen(slide=(part.title, tr("Extra scene")), keys=self._hints())
-        number, count = planned.index(part) + 1, sum(not it.is_extra for it in planned)
-        place = tr("Scene {number} of {count}", number=number, count=count)
-        return LectureScreen(slide=(part.title, place), keys=self._hints())
+        return LectureScreen(slide=self.presenter.part.title_slide(self.presenter.planned), keys=self._hints())
 
 
 class RuleList(Layer):
