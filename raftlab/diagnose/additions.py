@@ -109,7 +109,8 @@ def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep
     if change.is_membership and change.node not in known.history.files and (url := urls.get(change.node)):
         values = {"node": change.node, "others": sorted(it for it in known.history.files if urls.get(it) == url)}
         text = sentences(text, fill(tr("{node} has the same peer URL as {others}."), values))
-    if _is_about_another_node(known, change, finding):
+    changes_the_list = change.is_membership and finding.kind == "peer-url-mismatch"
+    if _is_about_another_node(known, change, finding) and not changes_the_list:
         text = sentences(text, tr("raftlab can't tell whether this change matters."))
     return replace(known.step(text, change.sign, change.sign.at_us), mentions=shown_values(change.text, change.values))
 

@@ -74,7 +74,7 @@ class Evidence:
         """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
         history = self.history
         if versions := [it.logged.value for it in history.settings("etcd-version")]:
-            return bool(re.match(r"3\.[0-3]\.", versions[-1]))
+            return all(re.match(r"3\.[0-3]\.", it) for it in versions)
         sign = history.last("follower") or history.last("election") or history.last("follows")
         origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
         return bool(origin and _OLD_RAFT_STAMP.fullmatch(origin.stamp))
@@ -107,6 +107,13 @@ class Evidence:
         """Return the nodes that belong to the cluster at the end. The set is empty if the voters are unknown."""
         nodes = self.voters | ({*self.history.files} - self.history.gone()) if self.voters else set()
         return nodes - self.unused_voters().keys()
+
+    def removed_since(self, at_us: int) -> set[str]:
+        """Return the voters of this time that etcd no longer has at the end. A split cluster has no single answer."""
+        if not (self.history.is_etcd and self.voters) or self.ending.is_split:
+            return set()
+        learners = {node for it in self.history.all("voters")[-1:] for node in it.learners}
+        return {it for node in self.history.files for it in self.history.voters(node, at_us)} - self.voters - learners
 
     def has_learners(self) -> bool:
         """Return whether the last list of members has a learner."""

@@ -18,6 +18,10 @@ _NO_TROUBLE: Final = tr("raftlab found no trouble in these files.")
 _UNSEEN_TROUBLE: Final = tr(
     "A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node."
 )
+_ONLY_REMOVED: Final = tr(
+    "Somebody removed {nodes} from the cluster. A removed node can't join again with its old data. "
+    "To see the state of the cluster, give raftlab the log files of the other nodes."
+)
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
 
 
@@ -36,6 +40,9 @@ def without_findings(known: Evidence) -> Diagnosis:
     leader = _lasting_leader(known)
     doubt = _doubt(known, leader) if leader else _no_leader(known)
     facts = sentences(_other_events(known), last_stop(known) or _last_line(known), file_remarks(known))
+    if history.is_etcd and history.files and history.gone().issuperset(history.files):
+        removal = fill(_ONLY_REMOVED, {"nodes": history.files})
+        return Diagnosis(None, sentences(removal, doubt, _last_line(known)), missing=known.surely_missing())
     if doubt or not leader:
         return Diagnosis(None, sentences(doubt, transfers, facts), missing=known.surely_missing())
     leads = _who_leads(history, leader)

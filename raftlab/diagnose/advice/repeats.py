@@ -37,6 +37,8 @@ def _rest_of(action: Action, main: Finding) -> Action | None:
     started = {node for it in main.do_first for node in it.starts if node in it.mentions}
     # If the main advice replaces a node, nobody must start this node with its old data.
     started.update(*(it.mentions.intersection(main.nodes) for it in main.do_first if it.purpose == "add-node"))
+    if action.purpose == "check-running" and action.mentions <= started:
+        return None
     if action.purpose not in ("start", "start-if-down") or started.isdisjoint(action.starts):
         return action
     text = tr("Start {to_restart}, if <to_restart:its|their> data is good.")

@@ -25,7 +25,9 @@ def _mark_failed_starts(cases: list[Case]) -> None:
     for case in (it for it in cases if it.node in lasts):
         last = lasts[case.node]
         if case not in failed:
-            case.later_error = last if _warns_before(case, last) else None
+            # Only a node without data tries to join. So the copied data is gone.
+            joins = (case.kind, last.kind) == ("wrong-id", "peer-url-mismatch") and case.last.at_us < last.first.at_us
+            case.later_error = last if joins or _warns_before(case, last) else None
         elif last.subkind != case.subkind:
             # One process can log several fatal errors, but only in the same moment.
             later = (it for it in last.signs if it.at_us > case.last.at_us + MOMENT and it.logged.fatal)

@@ -62,6 +62,7 @@ Trait = Literal[
 
 Purpose = Literal[
     "start",  # The action only starts the nodes in `starts`.
+    "check-running",  # The action checks the nodes that it names, and starts them with their old data.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.

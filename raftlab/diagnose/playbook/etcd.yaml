@@ -247,7 +247,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
+      risk: "Risk: etcd can show {owner} under the name of the copy. Find the nodes by their IDs and peer URLs, not by their names."
       reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+    - text: "{?!own_id}{?!works_again}If `--initial-cluster` has one name for two nodes, {node} can't start. Put {owner}'s real name before {owner}'s URL in this flag. Then start {node}."
+    - text: "{?!own_id}When all nodes are healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
+      risk: *stops-writes
+      reason: At each start, a node stores its name and its client URL in the cluster.
   unexpected-commit:
     - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w table
@@ -276,6 +281,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
     - text: Also give raftlab the log files of the other nodes. These files show which nodes started without their old data.
   first-request-fails:
+    - text: "{node} has the new peer URL `{changed_url}`. Check whether the cluster has stored this URL."
+      command: etcdctl member list -w table
+      reason: If the list shows the old URL, correct it with `etcdctl member update`. If requests succeed after that, skip the next steps.
     - text: Compare the revisions of all nodes. Don't delete any data.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
       reason: If the leader's revision stays lower than another node's revision, a majority has probably lost its data.
@@ -814,6 +822,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "A line without a name shows a node that was added, but has never joined. Perhaps this node is {node}. Run `etcdctl member add` only if no line belongs to {node}."
     - <<: *copy-urls
       text: "{?cannot_commit}If {node} still can't start, list the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`. Without a majority, the command can fail."
+    - text: "{?unequal}Check that `--initial-cluster` lists no removed node, and that each node has a different name there."
+      reason: etcd counts two URLs with the same name as one node.
   already-running:
     - {text: "{?back}Find out what blocked {node}'s start, so that this doesn't happen again."}
     - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
@@ -983,7 +993,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check whether {node} answers now, and whether its `RAFT INDEX` is close to the leader's."
       command: etcdctl endpoint status --cluster -w table
       reason: "Until {node} gets a snapshot, it can't confirm new entries. Don't stop or defragment another node in this time."
-    - text: "Look for a proxy or a firewall that ends large transfers to {node}. Also check the bandwidth, and {node}'s disk."
+    - text: "{?cannot_connect}Check that {node} is running, and that it listens at the address in the error."
+      reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
+    - text: "{?!cannot_connect}Look for a proxy or a firewall that ends large transfers to {node}. Also check the bandwidth, and {node}'s disk."
       reason: "The errors `connection reset` and `unexpected EOF` mean that the connection ended too early."
   snapshot-slow:
     - text: Check the bandwidth between the nodes. If the database is large, make it smaller with `etcdctl compact` and `etcdctl defrag`.

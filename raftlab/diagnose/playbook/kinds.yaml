@@ -566,10 +566,12 @@ other-address:
   sign: unreachable
   about: peer
   when: [find_failed_connection, find_other_address_in_flags]
+  add: [add_failed_snapshot]
   unless: [node]
   headline: "{node} started with the address {address}, but {first} tried to connect to it at {tried_address}."
   effect:
     - "At {corrected.time}, somebody corrected the stored address."
+    - "{?snapshot}{?!works_again}{node} needed a snapshot, but the snapshot didn't arrive. Until {node} gets one, writes through {node} time out. Don't stop or defragment another node in this time."
     - "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."
   steps:
     first: "{first} can't connect to {node}: `{error}`."

@@ -97,6 +97,17 @@ class RepairFacts:
         return self._own_url or (self._place.logged.url if self._place and is_current else "")
 
     @property
+    def changed_url(self) -> str:
+        """The node's last peer URL, if it had another one before, and the files show no `member update`."""
+        urls = [it.logged.value for it in self._history.settings("initial-advertise-peer-urls", self._case.node)]
+        return urls[-1] if len({*urls}) > 1 and not self._history.about("address-updated", self._case.node) else ""
+
+    @property
+    def cannot_connect(self) -> bool:
+        """Each error of the case says that a connection could not be opened."""
+        return all("dial tcp" in it.logged.error for it in self._case.signs)  # not translated
+
+    @property
     def client_url(self) -> str:
         """The node's client URL. If several nodes have this kind of trouble, most advice is about all of them."""
         is_shared = any(it.node != self._case.node for it in self._known.outcomes if it.kind == self._case.kind)

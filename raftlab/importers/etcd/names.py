@@ -46,6 +46,11 @@ class Names:
             del self._names[wrong]
         self.set_name(right, name)
 
+    def put_last(self, identifier: str) -> None:
+        """Record that this id is newer than the other ids with its name. The oldest id gets the key without "+"."""
+        if identifier in self._names:
+            self._names[identifier] = self._names.pop(identifier)
+
     def only_id_named(self, name: str) -> str:
         """Return the id of the node with this name. Return "" if no node or several nodes have the name."""
         found = [identifier for identifier, its_name in self._names.items() if its_name == name]

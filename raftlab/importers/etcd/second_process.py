@@ -61,6 +61,9 @@ def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream
             names.move(_name_in(borrower), borrowed, host)
             for owner in (it for it in kept if it.node == borrowed):
                 names.set_name(borrowed, _name_in(owner))
+            for other in (it for it in kept if it.facts and _name_in(it) == _name_in(borrower)):
+                if other.facts[0].at_us > _raft_start(borrower).at_us:
+                    names.put_last(other.node)
     return kept
 
 
