@@ -53,12 +53,17 @@ class Repair(Board, frozen=True):
         unknown = [Box(tr("no"), "bad") if it in self.refused else Box("?", "muted") for it in self._indices]
         if self.confirmed == len(self.follower):
             unknown = [Box() for _ in self._indices]
-        original = (Box(tr("its old log"), "muted"), *(Box(f"t{term}", "dashed", term) for term in self.original))
+        original = [
+            Box(f"t{term}", "filled", term) if self.original[:at] == self.follower[:at] else Box(f"× t{term}", "bad")
+            for at, term in enumerate(self.original, 1)
+        ]
+        if any(it.look == "bad" for it in original):
+            original.append(Box(tr("deleted"), "bad"))
         rows = (
             (Box(tr("entry"), "muted"), *(Box(str(it), "muted") for it in self._indices)),
             (Box(tr("you"), "strong"), *own),
             (Box(tr("follower"), "strong"), *own[: self.confirmed], *unknown[self.confirmed :]),
-            *([original] if self.confirmed == len(self.leader) else []),
+            *([(Box(tr("its old log"), "muted"), *original)] if self.confirmed == len(self.leader) else []),
             (Box(tr("Messages sent: {count}", count=self.messages), "muted"),),
         )
         if self.sent == 0:

@@ -100,6 +100,7 @@ class Row(Struct, frozen=True):
         words: A screen reader says this text for a node that doesn't run Raft.
         snapshot_term: This is the term of the snapshot's last entry, or 0 if that term is unknown.
         shows_snapshot_term: If true, the snapshot's label is its term, and not its entries.
+        has_longer_snapshot: If true, the real snapshot goes beyond `snapshot`. The word "deleted" replaces the block.
         is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
         is_pre_candidate: If true, this candidate asks only for pre-votes.
         is_passed_candidate: If true, this "follower" is really a pre-candidate, or a candidate behind another node.
@@ -132,6 +133,7 @@ class Row(Struct, frozen=True):
     words: str = ""
     snapshot_term: int = 0
     shows_snapshot_term: bool = False
+    has_longer_snapshot: bool = False
     is_role_unknown: bool = False
     is_removed: bool = False
     identity: str = ""
@@ -387,6 +389,13 @@ class Picture(Struct, frozen=True):
     def has_logs(self) -> bool:
         """Return whether the picture shows anything about the log of a node."""
         return any(row.log or row.last or row.snapshot for row in self.rows)
+
+    def fitting_bars(self) -> tuple[Bar, ...]:
+        """Return the bars that fit beside the nodes. Rivals with two bars keep the one that lacks more answers."""
+        if len(self.bars) <= 3:
+            return self.bars
+        by_node = {bar.node: [it for it in self.bars if it.node == bar.node] for bar in self.bars}
+        return tuple(max(own, key=lambda it: majority(len(it.voters)) - len(it.counted)) for own in by_node.values())
 
     def is_cut(self, row: Row) -> bool:
         """Return whether to draw a node's cut link. We do this only if exactly one node isn't a follower."""

@@ -122,7 +122,7 @@ def _voters(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
             counts, reaches = tr("counts {voters}", voters=names[0]), tr("reaches {share} voters", share=shares[0])
             if len(lists) == 2:
                 counts = tr("counts old {old}, new {new}", old=names[0], new=names[1])
-                reaches = tr("reaches {old} old, {new} new voters", old=shares[0], new=shares[1])
+                reaches = tr("reaches {old} old, {new} new", old=shares[0], new=shares[1])
             yield Box(counts, "strong"), Box(reaches)
 
 

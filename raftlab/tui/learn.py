@@ -294,7 +294,8 @@ class LearnScreen(Acting):
             self._make_move(key.move)
             return
         options = [Option(*option) for option in key.options]
-        window = Chooser(key.question, options) if options else Prompt(key.question, value=key.text, select=False)
+        select = key.text.isdecimal()  # People type a number again, but they only correct a name or an address.
+        window = Chooser(key.question, options) if options else Prompt(key.question, value=key.text, select=select)
         window.ask(self, lambda answer: self._make_move(f"{key.move} {answer}"))
 
     def _make_move(self, move: str) -> None:

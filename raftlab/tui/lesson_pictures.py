@@ -57,7 +57,8 @@ class LessonPictures:
         if show.is_playing:
             is_board = show.board_is_playing
         elif step.board and step.show:  # First show the picture that the learner acts on. `tab` shows the other one.
-            on_board = self._screen.controls.on_board
+            will_play = not step.is_task and self._screen.play.verdict is None  # The board will play first.
+            on_board = self._screen.controls.on_board or will_play
             is_board = not on_board if self.is_turned else on_board
         else:
             is_board = bool(step.board)

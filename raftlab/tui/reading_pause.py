@@ -14,6 +14,8 @@ READING_S: Final = 1.0
 """After a result has appeared, `enter` doesn't work for this time."""
 TAPPING_S: Final = 0.6
 """Presses of `enter` that follow each other within this time make the pause longer."""
+LONGEST_S: Final = 3.0
+"""After this time, `enter` works again, even if the user still taps it."""
 
 
 class ReadingPause:
@@ -21,14 +23,15 @@ class ReadingPause:
 
     def __init__(self, keys: KeyLine) -> None:
         self._keys = keys
-        self._end_s = 0.0
+        self._end_s = self._latest_s = 0.0
 
     @property
     def is_on(self) -> bool:
         return monotonic() < self._end_s
 
-    def begin(self, length_s: float = READING_S) -> None:
-        self._end_s = max(self._end_s, monotonic() + length_s)
+    def begin(self) -> None:
+        now_s = monotonic()
+        self._end_s, self._latest_s = now_s + READING_S, now_s + LONGEST_S
         self._show()
 
     def end(self) -> None:
@@ -40,7 +43,7 @@ class ReadingPause:
         """During the pause, take a press of `enter` and make the pause longer. Return whether the press is taken."""
         if not self.is_on:
             return False
-        self.begin(TAPPING_S)
+        self._end_s = min(self._latest_s, max(self._end_s, monotonic() + TAPPING_S))
         return True
 
     def _show(self) -> None:

@@ -1612,3 +1612,11 @@ def test_after_going_back_the_last_picture_shows_the_stored_entry() -> None:
     controls.back()
 
     assert [len(it.log) for it in controls.show.players[0].scene().nearer.rows] == [2] * 5
+
+
+def test_a_commit_does_not_change_the_label_of_the_joint_entry() -> None:
+    assert all("old+new" in it and "joint" not in it for it in pictures("joint-consensus", 7))
+
+
+def test_two_candidates_with_two_lists_get_one_count_each() -> None:
+    assert re.findall(r". of 3 ... voters", pictures("joint-consensus", 10)[0]) == ["0 of 3 new voters"] * 2

@@ -63,7 +63,7 @@ def words(show: LessonShow) -> str:
         (
             "voters: [n1, n2]",
             "{partition: [[n1], [n2, n3]]}, {members: [n1, n2]}",
-            "n1 counts old n1 n2 n3, new n1 n2 reaches 1 of 3 old, 1 of 2 new voters n2 counts n1 n2 n3 reaches 2 of 3",
+            "n1 counts old n1 n2 n3, new n1 n2 reaches 1 of 3 old, 1 of 2 new n2 counts n1 n2 n3 reaches 2 of 3",
         ),
         (
             "hears: [n1, n2, n3]",

@@ -249,13 +249,15 @@ async def test_tapping_enter_stops_at_the_result(monkeypatch: pytest.MonkeyPatch
         await pilot.press("enter")
         while ends_by_itself and screen.show.is_playing:
             screen._move(1000)
-        for _ in range(15):
+        while screen.show.is_playing:
+            await pilot.press("enter")
+        for _ in range(5):
             now_s += 0.5
             await pilot.press("enter")
 
         assert (screen.play.index, screen.show.is_playing) == (0, False)
 
-        now_s += 2
+        now_s += 0.5  # After 3 seconds, even a tap goes on.
         await pilot.press("enter")
 
         assert screen.play.index == 1

@@ -149,7 +149,9 @@ async def test_each_column_above_a_snapshot_has_one_index() -> None:
 
 
 async def test_an_entry_that_its_text_fills_stays_dashed() -> None:
-    async with showing(lambda: screen_at("raft-and-paxos", 8), SMALL) as (app, _):
+    async with showing(lambda: screen_at("raft-and-paxos", 8), SMALL) as (app, pilot):
+        await pilot.press("tab")
+
         assert "milk┆" in picture_on(app)
 
 
@@ -262,3 +264,23 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
 
         assert "reaches 4 of 5" in words_on(app)
         assert "✓" not in words_on(app)
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "expected"),
+    [
+        ("why-logs", 1, "enter n", "┆tea=2┆"),
+        ("log-replication", 10, "s n", "its old log t1 t1 t1 t1 × t1 × t1 deleted"),
+        ("single-server-changes", 5, "s enter enter enter", "n1 counts n1 n2 n3 n4"),
+        ("joint-consensus", 9, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
+        ("snapshots", 5, "", "· deleted"),
+        ("reads", 6, "", "n3 can't win"),
+        ("raft-and-paxos", 8, "", "3 of 5 promised ballot 4"),
+        ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
+    ],
+)
+async def test_the_picture_fits_the_text(lesson: str, step: int, keys: str, expected: str) -> None:
+    async with showing(lambda: screen_at(lesson, step), SMALL) as (app, pilot):
+        await pilot.press(*keys.split())
+
+        assert expected in " ".join(words_on(app).split())

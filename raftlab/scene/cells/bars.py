@@ -30,7 +30,7 @@ _SHARED_LABELS: Final = {
 
 def paint_bars(painting: Painting) -> None:
     """Draw all majority bars. Bars in neighbouring rows share one title and one label."""
-    bars = sorted(painting.picture.bars, key=lambda it: _wanted_y(painting, it))
+    bars = sorted(painting.picture.fitting_bars(), key=lambda it: _wanted_y(painting, it))
     room = 5 if painting.places.high else 3  # A bar needs these lines, with its title and its label.
     ys = [_wanted_y(painting, it) for it in bars]
     for at in range(1, len(bars)):  # The two bars of one node need a label each. Other bars can touch.
@@ -59,7 +59,7 @@ def _wanted_y(painting: Painting, bar: Bar) -> int:
     During a partition, both bars stay on the same side of the partition line as their node, if they fit there.
     """
     places = painting.places
-    if sum(other.node == bar.node for other in painting.picture.bars) > 1:
+    if sum(other.node == bar.node for other in painting.picture.fitting_bars()) > 1:
         if places.cuts:
             y = painting.y.get(bar.node, 0)
             side = [it for it in places.ys if all((it < cut) == (y < cut) for cut in places.cuts)]

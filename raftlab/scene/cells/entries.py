@@ -51,7 +51,8 @@ def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette
         ink, term_ink = palette.muted if cell.state == "lost" else palette.ink, palette.lines[term]
         if painting.shows_only_terms and cell.state != "lost":
             ink = term_ink  # A thin frame alone doesn't show where a term ends.
-        canvas.frame(x, y, width + 1 if needs_gap else width, term_ink, high=high, dashed=True, lines=len(lines))
+        left, right = x if indent else x - 1, x + width + 1 if needs_gap else x + width
+        canvas.frame(left, y, right - left, term_ink, high=high, dashed=True, lines=len(lines))
         if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
             heading += " "
     canvas.text(x, y, tag, term_ink, style=BOLD)
@@ -71,6 +72,8 @@ def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
     heading = _heading(painting, cell, width)
     tag = "" if heading else _tag(painting, cell, text, width)
     indent = len(tag) + 1 if tag else 0 if cell.state == "committed" else 1  # Other entries begin with their frame.
+    if text == JOINT and not tag and cells(text) == width:  # The label must not change when the entry is committed.
+        indent = 0
     room = width - indent
     if tag and painting.picture.is_recording and (painting.shows_only_terms or room < min(4, cells(text))):
         return _Labels("", tag, [""], indent, False)  # "t17 …4" would look like a range of entries.
@@ -82,7 +85,7 @@ def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
     lines = _wrapped(text, room, most)
     if lines[-1].endswith("…") and not text.startswith(cell.text.rstrip("…")):  # A label is better than half a command.
         lines = _wrapped(cell.text, room, most)
-    needs_gap = cells(text) == room and (not painting.places.high or cell.text in _SHORTER or not text.isascii())
+    needs_gap = cells(text) == room
     return _Labels(heading, tag, lines, indent, needs_gap)
 
 

@@ -121,13 +121,19 @@ def with_unsaved_entries(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_snapshot_ends(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Label each node whose snapshot goes further than the block of its deleted entries."""
+    """Label each node whose snapshot goes further than its deleted entries."""
 
     def remark(node: Node, _: Cluster) -> str:
         end = node.snapshot.index if node.snapshot else 0
         return tr("{node}'s snapshot: 1–{index}", node=node.name, index=end) if end > node.log.snapshot_index else ""
 
-    return _with_remarks(act, timeline, remark)
+    def marked(picture: Picture) -> Picture:
+        cluster = timeline.state(picture.position)
+        return picture.with_each_row(
+            lambda it: replace(it, has_longer_snapshot=bool(remark(cluster.nodes[it.name], cluster)))
+        )
+
+    return _with_remarks(act, timeline, remark).changed(marked)
 
 
 def _with_remarks(act: Act, timeline: Timeline, remark: Callable[[Node, Cluster], str]) -> Act:

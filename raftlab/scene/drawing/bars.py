@@ -50,7 +50,7 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     if not layout.places.bar_width:
         return found
     middles = [layout.bar_y(bar) for bar in bars]
-    if len(bars) > 3 and len(weakest := _weakest_bars(bars)) < len(bars):  # Two bars for each rival don't fit.
+    if len(weakest := layout.picture.fitting_bars()) < len(bars):
         bars, middles = weakest, [layout.y[bar.node] for bar in weakest]
     if len({bar.node for bar in bars}) == 1:
         middles.sort()  # The bar of the old voters goes above the bar of the new voters.
@@ -70,12 +70,6 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
         title = bar.title if middles[place] - above >= 250 and not is_tight else ""
         found += _bar(layout, bar, place, middles[place], height, title)
     return found
-
-
-def _weakest_bars(bars: tuple[Bar, ...]) -> tuple[Bar, ...]:
-    """Return one bar for each node: the bar that is farthest from its majority."""
-    by_node = {bar.node: [it for it in bars if it.node == bar.node] for bar in bars}
-    return tuple(max(own, key=lambda it: majority(len(it.voters)) - len(it.counted)) for own in by_node.values())
 
 
 def _bar(layout: Layout, bar: Bar, number: int, y: float, height: float, title: str, beside: int = 0) -> list[Shape]:

@@ -132,6 +132,9 @@ def draw_snapshot(layout: Layout, row: Row, y: float) -> list[Shape]:
     term = row.snapshot_term
     width = (last - layout.columns[0] + 1) * places.column - ENTRY_GAP
     key, x = f"{row.name} snapshot", places.log_x  # not translated
+    if row.has_longer_snapshot:
+        size = size_to_fit(tr("deleted"), 36, width, bold=True)
+        return [draw_label(f"{key} text", x + width / 2, baseline(y, size), tr("deleted"), size, layout.theme.muted)]
     text = tr("last term: {term}", term=term) if row.shows_snapshot_term else snapshot_text(row.snapshot)
     size = size_to_fit(text, 36, width - 48, bold=True)
     return [

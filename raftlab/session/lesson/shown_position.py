@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.events import ClientAnswered, ReadAnswered, TimerFired
+from raftlab.core.events import ClientAnswered, LogTruncated, ReadAnswered, TimerFired
 from raftlab.scene.show import Show
 from raftlab.session.player import Player
 
@@ -45,7 +45,12 @@ def _result_position(show: Show, number: int) -> int:
     """
     if number + 1 == len(show.beats):
         return show.last_of(number)
-    return min(show.last_of(number), max(show.beats[number].position, show.beats[number + 1].position - 1))
+    beat = show.beats[number]
+    last = min(show.last_of(number), max(beat.position, show.beats[number + 1].position - 1))
+    if beat.is_about("down.term"):  # This picture keeps the old logs, even if the same message deletes entries.
+        cuts = (at for at in range(beat.position, last) if isinstance(show.timeline.event(at + 1), LogTruncated))
+        return next(cuts, last)
+    return last
 
 
 def _first_timeout(timeline: Timeline, position: int) -> int:
