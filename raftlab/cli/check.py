@@ -268,13 +268,14 @@ def _print(
 
 def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> None:
     """Print what went wrong in one run, and the commands that show more. With several groups, name its group first."""
-    if len(groups) > 1 and (shown.first or shown.failed or (shown.answer and shown.answer.notes)):
+    if len(groups) > 1 and (shown.first or shown.failed or shown.has_hint or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
+    if shown.panic and not shown.first:
+        say(shown.panic, "")
     if shown.answer:
-        print_answer(
-            shown.answer, with_facts=shown.failed or is_only_recording, offers_page=offers_page, has_failed=shown.failed
-        )
+        with_facts = shown.needs_facts or is_only_recording
+        print_answer(shown.answer, with_facts=with_facts, offers_page=offers_page, has_failed=shown.failed)
     if shown.failed and not shown.first:
         print_failure(shown)
     files = shown.answer.files if shown.answer else ()

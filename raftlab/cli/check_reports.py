@@ -22,7 +22,7 @@ from raftlab.files import Mark, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
-from raftlab.own_raft.runs import RUNNING, Run, by_test, recorded_only_starts
+from raftlab.own_raft.runs import RUNNING, Run, by_test, recorded_only_starts, unbroken_words
 
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
@@ -62,26 +62,7 @@ def _broken_rules(runs: list[Run]) -> list[str]:
 
 
 def _rule_words(runs: list[Run]) -> str:
-    if rules := _broken_rules(runs):
-        return tr_as("list", ", ").join(rules)
-    if any(it.error and not it.is_placeholder for it in runs):
-        return tr("can't read the recording")
-    if recorded_only_starts(runs):
-        return tr("no change recorded")
-    if any(it.restarts_empty for it in runs):
-        return tr("several clusters, or all nodes lost their state")
-    if any(it.is_undecided for it in runs):
-        return tr("perhaps a rule is broken")
-    if hints := sum(it.has_hint for it in runs):
-        if len(runs) == 1:
-            return tr("no rule broken, but a possible bug")
-        return tr("no rule broken, but a possible bug in {count} of {total} runs", count=hints, total=len(runs))
-    checked, ran = sum(it.answer is not None for it in runs), sum(it.result not in ("", "skipped") for it in runs)
-    if 0 < checked < ran:
-        return tr("no rule broken, but no recording in {count} of {total} runs", count=ran - checked, total=ran)
-    if checked > 1:
-        return tr("no rule broken in {count} runs", count=checked)
-    return tr("no rule broken") if checked else tr("no recording")
+    return tr_as("list", ", ").join(_broken_rules(runs)) or unbroken_words(runs)
 
 
 def print_groups(groups: dict[str, list[Run]]) -> None:
@@ -135,9 +116,9 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
             ("p", sentences(rule.look_at, rule.advice)),
             *(("p", f"• {it}") for it in rule.checklist),
         ]
+    parts.append(("p", run.panic))
     if run.answer:
-        facts = (run.answer.advice, run.answer.facts) if run.failed else ()
-        parts += [("p", it) for it in (*facts, *run.answer.notes)]
+        parts += [("p", it) for it in run.answer.paragraphs(with_facts=run.needs_facts, has_failed=run.failed)]
     if run.result == "timeout":
         parts.append(("p", tr("The test didn't end in time, so raftlab stopped it.")))
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]

@@ -51,9 +51,7 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
             for number, line in enumerate(wrapped(item, 4)):
                 say(("    " if number else "  - ") + line)
         say()
-    facts = (answer.missing_commit if has_failed else "", answer.advice, answer.facts) if with_facts else ()
-    are_notes_first = answer.is_undecided or answer.has_hint
-    for note in filter(None, (*answer.notes, *facts) if are_notes_first else (*facts, *answer.notes)):
+    for note in answer.paragraphs(with_facts=with_facts, has_failed=has_failed):
         _paragraph(note)
         say()
     if with_facts and not first:

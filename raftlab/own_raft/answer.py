@@ -7,8 +7,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
-from raftlab.core.events import InvariantBroken
+from raftlab.core.events import InvariantBroken, NodeObserved
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.core.times import has_date
@@ -19,7 +20,7 @@ from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import conflict, facts, missing_commit
-from raftlab.own_raft.notes import election_hints, false_assumption, notes_on
+from raftlab.own_raft.notes import election_hints, false_assumption, late_step_down, notes_on
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
 
@@ -49,6 +50,7 @@ class Finding(Struct, frozen=True):
     steps: tuple[ProofLine, ...]
     votes: dict[str, tuple[str, ...]] = {}
     is_harmless: bool = False
+    has_earlier_cause: bool = False  # The advice begins with an earlier line, which breaks no rule by itself.
 
 
 class Answer(Struct, frozen=True):
@@ -73,6 +75,7 @@ class Answer(Struct, frozen=True):
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
     has_only_starts: bool = False  # The lines show one cluster with no mistake, and only starts and crashes.
+    hint_event: int = 0  # This is the position of the event that the first hint names, or of the last event.
 
     @property
     def file(self) -> str:
@@ -84,11 +87,11 @@ class Answer(Struct, frozen=True):
         """The first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
 
-    def unbroken_words(self) -> str:
-        """Return the result in a few words, for a recording without a broken rule."""
-        if self.has_only_starts:
-            return tr("no change recorded")
-        return tr("perhaps a rule is broken") if self.is_undecided else tr("no rule broken")
+    def paragraphs(self, *, with_facts: bool, has_failed: bool = False) -> list[str]:
+        """Return the hints, facts and notes in reading order. The terminal, the site and the reports all show these."""
+        facts = (self.missing_commit if has_failed else "", self.advice, self.facts) if with_facts else ()
+        are_notes_first = self.is_undecided or self.has_hint
+        return list(filter(None, (*self.notes, *facts) if are_notes_first else (*facts, *self.notes)))
 
     def as_json(self) -> dict[str, Any]:
         """Return what `--format json` prints."""
@@ -120,6 +123,9 @@ def check(*paths: Path | str) -> Answer:
         scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.")
         summary = sentences(scope, summary)
     shows_all_entries = recording.clusters == 1 and Assumption.ENTRIES in recording.verdict.assumptions
+    places = [(state.file, state.line) for state, _ in hints]
+    if (snapshot := recording.termless_snapshot) and recording.sets_before:
+        places.append((snapshot.file, snapshot.number))
     return Answer(
         files=tuple(recording.texts),
         lines=sum(it.lines for it in recording.files),
@@ -131,12 +137,19 @@ def check(*paths: Path | str) -> Answer:
         facts=summary,
         advice=advice,
         missing_commit="" if broken or advice or unrest or hints else missing_commit(trace.events, logs),
-        has_hint=bool(unrest or hints or (recording.termless_snapshot and recording.sets_before)),
+        has_hint=bool(unrest or places),
         is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
         has_only_starts=has_only_starts,
+        hint_event=unrest.steps.election.position if unrest and not hints else _event_at(trace, places[:1]),
     )
+
+
+def _event_at(trace: Imported, places: Sequence[tuple[str, int]]) -> int:
+    """Return the position of the event that best shows these lines. Without such an event, return the last one."""
+    found = (at for at, it in enumerate(trace.origins) if it and (it.file, it.line) in places)
+    return max(found, key=lambda at: (type(trace.events[at]) is NodeObserved, at), default=len(trace.events) - 1)
 
 
 def limits(answers: Sequence[Answer]) -> str:
@@ -176,7 +189,13 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
         rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, all_broken=all_broken)
-        yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless)
+        if cause := late_step_down(state, recording.states):
+            look_at = tr("First look at the code that handles a higher term.")
+            otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), rule.look_at, rule.advice)
+            rule = replace(rule, look_at=look_at, advice=cause, checklist=(otherwise, *rule.checklist))
+        yield Finding(
+            event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, bool(cause)
+        )
 
 
 def _voters_by_candidate(violation: Violation, states: Sequence[State]) -> dict[str, tuple[str, ...]]:

@@ -215,17 +215,21 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
             "docs/own-raft.md explains how.",
             node=state.node,
         )
+
+
+def late_step_down(state: State, states: Sequence[State]) -> str:
+    """Return advice if `state` deletes an entry after an old leader has moved to its term as a leader. Or return ""."""
     earlier = takewhile(lambda it: it is not state, states)
     if state.deleted and (leader := next((it for it in earlier if it.steps_down and it.term == state.term), None)):
-        yield tr(
-            "At {file}:{line}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
-            "entries before it steps down, followers can delete correct entries. So first check the code that handles "
-            "a higher term.",
-            file=Path(leader.file).name,
-            line=leader.line,
+        return tr(
+            "At {place}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
+            "entries before it steps down, followers can delete correct entries. This line alone doesn't break Step "
+            "Down, because correct code can record the term before the role.",
+            place=_place(leader.file, leader.line),
             node=leader.node,
             term=leader.term,
         )
+    return ""
 
 
 def _forgets_only_term(restart: State) -> bool:

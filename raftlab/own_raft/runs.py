@@ -14,6 +14,7 @@ from typing import Any, Final
 from msgspec import Struct
 
 from raftlab.core.errors import TraceError
+from raftlab.language import tr
 from raftlab.own_raft.answer import Answer, Finding, check
 from raftlab.own_raft.go_output import go_panic, go_timeout
 from raftlab.own_raft.processes import Process, last_lines
@@ -53,6 +54,19 @@ class Run(Struct):
         return self.result in ("failed", "timeout")
 
     @property
+    def panic(self) -> str:
+        """Return a sentence that says where a Go test panics, or "". Go's own timeout doesn't count."""
+        found = re.match(r"(?s)panic: (?!test timed out).*?\n +[^\n]*?([^/\s]+\.go:\d+)", self.output)
+        return tr("The test panics at {place}.", place=found[1]) if found and self.failed else ""
+
+    @property
+    def needs_facts(self) -> bool:
+        """Return whether the end of the recording can explain a failure. A panic ends a run at any moment."""
+        if self.result:
+            return self.failed and not self.panic
+        return bool(self.answer and self.answer.advice)
+
+    @property
     def panics_in_recorder(self) -> bool:
         """Return whether the Go recorder has asked for an index that doesn't exist."""
         return re.match(r"(?s)panic: runtime error: index out of range.*/raftlab\.go:", self.output) is not None
@@ -70,7 +84,9 @@ class Run(Struct):
     @property
     def has_hint(self) -> bool:
         """Return whether no rule is broken, but the recording shows a possible bug."""
-        return bool(self.answer and not self.first and (self.answer.has_hint or (self.failed and self.answer.advice)))
+        return bool(
+            self.answer and not self.first and (self.answer.has_hint or (self.needs_facts and self.answer.advice))
+        )
 
     @property
     def went_wrong(self) -> bool:
@@ -82,8 +98,9 @@ class Run(Struct):
         hints = len(self.answer.notes) if self.answer and not self.first else 0
         lines = self.answer.lines if self.answer else 0
         is_harmless = self.first is not None and self.first.is_harmless
+        is_indirect = self.first is not None and self.first.has_earlier_cause
         problems = self.error, self.failed, self.is_undecided, self.has_hint
-        return not self.first, is_harmless, *(not it for it in problems), -hints, lines
+        return not self.first, is_harmless, is_indirect, *(not it for it in problems), -hints, lines
 
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""
@@ -176,6 +193,28 @@ def keep(runs: list[Run], folder: Path) -> None:
 def recorded_only_starts(runs: list[Run]) -> bool:
     """Return whether there are recordings, but all of them show the nodes only when they start or crash."""
     return any(it.answer for it in runs) and all(it.answer.has_only_starts for it in runs if it.answer)
+
+
+def unbroken_words(runs: list[Run]) -> str:
+    """Return the result in a few words, for runs without a broken rule."""
+    if any(it.error and not it.is_placeholder for it in runs):
+        return tr("can't read the recording")
+    if recorded_only_starts(runs):
+        return tr("no change recorded")
+    if any(it.restarts_empty for it in runs):
+        return tr("several clusters, or all nodes lost their state")
+    if any(it.is_undecided for it in runs):
+        return tr("perhaps a rule is broken")
+    if hints := sum(it.has_hint for it in runs):
+        if len(runs) == 1:
+            return tr("no rule broken, but a possible bug")
+        return tr("no rule broken, but a possible bug in {count} of {total} runs", count=hints, total=len(runs))
+    checked, ran = sum(it.answer is not None for it in runs), sum(it.result not in ("", "skipped") for it in runs)
+    if 0 < checked < ran:
+        return tr("no rule broken, but no recording in {count} of {total} runs", count=ran - checked, total=ran)
+    if checked > 1:
+        return tr("no rule broken in {count} runs", count=checked)
+    return tr("no rule broken") if checked else tr("no recording")
 
 
 def by_test(runs: list[Run]) -> dict[str, list[Run]]:

@@ -726,3 +726,15 @@ def test_strict_gives_no_point_if_all_recordings_show_only_starts(options, score
     raftlab(f"check --gradescope points.json --test idle {options} -- sh -c", 'cp {} "$RAFTLAB"')
 
     assert json.loads(Path("points.json").read_text())["score"] == score
+
+
+@pytest.mark.parametrize(("message", "is_bug"), [("index out of range", True), ("test timed out after 9s", False)])
+def test_a_panic_replaces_the_hints_about_the_end_of_the_run(message: str, is_bug: bool) -> None:
+    Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+    Path("in").write_text(f"panic: {message}\n\ngoroutine 6 [running]:\nraft.AE()\n\t/src/raft.go:164 +0x7\n")
+
+    text = raftlab("check --html bug.html -- sh -c", 'cp run "$RAFTLAB"; cat in; false').stdout
+
+    for report in (text, Path("bug.html").read_text()):
+        assert ("The test panics at raft.go:164." in report) == is_bug
+        assert ("nextIndex" in report) == ("a possible bug" in report) != is_bug

@@ -805,7 +805,11 @@ def test_an_older_entry_at_a_wrong_index_is_the_first_broken_rule(path, changes)
     third = "b log=12; c log=12; b commit=2; b term=3 role=candidate; c term=3; b role=leader"
     path.write_text(recording(f"{SECOND}; a log=11; a term=2 role=follower vote=none; {third}; {changes}"))
 
-    assert check(path).first.text.endswith("stores a command at index 3, but leader b has it at index 2.")
+    headlines = {
+        "a": "a stores a command at index 3, but leader b has it at index 2.",
+        "c": "c already has a command at index 2, and stores it again at index 3.",
+    }
+    assert check(path).first.text == headlines[changes[0]]
 
 
 @pytest.mark.parametrize(("role", "code"), [("candidate", "starts an election"), ("follower", "counts the votes")])
@@ -1054,3 +1058,38 @@ def test_the_bar_of_a_commit_says_whose_entry_it_counts(path):
     scene = Moments(open_traces([str(path)]).timeline).scene(check(path).first.event, "")
 
     assert "1 of 3 have b's entry 2" in "".join(CellDrawing(120, 30, DARK).draw(scene).lines())
+
+
+@pytest.mark.parametrize(("end", "is_kept"), [("b term=2; {restart}", True), ("{restart}; b term=2", False)])
+def test_a_node_that_restarts_after_a_vote_has_not_asked_for_it(path, end, is_kept):
+    end = end.format(restart="a boot=5 down=false role=follower")
+
+    assert (
+        "keeps this vote" in said(path, f"{ELECTED}; a down=true; c term=2 role=candidate vote=c; {end}")
+    ) == is_kept
+
+
+def test_a_command_that_is_stored_twice_is_shown_at_both_indexes(path):
+    later = "a term=2 role=follower vote=none log=11 command=y"
+    text = said(path, f"{SECOND}; c log=1; c log=11 commit=1; {later}")
+    moments = Moments(open_traces([str(path)]).timeline)
+
+    assert "c already has a command at index 1, and stores it again at index 2." in text
+    assert [(it.node, moments.scene(it.event, "").after.lit) for it in check(path).first.steps] == [("c", 1), ("c", 2)]
+
+
+def test_the_proof_of_a_wrong_index_shows_the_leader_of_the_headline(path):
+    third = "b log=12; c log=12; c term=3 role=candidate vote=c; b term=3 role=follower vote=c; c role=leader"
+
+    assert "leader c has it" in said(path, f"{SECOND}; a log=11; {third}; a term=3 role=follower vote=none; a log=112")
+    assert [it.node for it in check(path).first.steps] == ["c", "a"]
+
+
+def test_a_leader_that_steps_down_late_is_the_first_advice(path, tmp_path):
+    text = said(path, f"{SECOND}; a term=2 vote=none; b log=12; c log=12; c log=11")
+    (tmp_path / "clear").write_text(
+        recording(f"{SECOND}; b log=12; c log=12; b commit=2; a term=3 vote=none; a log=13")
+    )
+
+    assert text.index("a is still the leader") < text.index("Step Down") < text.index("answers AppendEntries")
+    assert "The rule Step Down" in run("check", path, tmp_path / "clear").stdout

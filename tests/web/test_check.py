@@ -3,8 +3,10 @@
 import re
 
 import pytest
+from click.testing import CliRunner
 
-from tests.own_raft.lines import DOUBLE_VOTE, STORED, recording
+from raftlab.cli import main
+from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, STORED, recording
 from tests.web.reader import Reader
 
 
@@ -69,3 +71,44 @@ def test_a_former_candidate_is_not_said_to_ask_for_votes(files):
 
     assert re.search(r"A bar shows the votes for the node beside it\. \S+ is marked in red", reader.view.text)
     assert "leads, or asks for votes" not in reader.view.text
+
+
+KEPT_VOTE = f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2; a log=1"
+BEHIND = f"{STORED}; a commit=1; c term=1"
+STUCK = ";".join([ELECTED, *(f"c term={it} role=candidate vote=c" for it in range(2, 13))])
+
+
+def page_of(folder, **runs):
+    for name, changes in runs.items():
+        (folder / name).write_text(recording(changes))
+    reader = Reader("#/check")
+    reader.use("Choose recordings", "files", [str(folder / it) for it in runs])
+    return reader.view
+
+
+@pytest.mark.parametrize(
+    ("changes", "hint", "is_bug"),
+    [(KEPT_VOTE, "resets its vote", True), (BEHIND, "nextIndex", True), (STUCK, "look for a deadlock", False)],
+)
+def test_the_page_and_the_terminal_give_the_same_hint(tmp_path, changes, hint, is_bug):
+    page = page_of(tmp_path, run=changes).text
+    terminal = " ".join(CliRunner().invoke(main, ["check", str(tmp_path / "run")]).stdout.split())
+
+    for text in (page, terminal):
+        assert ("a possible bug" in text[: text.index(hint)]) == is_bug
+        assert ("This doesn't prove" in text) != is_bug
+
+
+@pytest.mark.parametrize(("changes", "event"), [(KEPT_VOTE, "its vote is still for a"), (BEHIND, '"n": 10,')])
+def test_a_possible_bug_is_first_in_the_list_and_opens_at_its_line(tmp_path, changes, event):
+    view = page_of(tmp_path, good=STORED, odd=changes)
+
+    assert re.search(r"odd\s+no rule broken, but a possible bug\s*good\s+no rule broken", view.text)
+    assert event in view.text
+
+
+@pytest.mark.parametrize("commit", [0, 1])
+def test_a_note_says_why_a_restarted_node_has_a_dashed_entry(tmp_path, commit):
+    view = page_of(tmp_path, run=f"{BEHIND}; b commit=1; b boot=5 commit={commit}; a log=11")
+
+    assert ("b has restarted. If a node forgets a commit" in view.text) == (commit == 0)

@@ -52,8 +52,12 @@ class Recording(Struct, kw_only=True):
         can_ask = {(it.term, it.node) for it in self.states if it.role is not FOLLOWER or it.dead}
         terms = {term for term, _ in can_ask}
         ends = [*{it.node: it for it in self.states}.values(), *(it.previous for it in self.states if it.restarted)]
-        can_ask |= {(it.term + 1, it.node) for it in ends if it.role is not LEADER}
+        may_ask_next = {id(it): (it.term + 1, it.node) for it in ends if it.role is not LEADER}
+        if Assumption.ORDER not in self.verdict.assumptions:
+            can_ask.update(may_ask_next.values())
         for state in self.states:
+            if candidacy := may_ask_next.get(id(state)):  # The last line of a process explains only later votes.
+                can_ask.add(candidacy)
             # If lines are missing, the node can have started an election and lost it.
             can_be_new = state.vote == state.node and Assumption.EVERY_CHANGE not in self.verdict.assumptions
             is_unasked = state.term in terms and (state.term, state.vote) not in can_ask

@@ -17,7 +17,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.language import shown, tr, tr_count
 from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
 from raftlab.own_raft.proof_lines import ProofLine
-from raftlab.own_raft.runs import RESULTS
+from raftlab.own_raft.runs import RESULTS, Run, unbroken_words
 from raftlab.scene.scene import Scene
 from raftlab.session import open_traces
 from raftlab.session.clock import short_time
@@ -96,9 +96,7 @@ class Check(Page):
             except MemoryError:
                 text = tr("The browser has too little memory for {path}. Use `raftlab check` in a terminal.")
                 self._errors.append(text.format(path=_name(path)))
-        self._answers = sorted(  # First come recordings with a broken rule, then those with notes.
-            join_nodes(answers), key=lambda it: (not it.broken, not (it.broken or it.notes), _name(it.file))
-        )
+        self._answers = sorted(join_nodes(answers), key=_rank)
         if self._answers:
             self._choose(self._answers[0])
 
@@ -118,7 +116,8 @@ class Check(Page):
         elif not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
-        stepper.cursor.seek(answer.first.event if answer.first else min(leaders, default=answer.events - 1))
+        start = answer.hint_event if _run(answer).has_hint else min(leaders, default=answer.events - 1)
+        stepper.cursor.seek(answer.first.event if answer.first else start)
         self._chosen = _Chosen(answer, stepper)
 
     def view(self) -> Element:
@@ -135,14 +134,19 @@ class Check(Page):
             "span.muted", tr("{count} nodes, {lines:,} lines", count=len(answer.nodes), lines=answer.lines)
         )
         other = tag("nav", chooser("label", tr("Open other files"), self.take_files))
-        notes = (screen_text(it.replace(answer.file, Path(answer.file).name)) for it in answer.notes)
-        remarks = [tag("p.remarks", marked(it)) for it in notes]
+        notes = (
+            screen_text(it.replace(answer.file, Path(answer.file).name)) for it in answer.paragraphs(with_facts=True)
+        )
+        large = 0 if answer.first else len(answer.notes) if answer.has_hint else 1
+        remarks = [tag("p.effect" if at < large else "p.remarks", marked(it)) for at, it in enumerate(notes)]
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
             texts: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps
+        elif _run(answer).has_hint:
+            texts = headline(tr("raftlab finds a possible bug.")), remarks, errors
         else:
-            more = limits(self._answers)
-            texts = headline(tr("raftlab finds no broken rule.")), tag("p.effect", more), remarks, errors
+            more = tag("p.remarks", limits(self._answers))
+            texts = headline(tr("raftlab finds no broken rule.")), remarks, more, errors
         finding = tag("section.finding", tag("div", texts), _rule(first, remarks) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
         return tag("div.debug.check", top, tag("main", finding, stepper.view(_zoomed), id="run"))
@@ -198,12 +202,22 @@ class Check(Page):
         def row(it: Answer) -> Element:
             is_ambiguous = names[_name(it.file)] > 1
             name = tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)), is_ambiguous and f" ({_difference(it)})")
-            result = tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", it.unbroken_words())
+            words = shown(it.first.invariant) if it.first else unbroken_words([_run(it)])
+            result = tag("b" if it.first or _run(it).has_hint else "span.muted", words)
             current = self._chosen is not None and it is self._chosen.answer and "true"
             return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)
 
         title = tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
         return tag("h2", title), tag("div.scrolls", map(row, self._answers))
+
+
+def _run(answer: Answer) -> Run:
+    return Run(answer.file, answer)
+
+
+def _rank(answer: Answer) -> tuple[bool, bool, bool, str]:
+    """Return a key that sorts broken rules first, then possible bugs, and then recordings with notes."""
+    return not answer.broken, not _run(answer).has_hint, not (answer.broken or answer.notes), _name(answer.file)
 
 
 def _difference(answer: Answer) -> str:

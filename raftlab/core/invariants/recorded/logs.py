@@ -271,7 +271,9 @@ class Logs:
         leader, right = self._elections.leaders.get(state.term), original.entry
         if leader is None or leader.node == state.node or state.restarted or not entry.text:
             return
-        if original.state.node in self._copies[entry.index, entry.term] or not self.leader_has(state.term, right):
+        creator = self._copies[entry.index, entry.term].get(original.state.node)
+        copy = creator.log.entry(entry.index) if creator else None
+        if (copy and not commands_differ(copy.text, entry.text)) or not self.leader_has(state.term, right):
             return  # A client can send the same command twice.
         # One leader creates all entries of a term. So a log with one of them must also have the earlier ones.
         has_gap = state.lacks(right) if right.index < entry.index else original.state.lacks(entry)
@@ -281,14 +283,22 @@ class Logs:
     def _report_other_index(
         self, leader: str, original: _FirstCopy, state: State, entry: Entry, needs: tuple[Assumption, ...]
     ) -> None:
-        text = stored(
-            "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
-            node=state.node,
-            index=entry.index,
-            leader=leader,
-            original=original.entry.index,
-        )
-        first = _stores_command(original.state, original.entry)
+        right, owner = original.entry, original.state
+        values = {"node": state.node, "index": entry.index, "original": right.index}
+        if state.previous.log.entry(right.index) == right == state.log.entry(right.index):
+            owner = state.since(right)
+            text = stored(
+                "{node} already has a command at index {original}, and stores it again at index {index}.", **values
+            )
+        else:
+            if (elected := self._elections.leaders.get(state.term)) and elected.log.entry(right.index) == right:
+                owner = elected.since(right)
+            text = stored(
+                "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
+                leader=leader,
+                **values,
+            )
+        first = _stores_command(owner, right)
         self._found.add("Same Index", text, first, _stores_command(state, entry), needs=needs, index=entry.index)
 
 
