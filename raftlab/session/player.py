@@ -339,7 +339,7 @@ class Player:
         self._ahead.clear()
         own_commands = [it.command.text for it in self.actions if isinstance(it.command, Propose)]
         effects = ActionEffects(lane, position, command, self._seen(), own_commands)
-        # A buyer who came while enough nodes were down has already shown a question's answer.
+        # A question asks what happens to a request while some nodes are down. Skip it if the user has tried that.
         tried = {crashed_count(it.show, it.seen[-1]) for it in self._before if isinstance(it.action.command, Propose)}
         self.lane, self.show = lane, effects.show(earlier.show, [it for it in self._questions if it.down not in tried])
         if style := self._before[0].show.style:

@@ -193,10 +193,11 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
         raise RaftlabError(text.format(path=path, code=code, reason=words.partition("\n")[0].strip()))
 
 
-def _handout_views(parts: Sequence[Part], block: int) -> list[LectureScreen | None]:
+def _handout_views(parts: Sequence[Part], places_per_page: int) -> list[LectureScreen | None]:
     """Return the final picture of each beat. A question gets a second picture with its answer.
 
-    The rules come before the extra scenes. They fill four places, and share no `block` of places with other pictures.
+    The list has two places for each row, and None is an empty place. The rules come before the extra scenes.
+    They begin a new page, and need at least two rows.
     """
     views: list[LectureScreen | None] = [LectureScreen(slide=parts[0].lecture)] if parts[0].lecture else []
     main = [it for it in parts if not it.is_extra]
@@ -212,8 +213,8 @@ def _handout_views(parts: Sequence[Part], block: int) -> list[LectureScreen | No
                 is_rule = bool(part.rule) and scene.sentence == part.rule
                 views.append(LectureScreen(scene, is_rule=is_rule, is_modified=part.begin().has_modified_label(at)))
         if rules and part is main[-1]:
-            views += [None] * (-len(views) % block)
-            views += [LectureScreen(rules=rules), *[None] * max(3, block - 1)]
+            views += [None] * (-len(views) % places_per_page)
+            views += [LectureScreen(rules=rules), *[None] * max(3, places_per_page - 1)]
     return views
 
 

@@ -2148,3 +2148,16 @@ def test_a_breakpoint_at_a_new_term_shows_the_role_from_the_same_log_line():
     reader.wait()
 
     assert "n2 is a candidate. Its term is 3." in reader.view.text
+
+
+def test_the_search_reads_the_lines_of_a_recording(tmp_path):
+    recording = tmp_path / "test.jsonl"
+    state = '{"t": %d, "node": "a", "term": %d, "role": "follower", "commit": 0, "last": 0, "log": []}\n'
+    recording.write_text("".join(state % (it, it) for it in range(3)))
+    reader = dropped(recording)
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", '"term": 1')
+    reader.wait()
+
+    assert "No event matches." not in reader.view.text

@@ -123,15 +123,15 @@ def with_unsaved_entries(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def with_snapshot_ends(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Label each node whose snapshot goes further than its deleted entries."""
 
+    def longer_end(node: Node) -> int:
+        return node.snapshot.index if node.snapshot and node.snapshot.index > node.log.snapshot_index else 0
+
     def remark(node: Node, _: Cluster) -> str:
-        end = node.snapshot.index if node.snapshot else 0
-        return tr("{node}'s snapshot: 1–{index}", node=node.name, index=end) if end > node.log.snapshot_index else ""
+        return tr("{node}'s snapshot: 1–{index}", node=node.name, index=end) if (end := longer_end(node)) else ""
 
     def marked(picture: Picture) -> Picture:
         cluster = timeline.state(picture.position)
-        return picture.with_each_row(
-            lambda it: replace(it, has_longer_snapshot=bool(remark(cluster.nodes[it.name], cluster)))
-        )
+        return picture.with_each_row(lambda it: replace(it, has_longer_snapshot=longer_end(cluster.nodes[it.name]) > 0))
 
     return _with_remarks(act, timeline, remark).changed(marked)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
+from functools import cache, partial
 from time import perf_counter
 from typing import TYPE_CHECKING
 
@@ -13,7 +14,7 @@ from raftlab.trace.search import TextMatcher, sweep
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
     from raftlab.session.opening import Opened
     from raftlab.trace import Timeline
@@ -21,10 +22,12 @@ if TYPE_CHECKING:
     from raftlab.trace.search import Matcher
 
 
-def _lines_with(text: str, path: str, named: int | None = None) -> set[int]:
-    """Return the numbers of the lines that contain the lower-case `text`, and the line `named` if it exists."""
+def _lines_with(text: str, place: Callable[[str, int], str] | None, path: str) -> set[int]:
+    """Return the numbers of the lines that contain the lower-case `text`, or whose `place` is this text."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
+    digits = text.rpartition(":")[2][:20]  # `int` refuses thousands of digits.
+    named = int(digits) if place and digits.isdecimal() and place(path, int(digits)).lower() == text else None
     try:
         check_readable(path, TraceError)
         source = Source(path)
@@ -37,30 +40,32 @@ def _lines_with(text: str, path: str, named: int | None = None) -> set[int]:
 
 
 class LineMatcher(TextMatcher):
-    """This matcher finds the events whose sentence or log line contains a text. It reads each log file only once."""
+    """This matcher finds the events whose sentence or log line contains a text. It reads each log file only once.
 
-    def __init__(self, text: str, timeline: Timeline, *required: Alternatives) -> None:
+    A caller that shows the lines of the user's files passes `place`. It gives a line a name, such as "n2.log:100".
+    Then this name matches, too. A matching line counts only for the positions that `accepts` allows.
+    `lines_in(file)` returns the numbers of all matching lines, including lines without an event.
+    """
+
+    def __init__(
+        self,
+        text: str,
+        timeline: Timeline,
+        *required: Alternatives,
+        place: Callable[[str, int], str] | None = None,
+        accepts: Callable[[int], bool] = lambda _: True,
+    ) -> None:
         super().__init__(text, timeline.sentences(describe), *required)
-        self._lines: dict[str, set[int]] = {}
-
-    def lines_in(self, file: str) -> set[int]:
-        """Return the numbers of all matching lines of a log file, including lines without an event."""
-        if file not in self._lines:
-            self._lines[file] = _lines_with(self._needle, file)
-        return self._lines[file]
-
-    def add_line(self, file: str, number: int) -> None:
-        """Let a line match even if it doesn't contain the text."""
-        self._lines[file] = _lines_with(self._needle, file, number)
+        self.lines_in = cache(partial(_lines_with, text.lower(), place))
+        self._reads_lines = place is not None or _reads_lines(timeline)
+        self._accepts = accepts
 
     def among(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
-        return sorted({*super().among(timeline, positions), *self._in_lines(timeline, positions)})
-
-    def _in_lines(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
-        """Return the positions whose log line matches."""
-        if not _reads_lines(timeline):
-            return []
-        return [at for at in positions if (it := timeline.origin(at)) and it.line in self.lines_in(it.file)]
+        found = super().among(timeline, positions)
+        if not self._reads_lines:
+            return found
+        in_lines = (at for at in positions if (it := timeline.origin(at)) and it.line in self.lines_in(it.file))
+        return sorted({*found, *filter(self._accepts, in_lines)})
 
 
 def _reads_lines(timeline: Timeline) -> bool:

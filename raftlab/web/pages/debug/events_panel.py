@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from functools import partial
 from itertools import groupby
 from typing import Final
@@ -12,7 +12,6 @@ from raftlab.core.origin import Origin
 from raftlab.language import tr
 from raftlab.session.debug.text_search import LineMatcher, TextSearch
 from raftlab.session.debug.view import FILTERS
-from raftlab.trace import Timeline
 from raftlab.web.elements import Child, Element, button, highlighted, tag
 from raftlab.web.pages.debug.cursor import Cursor, progress
 from raftlab.web.pages.debug.event_rows import EventRow, event_list, event_words
@@ -26,27 +25,6 @@ _STARTED_AGAIN: Final = {
     1: tr("The search started again at the first event."),
     -1: tr("The search started again at the last event."),
 }
-
-
-class _RowMatcher(LineMatcher):
-    """This matcher finds each log line only once, at its first row. It also finds a line by name: "n2.log:100"."""
-
-    def __init__(self, text: str, cursor: Cursor) -> None:
-        super().__init__(text, cursor.run.timeline)
-        self._is_hidden = cursor.run.is_own_note
-        digits = text.rpartition(":")[2][:20]  # `int` refuses thousands of digits.
-        for file in (it.file for it in cursor.run.diagnosed.opened.files):
-            if digits.isdecimal() and cursor.place(file, int(digits)).lower() == text.lower():
-                self.add_line(file, int(digits))
-
-    def _in_lines(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
-        return [it for it in super()._in_lines(timeline, positions) if self._is_first_row_of_line(timeline, it)]
-
-    def _is_first_row_of_line(self, timeline: Timeline, position: int) -> bool:
-        earlier = (timeline.origin(it) for it in reversed(range(position)) if not self._is_hidden(it))
-        before, origin = next(earlier, None), timeline.origin(position)
-        is_same_line = before and origin and (before.file, before.line) == (origin.file, origin.line)
-        return not (is_same_line or self._is_hidden(position))
 
 
 class EventsPanel:
@@ -110,7 +88,8 @@ class EventsPanel:
     def _search(self, text: str, way: int) -> Iterator[str]:
         """Go to the next (`way` = 1) or previous (-1) match. At the end of the trace, start again at its other end."""
         cursor, run = self._cursor, self._cursor.run
-        matcher = _RowMatcher(text, cursor)
+        place = cursor.place if run.has_lines else None
+        matcher = LineMatcher(text, run.timeline, place=place, accepts=self._is_first_row_of_line)
         search_from = partial(TextSearch, run.timeline, text, matcher, way=way)
         yield from progress(search := search_from(cursor.selection.position))
         if search.found is not None:
@@ -122,6 +101,14 @@ class EventsPanel:
             cursor.message = _STARTED_AGAIN[way]
         else:
             self._name_lines(matcher)
+
+    def _is_first_row_of_line(self, position: int) -> bool:
+        """Return whether an event has a row, and the row above it comes from another log line."""
+        run = self._cursor.run
+        earlier = (run.timeline.origin(it) for it in reversed(range(position)) if not run.is_own_note(it))
+        before, origin = next(earlier, None), run.timeline.origin(position)
+        is_same_line = before and origin and (before.file, before.line) == (origin.file, origin.line)
+        return not (is_same_line or run.is_own_note(position))
 
     def _name_lines(self, matcher: LineMatcher) -> None:
         """Say that no event matches. If lines of the log files match, name the first few, and show the first one."""
