@@ -72,8 +72,9 @@ class LessonText:
         height = screen.size.height - 2  # The title and the keys each need a line.
         lines_alone = height - len(screen.pictures.tables().rows)
         lines_below = lines_alone - LEAST_PICTURE - (1 if screen.pictures.are_two else 0)  # 1 for a title
-        parts = step_parts(screen.controls)
-        if not screen.beside and sum(pane.height_of(it, width) for it in parts) > lines_below:
+        parts = spaced = step_parts(screen.controls)
+        spaced_height = sum(pane.height_of(it, width) for it in spaced)
+        if not screen.beside and spaced_height > lines_below:
             parts = step_parts(screen.controls, is_tight=True)
         heights = _Heights(*(pane.height_of(it, width) for it in parts))
         layout = _Layout(height) if screen.beside else self._small_layout(heights, lines_below, lines_alone)
@@ -84,6 +85,8 @@ class LessonText:
         pane.is_shaded = not screen.beside
         pane.styles.height = layout.lines + 1 if layout.has_border else layout.lines
         to_picture = [] if self.with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]
+        if spaced_height + len(to_picture) <= layout.lines:
+            parts = spaced  # Without the picture, there can be room for the empty lines again.
         pane.show_lines([line for part in (*parts, to_picture) for line in part])
         if self.needs_scrolling:
             pane.scroll_to_row(min(sum(heights) + len(to_picture) - layout.lines, self._lowest_top(heights)))

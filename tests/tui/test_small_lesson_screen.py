@@ -284,3 +284,11 @@ async def test_the_picture_fits_the_text(lesson: str, step: int, keys: str, expe
         await pilot.press(*keys.split())
 
         assert expected in " ".join(words_on(app).split())
+
+
+async def test_a_text_with_the_whole_screen_keeps_its_empty_lines() -> None:
+    async with showing(lambda: screen_at("uses", 10), SMALL) as (app, _):
+        rows = [row.strip() for row in words_in(app, "#text").strip().splitlines()]
+
+        assert rows[-1] == "Press tab to see the picture."
+        assert "" in rows[:-2]
