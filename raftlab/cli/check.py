@@ -268,7 +268,7 @@ def _print(
 
 def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> None:
     """Print what went wrong in one run, and the commands that show more. With several groups, name its group first."""
-    if len(groups) > 1 and (shown.first or shown.failed or shown.has_hint or (shown.answer and shown.answer.notes)):
+    if len(groups) > 1 and (shown.first or shown.failed or shown.needs_facts or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
     if shown.panic and not shown.first:

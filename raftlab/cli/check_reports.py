@@ -98,8 +98,8 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
 def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
     """Print a command for each test or student with a possible bug, unless that run is already explained."""
     for runs in groups.values():
-        run = min((it for it in runs if it.first or it.has_hint), key=Run.rank, default=explained)
-        if run is not explained and run.answer and run.has_hint:
+        run = min((it for it in runs if it.first or it.has_possible_bug), key=Run.rank, default=explained)
+        if run is not explained and run.answer and run.has_possible_bug:
             say(tr("To see a possible bug: {command}", command=shlex.join(["raftlab", "check", *run.answer.files])))
 
 
@@ -118,7 +118,8 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
         ]
     parts.append(("p", run.panic))
     if run.answer:
-        parts += [("p", it) for it in run.answer.paragraphs(with_facts=run.needs_facts, has_failed=run.failed)]
+        main, remarks = run.answer.paragraphs(with_facts=run.needs_facts, has_failed=run.failed)
+        parts += [("p", it) for it in main + remarks]
     if run.result == "timeout":
         parts.append(("p", tr("The test didn't end in time, so raftlab stopped it.")))
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]

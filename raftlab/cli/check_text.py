@@ -51,7 +51,8 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
             for number, line in enumerate(wrapped(item, 4)):
                 say(("    " if number else "  - ") + line)
         say()
-    for note in answer.paragraphs(with_facts=with_facts, has_failed=has_failed):
+    main, remarks = answer.paragraphs(with_facts=with_facts, has_failed=has_failed)
+    for note in main + remarks:
         _paragraph(note)
         say()
     if with_facts and not first:

@@ -54,9 +54,11 @@ class Finding(Struct, frozen=True):
 
 
 class Answer(Struct, frozen=True):
-    """The result for one cluster. `broken` lists each broken rule once, earliest first. `notes` has extra hints.
+    """The result for one cluster. `broken` lists each broken rule once, earliest first. `notes` has all other texts.
 
-    If no rule is broken, `facts` says how far the cluster got. `has_hint` means that a note points to a possible bug.
+    If no rule is broken, `facts` says how far the cluster got, and `advice` says what to check if that is too little.
+    Correct code gets such advice, too, if its recording ends early.
+    `has_hint` means that no rule is broken, but a note names a line with a possible bug.
     `is_undecided` means that the lines lack a majority, but can't prove that a rule is broken.
     """
 
@@ -68,9 +70,9 @@ class Answer(Struct, frozen=True):
     notes: tuple[str, ...]
     clusters: int = 1
     facts: str = ""
-    advice: str = ""  # This says what to check if the test has failed, although no rule is broken.
+    advice: str = ""
     has_hint: bool = False
-    missing_commit: str = ""  # This hint is only for a run whose test is known to have failed.
+    missing_commit: str = ""  # This advice is only for a run whose test is known to have failed.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
@@ -87,11 +89,13 @@ class Answer(Struct, frozen=True):
         """The first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
 
-    def paragraphs(self, *, with_facts: bool, has_failed: bool = False) -> list[str]:
-        """Return the hints, facts and notes in reading order. The terminal, the site and the reports all show these."""
+    def paragraphs(self, *, with_facts: bool, has_failed: bool = False) -> tuple[list[str], list[str]]:
+        """Return the main paragraphs, and the remarks that follow them. After a broken rule, all are remarks."""
         facts = (self.missing_commit if has_failed else "", self.advice, self.facts) if with_facts else ()
-        are_notes_first = self.is_undecided or self.has_hint
-        return list(filter(None, (*self.notes, *facts) if are_notes_first else (*facts, *self.notes)))
+        if self.is_undecided or self.has_hint:
+            return list(self.notes), list(filter(None, facts))
+        texts = [*filter(None, facts), *self.notes]
+        return ([], texts) if self.broken else (texts[:1], texts[1:])
 
     def as_json(self) -> dict[str, Any]:
         """Return what `--format json` prints."""
@@ -137,7 +141,7 @@ def check(*paths: Path | str) -> Answer:
         facts=summary,
         advice=advice,
         missing_commit="" if broken or advice or unrest or hints else missing_commit(trace.events, logs),
-        has_hint=bool(unrest or places),
+        has_hint=not broken and bool(unrest or places),
         is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
@@ -150,6 +154,15 @@ def _event_at(trace: Imported, places: Sequence[tuple[str, int]]) -> int:
     """Return the position of the event that best shows these lines. Without such an event, return the last one."""
     found = (at for at, it in enumerate(trace.origins) if it and (it.file, it.line) in places)
     return max(found, key=lambda at: (type(trace.events[at]) is NodeObserved, at), default=len(trace.events) - 1)
+
+
+def doubt_words(answers: Sequence[Answer]) -> str:
+    """Return a few words that say why "no rule broken" would promise too much, or ""."""
+    if answers and all(it.has_only_starts for it in answers):
+        return tr("no change recorded")
+    if any(it.clusters > 1 for it in answers):
+        return tr("several clusters, or all nodes lost their state")
+    return tr("perhaps a rule is broken") if any(it.is_undecided for it in answers) else ""
 
 
 def limits(answers: Sequence[Answer]) -> str:

@@ -23,12 +23,12 @@ _IN_A_ROW: Final = 8
 
 
 def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> tuple[str, str]:
-    """Return a hint or "", and sentences about the leaders, commits and last logs. Without a leader, both are ""."""
+    """Return advice or "", and sentences about the leaders, commits and last logs. Without a leader, both are ""."""
     wins = [it for it in events if type(it) is e.BecameLeader]
     if not wins:
         return "", ""
     commit = max((it.index for it in events if isinstance(it, _COMMITS)), default=0)
-    numbers = sentences(
+    summary = sentences(
         tr_count(
             "raftlab sees {count} election with a winner. The winner is {node}, in term {term}.",
             "raftlab sees {count} elections with a winner. The last winner is {node}, in term {term}.",
@@ -41,8 +41,8 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
         _log_ends(logs),
         conflict(logs, wins[-1].node),
     )
-    hint = _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
-    return hint, numbers
+    advice = _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
+    return advice, summary
 
 
 def _log_ends(logs: Mapping[str, Log]) -> str:
@@ -72,9 +72,9 @@ def conflict(logs: Mapping[str, Log], leader: str | None = None) -> str:
 
 
 def missing_commit(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
-    """Return a hint if a majority has an entry from the last leader's term, and nobody commits it.
+    """Return advice if a majority has an entry from the last leader's term, and nobody commits it.
 
-    A correct run can also end like this. So show this hint only if the test has failed.
+    A correct run can also end like this. So show this advice only if the test has failed.
     """
     wins = [at for at, it in enumerate(events) if type(it) is e.BecameLeader]
     if not wins or not isinstance(win := events[wins[-1]], e.BecameLeader):
@@ -94,7 +94,7 @@ def missing_commit(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
 
 
 def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
-    """Return a hint if the last leader reaches a follower, but only leaders ever commit entries."""
+    """Return advice if the last leader reaches a follower, but only leaders ever commit entries."""
     is_replaced = any(type(it) is e.TermAdvanced and it.term > win.term for it in events)
     if is_replaced or sum(it.last_term == win.term for it in logs.values()) < 2:
         return ""
@@ -108,7 +108,7 @@ def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win
 
 
 def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
-    """Return a hint if the last leader stores entries, and a running node in its term gets none of them."""
+    """Return advice if the last leader stores entries, and a running node in its term gets none of them."""
     commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
     terms = {it.node: it.term for it in events if type(it) is e.TermAdvanced}
     down = _down_at_end(events)

@@ -97,11 +97,13 @@ def _without_go_calls(stack: str) -> str:
     return re.sub(r"(?m)^(testing\.|runtime\.|panic\().*\n.*\n?", "", stack)
 
 
-def go_panic(output: Path) -> str:
-    """Return the message of a Go panic and its innermost calls, without Go's own calls. Or return ""."""
+def go_panic(output: Path) -> tuple[str, str]:
+    """Return the start of a Go panic, and its place in the user's code, such as "raft.go:12". Each can be ""."""
     text = last_lines(output, count=10_000, most_bytes=_MEGABYTE)
     found = re.search(r"(?m)^(panic: .*\n)(?:.*\n){1,5}?goroutine .*\n((?:.+\n?)+)", text)
     if not found:
-        return ""
+        return "", ""
+    own = parse_goroutines(found[0], folder=os.getcwd() + "/", trimmed=_trimmed_folder())
+    place = f"{own[0].file}:{own[0].line}" if own else ""
     calls = _without_go_calls(found[2])
-    return "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS])
+    return "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS]), place

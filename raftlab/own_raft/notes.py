@@ -218,13 +218,19 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
 
 
 def late_step_down(state: State, states: Sequence[State]) -> str:
-    """Return advice if `state` deletes an entry after an old leader has moved to its term as a leader. Or return ""."""
-    earlier = takewhile(lambda it: it is not state, states)
-    if state.deleted and (leader := next((it for it in earlier if it.steps_down and it.term == state.term), None)):
+    """Return advice if `state` replaces an entry with one from a leader that has stepped down late. Or return ""."""
+    entry = state.log.entry(state.deleted.index) if state.deleted else None
+    if entry is None or state.restarted:
+        return ""
+    earlier = (it for it in takewhile(lambda it: it is not state, states) if it.term == state.term)
+    senders = [it for it in earlier if it.node != state.node and it.log.term_at(entry.index) == entry.term]
+    if any(it.role is LEADER for it in senders):
+        return ""  # The entry can come from the current leader.
+    if leader := next((it for it in senders if it.steps_down), None):
         return tr(
             "At {place}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
-            "entries before it steps down, followers can delete correct entries. This line alone doesn't break Step "
-            "Down, because correct code can record the term before the role.",
+            "entries before it steps down, followers can delete correct entries. But that line of the recording "
+            "doesn't prove a bug. Correct code can record the new term first, and the new role later.",
             place=_place(leader.file, leader.line),
             node=leader.node,
             term=leader.term,

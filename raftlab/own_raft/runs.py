@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.language import tr
-from raftlab.own_raft.answer import Answer, Finding, check
+from raftlab.own_raft.answer import Answer, Finding, check, doubt_words
 from raftlab.own_raft.go_output import go_panic, go_timeout
 from raftlab.own_raft.processes import Process, last_lines
 from raftlab.own_raft.suites import Tests, was_skipped
@@ -37,6 +37,7 @@ class Run(Struct):
     stem: str = ""  # the path of the run's files, without their endings
     waits_for_lock: bool = False  # whether a goroutine in the user's code waited for a lock at the timeout
     mistake: str = ""  # `error` without its file and line, if it names a line
+    panic_place: str = ""  # the innermost call of a Go panic in the user's code, such as "raft.go:12"
 
     @property
     def first(self) -> Finding | None:
@@ -54,16 +55,20 @@ class Run(Struct):
         return self.result in ("failed", "timeout")
 
     @property
+    def panics(self) -> bool:
+        """Return whether a Go test panics. Go's own timeout doesn't count."""
+        return re.match(r"panic: (?!test timed out)", self.output) is not None
+
+    @property
     def panic(self) -> str:
-        """Return a sentence that says where a Go test panics, or "". Go's own timeout doesn't count."""
-        found = re.match(r"(?s)panic: (?!test timed out).*?\n +[^\n]*?([^/\s]+\.go:\d+)", self.output)
-        return tr("The test panics at {place}.", place=found[1]) if found and self.failed else ""
+        """Return a sentence that says where the user's code panics, or ""."""
+        return tr("The test panics at {place}.", place=self.panic_place) if self.panics and self.panic_place else ""
 
     @property
     def needs_facts(self) -> bool:
         """Return whether the end of the recording can explain a failure. A panic ends a run at any moment."""
         if self.result:
-            return self.failed and not self.panic
+            return self.failed and not self.panics
         return bool(self.answer and self.answer.advice)
 
     @property
@@ -82,25 +87,23 @@ class Run(Struct):
         return self.answer is not None and self.answer.is_undecided
 
     @property
-    def has_hint(self) -> bool:
-        """Return whether no rule is broken, but the recording shows a possible bug."""
-        return bool(
-            self.answer and not self.first and (self.answer.has_hint or (self.needs_facts and self.answer.advice))
-        )
+    def has_possible_bug(self) -> bool:
+        """Return whether the recording has a hint, or whether its end can explain why the test has failed."""
+        return bool(self.answer and (self.answer.has_hint or (self.failed and self.needs_facts and self.answer.advice)))
 
     @property
     def went_wrong(self) -> bool:
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
-        return bool(self.first or self.failed or self.error or self.restarts_empty or self.has_hint)
+        return bool(self.first or self.failed or self.error or self.restarts_empty or self.has_possible_bug)
 
     def rank(self) -> tuple[int, ...]:
         """Return a key that sorts the most helpful run first: a short one with a broken rule."""
-        hints = len(self.answer.notes) if self.answer and not self.first else 0
+        notes = len(self.answer.notes) if self.answer and not self.first else 0
         lines = self.answer.lines if self.answer else 0
         is_harmless = self.first is not None and self.first.is_harmless
         is_indirect = self.first is not None and self.first.has_earlier_cause
-        problems = self.error, self.failed, self.is_undecided, self.has_hint
-        return not self.first, is_harmless, is_indirect, *(not it for it in problems), -hints, lines
+        problems = self.error, self.failed, self.is_undecided, self.has_possible_bug
+        return not self.first, is_harmless, is_indirect, *(not it for it in problems), -notes, lines
 
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""
@@ -117,6 +120,8 @@ class Run(Struct):
             is_kept = self.went_wrong and (self.answer or self.error)
             file = self.answer.files[0] if self.answer else self.stem + RECORDING
             found |= {"test": self.test, "result": self.result, "file": file if is_kept else None}
+        if self.has_possible_bug:
+            found["possible_bug"] = True
         if self.error:
             found["error"] = self.error
         # A file's name can have bytes that are not UTF-8. JSON doesn't allow these bytes.
@@ -153,7 +158,8 @@ def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Pa
 def _finish(run: Run, result: str) -> Run:
     run.result, run.output = result, last_lines(Path(run.stem + OUTPUT))
     if result == "failed":
-        run.output = go_panic(Path(run.stem + OUTPUT)) or run.output
+        panic, run.panic_place = go_panic(Path(run.stem + OUTPUT))
+        run.output = panic or run.output
     if result == "timeout":
         run.output, goroutines = go_timeout(Path(run.stem + OUTPUT))
         run.waits_for_lock = any(it.waits_for_lock for it in goroutines)
@@ -199,16 +205,12 @@ def unbroken_words(runs: list[Run]) -> str:
     """Return the result in a few words, for runs without a broken rule."""
     if any(it.error and not it.is_placeholder for it in runs):
         return tr("can't read the recording")
-    if recorded_only_starts(runs):
-        return tr("no change recorded")
-    if any(it.restarts_empty for it in runs):
-        return tr("several clusters, or all nodes lost their state")
-    if any(it.is_undecided for it in runs):
-        return tr("perhaps a rule is broken")
-    if hints := sum(it.has_hint for it in runs):
+    if doubt := doubt_words([it.answer for it in runs if it.answer]):
+        return doubt
+    if bugs := sum(it.has_possible_bug for it in runs):
         if len(runs) == 1:
             return tr("no rule broken, but a possible bug")
-        return tr("no rule broken, but a possible bug in {count} of {total} runs", count=hints, total=len(runs))
+        return tr("no rule broken, but a possible bug in {count} of {total} runs", count=bugs, total=len(runs))
     checked, ran = sum(it.answer is not None for it in runs), sum(it.result not in ("", "skipped") for it in runs)
     if 0 < checked < ran:
         return tr("no rule broken, but no recording in {count} of {total} runs", count=ran - checked, total=ran)

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core import events as e
-from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, tr
@@ -47,8 +46,8 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     if broken.invariant in ("Monotonic Commit", "Commit Within Log"):
         node = str(timeline.event(position).node)
         lit = max(timeline.state(at).nodes[node].commit_index for at, _ in broken.proofs)
-    if broken.invariant == "Same Index" and broken.proofs and position == broken.proofs[0][0]:
-        lit = _right_index(timeline, broken)
+    if broken.original_index and broken.proofs and position == broken.proofs[0][0]:
+        lit = broken.original_index
     columns = stage.columns(cluster, lit)
     rows = _rows(stage, broken, position, columns, bars)
     bars = bars or _one_vote(timeline, broken, position)
@@ -66,14 +65,6 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     if broken.invariant == "State Machine Safety" and not deleted:
         deleted = _lost_commit(stage, broken, position)
     return Picture(rows, bars, columns, lit, longest=stage.longest, deleted=deleted)
-
-
-def _right_index(timeline: Timeline, broken: e.InvariantBroken) -> int:
-    """Return the index at which the first proof of Same Index has the command."""
-    node = timeline.state(broken.proofs[-1][0]).nodes.get(str(broken.node))
-    wrong = node.log.entry(broken.index) if node else None
-    added = appended_by(timeline.event(broken.proofs[0][0]))
-    return next((it.index for it in added if wrong and (it.term, it.text) == (wrong.term, wrong.text)), broken.index)
 
 
 def kept_vote(rows: tuple[Row, ...], event: e.NodeObserved) -> Picture:

@@ -731,7 +731,8 @@ def test_strict_gives_no_point_if_all_recordings_show_only_starts(options, score
 @pytest.mark.parametrize(("message", "is_bug"), [("index out of range", True), ("test timed out after 9s", False)])
 def test_a_panic_replaces_the_hints_about_the_end_of_the_run(message: str, is_bug: bool) -> None:
     Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
-    Path("in").write_text(f"panic: {message}\n\ngoroutine 6 [running]:\nraft.AE()\n\t/src/raft.go:164 +0x7\n")
+    calls = "math/rand.Intn(0x0)\n\t/go/src/rand.go:168\n" * 9 + f"raft.AE()\n\t{Path.cwd()}/raft.go:164 +0x7\n"
+    Path("in").write_text(f"panic: {message}\n\ngoroutine 6 [running]:\n{calls}")
 
     text = raftlab("check --html bug.html -- sh -c", 'cp run "$RAFTLAB"; cat in; false').stdout
 

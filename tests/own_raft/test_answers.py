@@ -335,7 +335,10 @@ def test_a_note_appears_only_where_it_fits(path, changes, part):
     ("changes", "parts"),
     [
         (f"{SECOND}; b log=12; c log=12; c log=11", ["with an entry from term 1", "refuses requests from lower terms"]),
-        (f"{SECOND}; a term=2 vote=none; b log=12; c log=12; c log=11", ["At run.jsonl:12, a is still the leader"]),
+        (
+            f"{SECOND}; a log=11; a term=2 vote=none; b log=12; c log=12; c log=11",
+            ["At run.jsonl:13, a is still the leader"],
+        ),
         (f"{ELECTED}; a log=1; a commit=1", ["more than half"]),
         (f"{ELECTED}; c term=1 vote=a unsaved=true", ["c votes for a, but doesn't save its vote"]),
     ],
@@ -867,7 +870,8 @@ def test_a_new_term_can_stay_unsaved_until_the_node_votes_or_stores(path, later,
     answer = check(path)
 
     assert (answer.first and answer.first.text) == headline
-    assert answer.has_hint
+    assert answer.has_hint != bool(answer.broken)
+    assert any("doesn't save this term at once" in it for it in answer.notes)
 
 
 def test_a_forgotten_term_without_a_vote_can_be_safe(path):
@@ -1086,10 +1090,32 @@ def test_the_proof_of_a_wrong_index_shows_the_leader_of_the_headline(path):
 
 
 def test_a_leader_that_steps_down_late_is_the_first_advice(path, tmp_path):
-    text = said(path, f"{SECOND}; a term=2 vote=none; b log=12; c log=12; c log=11")
+    text = said(path, f"{SECOND}; a log=11; a term=2 vote=none; b log=12; c log=12; c log=11")
     (tmp_path / "clear").write_text(
         recording(f"{SECOND}; b log=12; c log=12; b commit=2; a term=3 vote=none; a log=13")
     )
 
-    assert text.index("a is still the leader") < text.index("Step Down") < text.index("answers AppendEntries")
+    assert text.index("a is still the leader") < text.index("doesn't prove a bug") < text.index("answers AppendEntries")
     assert "The rule Step Down" in run("check", path, tmp_path / "clear").stdout
+
+
+@pytest.mark.parametrize("end", ["c log=1", "c boot=5 log=11", "a log=12; a log=11", "c log=122; c log=121"])
+def test_an_old_leader_is_not_blamed_if_it_has_not_sent_the_new_entries(path, end):
+    text = said(path, f"{SECOND}; a log=11; a term=2 vote=none; a role=follower; b log=122; c log=12; {end}")
+
+    assert check(path).first
+    assert "still the leader" not in text
+
+
+def test_a_correct_recording_can_end_at_any_line(path):
+    lines = recording(f"{STORED}; a commit=1; c term=1; c log=1; b commit=1").splitlines(keepends=True)
+
+    for count in range(1, len(lines) + 1):
+        path.write_text("".join(lines[:count]))
+        assert "possible bug" not in run("check", path).stdout
+
+
+def test_json_names_a_possible_bug(path):
+    path.write_text(recording(f"{ELECTED}; b vote=none"))
+
+    assert json.loads(run("check", path, "--format", "json").stdout)[0]["possible_bug"]

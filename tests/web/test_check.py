@@ -88,7 +88,7 @@ def page_of(folder, **runs):
 
 @pytest.mark.parametrize(
     ("changes", "hint", "is_bug"),
-    [(KEPT_VOTE, "resets its vote", True), (BEHIND, "nextIndex", True), (STUCK, "look for a deadlock", False)],
+    [(KEPT_VOTE, "resets its vote", True), (BEHIND, "nextIndex", False), (STUCK, "look for a deadlock", False)],
 )
 def test_the_page_and_the_terminal_give_the_same_hint(tmp_path, changes, hint, is_bug):
     page = page_of(tmp_path, run=changes).text
@@ -99,12 +99,11 @@ def test_the_page_and_the_terminal_give_the_same_hint(tmp_path, changes, hint, i
         assert ("This doesn't prove" in text) != is_bug
 
 
-@pytest.mark.parametrize(("changes", "event"), [(KEPT_VOTE, "its vote is still for a"), (BEHIND, '"n": 10,')])
-def test_a_possible_bug_is_first_in_the_list_and_opens_at_its_line(tmp_path, changes, event):
-    view = page_of(tmp_path, good=STORED, odd=changes)
+def test_a_possible_bug_is_first_in_the_list_and_opens_at_its_line(tmp_path):
+    view = page_of(tmp_path, good=BEHIND, odd=KEPT_VOTE)
 
     assert re.search(r"odd\s+no rule broken, but a possible bug\s*good\s+no rule broken", view.text)
-    assert event in view.text
+    assert "its vote is still for a" in view.text
 
 
 @pytest.mark.parametrize("commit", [0, 1])
@@ -112,3 +111,7 @@ def test_a_note_says_why_a_restarted_node_has_a_dashed_entry(tmp_path, commit):
     view = page_of(tmp_path, run=f"{BEHIND}; b commit=1; b boot=5 commit={commit}; a log=11")
 
     assert ("b has restarted. If a node forgets a commit" in view.text) == (commit == 0)
+
+
+def test_advice_about_the_end_of_a_recording_opens_at_its_last_line(tmp_path):
+    assert '"n": 10,' in page_of(tmp_path, run=BEHIND).text

@@ -85,6 +85,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     is that term. `index` and `snapshot_term` are 0 if the violation doesn't need them.
     `lacks_own_vote` means that the node was a candidate in its previous line, and its vote is now for another node.
     `voters_from_older_terms` has the nodes whose votes in the proofs are from a lower term than the violation.
+    For Same Index, `original_index` is the index at which the first proof has the command.
     """
 
     weight = ALARM
@@ -97,3 +98,4 @@ class InvariantBroken(Event, frozen=True, gc=False):
     snapshot_term: int = 0
     lacks_own_vote: bool = False
     voters_from_older_terms: tuple[str, ...] = ()
+    original_index: int = 0

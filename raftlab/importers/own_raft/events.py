@@ -125,6 +125,7 @@ class _Trace:
             self.emit(
                 e.InvariantBroken, last, invariant=violation.invariant, text=text, proofs=tuple(proofs),
                 index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, voters_from_older_terms=old,
+                original_index=violation.proofs[0].index if violation.invariant == "Same Index" else 0,
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 

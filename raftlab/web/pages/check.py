@@ -15,9 +15,9 @@ from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.language import shown, tr, tr_count
-from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
+from raftlab.own_raft.answer import Answer, Finding, check, doubt_words, join_nodes, limits
 from raftlab.own_raft.proof_lines import ProofLine
-from raftlab.own_raft.runs import RESULTS, Run, unbroken_words
+from raftlab.own_raft.runs import RESULTS
 from raftlab.scene.scene import Scene
 from raftlab.session import open_traces
 from raftlab.session.clock import short_time
@@ -116,7 +116,7 @@ class Check(Page):
         elif not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
-        start = answer.hint_event if _run(answer).has_hint else min(leaders, default=answer.events - 1)
+        start = answer.hint_event if answer.has_hint or answer.advice else min(leaders, default=answer.events - 1)
         stepper.cursor.seek(answer.first.event if answer.first else start)
         self._chosen = _Chosen(answer, stepper)
 
@@ -134,15 +134,12 @@ class Check(Page):
             "span.muted", tr("{count} nodes, {lines:,} lines", count=len(answer.nodes), lines=answer.lines)
         )
         other = tag("nav", chooser("label", tr("Open other files"), self.take_files))
-        notes = (
-            screen_text(it.replace(answer.file, Path(answer.file).name)) for it in answer.paragraphs(with_facts=True)
-        )
-        large = 0 if answer.first else len(answer.notes) if answer.has_hint else 1
-        remarks = [tag("p.effect" if at < large else "p.remarks", marked(it)) for at, it in enumerate(notes)]
+        main, rest = answer.paragraphs(with_facts=True)
+        remarks = _paragraphs("p.effect", main, answer.file) + _paragraphs("p.remarks", rest, answer.file)
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
             texts: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps
-        elif _run(answer).has_hint:
+        elif answer.has_hint:
             texts = headline(tr("raftlab finds a possible bug.")), remarks, errors
         else:
             more = tag("p.remarks", limits(self._answers))
@@ -202,8 +199,9 @@ class Check(Page):
         def row(it: Answer) -> Element:
             is_ambiguous = names[_name(it.file)] > 1
             name = tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)), is_ambiguous and f" ({_difference(it)})")
-            words = shown(it.first.invariant) if it.first else unbroken_words([_run(it)])
-            result = tag("b" if it.first or _run(it).has_hint else "span.muted", words)
+            unbroken = tr("no rule broken, but a possible bug") if it.has_hint else tr("no rule broken")
+            words = shown(it.first.invariant) if it.first else doubt_words([it]) or unbroken
+            result = tag("b" if it.first or it.has_hint else "span.muted", words)
             current = self._chosen is not None and it is self._chosen.answer and "true"
             return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)
 
@@ -211,13 +209,13 @@ class Check(Page):
         return tag("h2", title), tag("div.scrolls", map(row, self._answers))
 
 
-def _run(answer: Answer) -> Run:
-    return Run(answer.file, answer)
+def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:
+    return [tag(kind, marked(screen_text(it.replace(path, Path(path).name)))) for it in texts]
 
 
 def _rank(answer: Answer) -> tuple[bool, bool, bool, str]:
     """Return a key that sorts broken rules first, then possible bugs, and then recordings with notes."""
-    return not answer.broken, not _run(answer).has_hint, not (answer.broken or answer.notes), _name(answer.file)
+    return not answer.broken, not answer.has_hint, not (answer.broken or answer.notes), _name(answer.file)
 
 
 def _difference(answer: Answer) -> str:

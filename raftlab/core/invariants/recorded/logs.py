@@ -344,7 +344,7 @@ def _leads_and_has(leader: State, entry: Entry) -> Proof:
 
 def _stores_command(state: State, entry: Entry) -> Proof:
     text = stored("{node} stores `{text}` as entry {index}.", node=state.node, text=entry.text, index=entry.index)
-    return Proof(state, "log", text)
+    return Proof(state, "log", text, entry.index)
 
 
 def _stores_after(state: State, entry: Entry, before: int | None) -> Proof:

@@ -22,6 +22,7 @@ class Proof(Struct, frozen=True):
     state: State
     field: str
     text: str
+    index: int = 0  # If the sentence quotes a command, this is its log index.
 
 
 def in_order(proofs: Iterable[Proof]) -> list[Proof]:
