@@ -111,7 +111,7 @@ def _change_step(known: Evidence, change: Change, finding: Finding) -> ProofStep
         text = sentences(text, fill(tr("{node} has the same peer URL as {others}."), values))
     changes_the_list = change.is_membership and finding.kind == "peer-url-mismatch"
     if _is_about_another_node(known, change, finding) and not changes_the_list:
-        text = sentences(text, tr("raftlab can't tell whether this change matters."))
+        text = sentences(text, tr("raftlab can't tell whether this change matters for this trouble."))
     return replace(known.step(text, change.sign, change.sign.at_us), mentions=shown_values(change.text, change.values))
 
 

@@ -137,6 +137,14 @@ def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: in
     )
 
 
+def logs_removal(history: ClusterHistory, node: str, start_us: int) -> bool:
+    """Return whether a line shows the node's removal after this time. A node that starts logs old lists of voters."""
+    pairs = (pair for it in history.files for pair in pairwise(history.all("voters", it)))
+    lists = (new for old, new in pairs if old.members - new.members == {node} and new.at_us >= start_us)
+    starts = (history.first("started", it.node, it.at_us - START_TIME, it.at_us + START_TIME) for it in lists)
+    return bool(history.first("removed", node, start_us)) or not all(starts)
+
+
 def never_answered(history: ClusterHistory, node: str) -> bool:
     """Return whether somebody added the node as a voter, and the files show no connection to it."""
     is_added = any(it.kind == "new-voter" and it.node == node for it in _commands(history))

@@ -11,7 +11,7 @@ from typing import Final
 from raftlab.core.model import is_etcd_id
 from raftlab.core.times import format_us
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import never_answered
+from raftlab.diagnose.changes import logs_removal, never_answered
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.ending.splits import stopped_by_removal
@@ -96,6 +96,16 @@ class Evidence:
         missing = (it for it in self.surely_missing() if it in self.ending.unreached and is_etcd_id(it))
         return {it: self.timeline.header.peer_urls.get(it, "") for it in missing if never_answered(self.history, it)}
 
+    def unused_new_ids(self, node: str) -> set[str]:
+        """Return the voters that have the peer URL of this removed node, if the files show no connection to them."""
+        history, urls = self.history, self.history.peer_urls
+        removal = history.last("removed", node)
+        # The lines about a new ID can have the name of the removed node.
+        if not removal or node not in urls or history.about("connected", node, removal.at_us):
+            return set()
+        same_url = (it for it in self.missing if it != node and urls.get(it) == urls[node])
+        return {it for it in same_url if not history.about("connected", it)}
+
     def unreached_old_voters(self) -> list[str]:
         """Return the voters without log lines to which connections fail. Leave out those of `unused_voters`."""
         unused = self.unused_voters()
@@ -109,11 +119,13 @@ class Evidence:
         return nodes - self.unused_voters().keys()
 
     def removed_since(self, at_us: int) -> set[str]:
-        """Return the voters of this time that etcd no longer has at the end. A split cluster has no single answer."""
+        """Return the voters of this time that etcd has removed and not added again. Return none for a split cluster."""
         if not (self.history.is_etcd and self.voters) or self.ending.is_split:
             return set()
         learners = {node for it in self.history.all("voters")[-1:] for node in it.learners}
-        return {it for node in self.history.files for it in self.history.voters(node, at_us)} - self.voters - learners
+        earlier = {it for node in self.history.files for it in self.history.voters(node, at_us)}
+        # The last list of voters can be old, so only a logged removal counts.
+        return {it for it in earlier - self.voters - learners if logs_removal(self.history, it, at_us)}
 
     def has_learners(self) -> bool:
         """Return whether the last list of members has a learner."""
@@ -169,6 +181,8 @@ class Evidence:
         """Return the voters that still work, if the cluster needs each of them and has no learner and no alarm."""
         up = self.voters.difference(self.ending.down, (it.node for it in self.outcomes if self.is_shut_out(it)))
         up -= self.waiting_for_snapshot()
+        new_ids = {it for node in self.history.gone() for it in self.unused_new_ids(node)}
+        up -= new_ids - self.unused_voters().keys()  # The `unused_voters` have their own warning.
         return None if self.has_reserve(up) or self.has_learners() or self.has_alarm() else up
 
     def waiting_for_snapshot(self) -> set[str]:
@@ -210,7 +224,7 @@ class Evidence:
         if case.kind in kinds_with("series") and quiet_us < series_us:
             return False  # The files end too soon to show that the series has stopped.
         if case.kind in ("unreachable", "other-id") and case.node in self.history.gone():
-            return True
+            return not self.unused_new_ids(case.node)
         continues = case.kind == "paused" or (case.kind == "paused-follower" and case.has("wakes"))
         return continues or case.is_back or self.outcomes[case].state in (State.WORKS_AGAIN, State.UNDONE)
 

@@ -2,18 +2,35 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from raftlab.diagnose import as_text
+from raftlab.diagnose.evidence import Evidence
+from raftlab.diagnose.inference import infer_history
+from raftlab.diagnose.playbook import system_of
+from raftlab.diagnose.signs import read_signs
+from raftlab.session import open_traces
 from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+FOLDER = OUTAGES.parent / "member-changes"
 
 
 @pytest.mark.parametrize(
     ("files", "right", "wrong"),
     [
-        ("clone", "Put n3's real name before n3's URL", "Check that n2 and n4 are running"),
+        ("clone", "the name in front of n3's URL. Then start n4", "Check that n2 and n4 are running"),
         ("clone", "not by their names", "old ID"),
         ("clone-readded", "The cluster no longer has n4's old ID", "member remove"),
+        ("clone/n[234]*", "Then remove n4 from the cluster", "old ID"),
+        ("clone-readded", "Then start n4 with an empty data directory", "start it with its old data"),
+        ("clone-repaired/n[123]*", "is connected to 7b7a99 again", "The last logged attempt"),
+        ("clone-readded/n[134]*", "The cluster no longer has n4's old ID", "member remove"),
+        ("readded/n[12]*", "If one more node fails", "seems to be over"),
+        ("clone-readded/n[123]*", "If one more node fails", "majority. If one more node fails"),
+        ("readded", "If this voter has never run, start it with an empty data directory", "needs no repair"),
         ("clone-readded", "each node has a different name", "Also found: n4 could not join"),
         ("clone-repaired", "The process at n4's address had", "was removed"),
         ("clone-repaired", "restart n3 with its old data", "Then start n4"),
@@ -28,7 +45,17 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     ],
 )
 def test_the_answer_fits_the_last_membership(files: str, right: str, wrong: str) -> None:
-    text = as_text(diagnosed(OUTAGES.parent / "member-changes" / files), 900)
+    text = as_text(diagnosed(*sorted(FOLDER.glob(files))), 900)
 
     assert right in text
     assert wrong not in text
+
+
+@pytest.mark.parametrize(("later", "removed"), [("", 1), ("; 60 abc has-learner 13", 0)])
+def test_a_voter_that_is_back_as_a_learner_does_not_count_as_removed(later: str, removed: int, tmp_path: Path) -> None:
+    write_logs(f"healthy; 20 abc voters 10 11 12 13; 40 abc voters 10 11 12{later}", tmp_path / "logs")
+    timeline, system = open_traces([str(tmp_path / "logs")]).timeline, system_of("etcd-log")
+    history = infer_history(timeline, read_signs(timeline, system, ()), simulated=False)
+    added = next(it for it in history.all("voters") if len(it.voters) == 4)
+
+    assert len(Evidence(timeline, "trace", history, system, {}).removed_since(added.at_us)) == removed

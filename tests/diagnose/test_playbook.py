@@ -48,6 +48,8 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "perhaps-repaired",
         "undone",
         "removed-later",
+        "already-removed",
+        "added-again",
         "leader-unknown",
         "unused-voter",
         "two-voters",
@@ -432,3 +434,9 @@ def test_the_code_compares_only_with_names_that_exist(module: Path) -> None:
         words = [it for side in sides for it in getattr(side, "elts", [side]) if isinstance(it, ast.Constant)]
         for field in {it.attr for it in sides if isinstance(it, ast.Attribute)} & known.keys():
             assert {it.value for it in words} <= known[field], f"line {node.lineno}"
+
+
+@pytest.mark.parametrize("source", SOURCES)
+def test_each_action_that_removes_the_node_by_its_id_says_so(source: str) -> None:
+    for action in (it for advice in system_of(source).advice.values() for it in advice):
+        assert action.removes_node == ("member remove {id}" in action.command), action.text

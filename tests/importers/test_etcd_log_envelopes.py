@@ -14,6 +14,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.importers import Imported, detect, read
+from raftlab.importers.etcd.log.envelopes import json_object
 from tests.importers import wrapping
 from tests.importers.recordings import CAPNSLOG_COPY, COPY, logs
 from tests.importers.wrapping import NAMELESS, WRAPPERS, Wrapper
@@ -148,3 +149,10 @@ def test_other_ends_of_lines_and_encodings(recording: Path, how: str, tmp_path: 
     assert accounted(imported)
     assert [it.skipped for it in imported.files] == [it.skipped for it in bare(recording).files]
     assert [it.lines for it in imported.files] == [len(lines_of(log)) for log in logs(recording)]
+
+
+def test_half_a_character_does_not_damage_the_rest_of_its_line() -> None:
+    line = rb'{"a":"\ud83d\uDE00 \ud800 C:\\ud800 \\\udc00"}'
+
+    assert json_object(line) == {"a": "\U0001f600 \ufffd C:\\ud800 \\\ufffd"}
+    assert json_object(line[:-1]) is None

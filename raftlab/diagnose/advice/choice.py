@@ -19,18 +19,6 @@ from raftlab.language import sentences, tr
 
 _SIGNS_TO_READ: Final = 1000
 """The first signs of a trace are enough to recognize the program that has written the files."""
-_ALREADY_REMOVED: Final = Advice(
-    tr(
-        "The cluster no longer has {node}'s old ID. If {node} is down and you need it, "
-        "start it with an empty data directory and `--initial-cluster-state=existing`."
-    ),
-    command="etcdctl member list -w table",  # not translated
-    reason=tr(
-        "Before the start, look for {node}'s peer URL in this list. If the URL is missing, run `etcdctl member add`. "
-        "`--initial-cluster` must list each node's name and peer URL."
-    ),
-)
-"""This action only replaces one that wipes the node. So it never appears if the node works again."""
 _TO_START: Final = ("new_voter", "silent_old_voters", "also_silent")
 """The advice starts or removes the nodes in these placeholders."""
 
@@ -46,7 +34,7 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
     elif outcome.state is State.UNDONE:
         advice = system.advice["undone"] + advice
     elif outcome.state is State.REMOVED:
-        advice = system.advice.get("removed-later", advice)
+        advice = system.advice.get("added-again" if known.unused_new_ids(case.node) else "removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
     advice, values = _without_removed_nodes(known, case, advice, values)
@@ -57,11 +45,15 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
 def _without_removed_nodes(
     known: Evidence, case: Case, advice: tuple[Advice, ...], values: dict[str, Any]
 ) -> tuple[tuple[Advice, ...], dict[str, Any]]:
-    """Return advice and values that don't start or remove a voter which somebody has removed after the trouble."""
+    """Fit the advice and its values to the voters that somebody has removed after the trouble.
+
+    The action `already-removed` replaces a second removal of the case's node.
+    The values in `_TO_START` lose each removed voter, unless it has started again and can still be in the cluster.
+    """
     removed = known.removed_since(case.first.at_us)
     if case.node in removed:
-        removals = [it for it in advice if "member remove {id}" in it.command]  # not translated
-        advice = tuple(_ALREADY_REMOVED if it in removals and fill(it.text, values) else it for it in advice)
+        instead = known.system.advice.get("already-removed", ())
+        advice = tuple(instead[0] if it.removes_node and fill(it.text, values) else it for it in advice)
     removed &= known.history.gone()  # If a start can still help, keep this advice: the next step can destroy data.
     return advice, values | {key: [it for it in values.get(key) or () if it not in removed] for key in _TO_START}
 

@@ -25,7 +25,8 @@ def _mark_failed_starts(cases: list[Case]) -> None:
     for case in (it for it in cases if it.node in lasts):
         last = lasts[case.node]
         if case not in failed:
-            # Only a node without data tries to join. So the copied data is gone.
+            # etcd checks `--initial-cluster` only if the node has no data. So an error of this check, such as
+            # "member count is unequal", shows that the node no longer uses the data with the wrong ID.
             joins = (case.kind, last.kind) == ("wrong-id", "peer-url-mismatch") and case.last.at_us < last.first.at_us
             case.later_error = last if joins or _warns_before(case, last) else None
         elif last.subkind != case.subkind:

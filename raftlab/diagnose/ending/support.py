@@ -7,6 +7,7 @@ from typing import Final
 from msgspec import Struct
 
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
+from raftlab.diagnose.outcome import REPEATS_OLD_ERRORS
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import LAST_MOMENT, MOMENT, REPORT_DELAY
 
@@ -137,5 +138,10 @@ def _misses_trouble(history: ClusterHistory, nodes: set[str], failed: str) -> bo
 def unreached_voters(history: ClusterHistory, voters: set[str]) -> list[str]:
     """Return the voters without log lines, if the last news about a connection to them is a failed attempt."""
     news = sorted((it for name in _CONNECTION_NEWS for it in history.all(name)), key=lambda it: it.position)
-    last = {it.peer: it.name for it in news}
-    return sorted(it for it in voters.difference(history.files) if last.get(it) == "unreachable")
+    last: dict[str, Sign] = {}
+    for sign in news:
+        before = last.get(sign.peer)
+        has_just_connected = before and before.name == "connected" and sign.at_us < before.at_us + REPORT_DELAY
+        if not (has_just_connected and REPEATS_OLD_ERRORS.match(sign.logged.text)):
+            last[sign.peer] = sign
+    return sorted(it for it in voters.difference(history.files) if it in last and last[it].name == "unreachable")

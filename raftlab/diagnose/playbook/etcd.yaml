@@ -171,6 +171,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you don't need {new_voter}, remove it when the cluster has a leader."
       command: "etcdctl member remove {new_id}"
       reason: The cluster counts this voter when it calculates the majority.
+  already-removed:  # This action only replaces one that wipes the node. So it never appears if the node works again.
+    - text: "The cluster no longer has {node}'s old ID. If {node} is down and you need it, look for its peer URL with the command below."
+      wipes: true
+      command: etcdctl member list -w table
+      reason: "If the peer URL is missing, run `etcdctl member add`. In `--initial-cluster`, list each node's real name and peer URL. Then start {node} with an empty data directory and `--initial-cluster-state=existing`."
+  added-again:
+    - text: "Somebody removed {node}, and then added a voter with the same peer URL. If this voter has never run, start it with an empty data directory and `--initial-cluster-state=existing`."
+      wipes: true
+      reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   two-voters:
     - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
       purpose: add-node
@@ -244,12 +253,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!own_id}If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
       purpose: add-node
+      removes_node: true
       command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
-      risk: "Risk: etcd can show {owner} under the name of the copy. Find the nodes by their IDs and peer URLs, not by their names."
-      reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
-    - text: "{?!own_id}{?!works_again}If `--initial-cluster` has one name for two nodes, {node} can't start. Put {owner}'s real name before {owner}'s URL in this flag. Then start {node}."
+      risk: "Risk: etcd can show {owner} with {node}'s name. Find the nodes by their IDs and peer URLs, not by their names."
+      reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If a name appears twice in this value, correct the name in front of {owner}'s URL. Then start {node} with `--initial-cluster-state=existing`."
     - text: "{?!own_id}When all nodes are healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
       risk: *stops-writes
       reason: At each start, a node stores its name and its client URL in the cluster.
@@ -308,8 +317,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?cannot_commit}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
         purpose: add-node
+        removes_node: true
         command: *add-again
-        reason: *start-again
+        reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
       - &one-survivor
         text: "{?cannot_commit}{?can_recover}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         wipes: true
@@ -364,6 +374,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?enough}{?!is_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
         purpose: add-node
+        removes_node: true
         command: *add-again
         risk: "Risk: until {node} runs again, another failure can stop the cluster."
       - text: "{?enough}{?!is_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
@@ -629,6 +640,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
       wipes: true
       purpose: add-node
+      removes_node: true
       command: *add-again
       reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
@@ -637,6 +649,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
       wipes: true
       purpose: add-node
+      removes_node: true
       command: *add-again
       reason: *join-old-cluster
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."

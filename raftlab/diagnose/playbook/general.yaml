@@ -142,7 +142,7 @@ advice:
       purpose: start-if-down
       starts: [also_down]
     - text: "{?has_recovered}{?!added}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
-      reason: &leader-again "At {back.time}, the cluster had a leader again. If a node is still down, start it with its old data."
+      reason: &leader-again "At {back.time}, the cluster had a leader again."
     - {text: "{?has_recovered}{?!added}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
     - {<<: *hangs, text: "{?!has_recovered}{?!added}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data.", purpose: check-running}
     - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}

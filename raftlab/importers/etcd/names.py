@@ -47,7 +47,10 @@ class Names:
         self.set_name(right, name)
 
     def put_last(self, identifier: str) -> None:
-        """Record that this id is newer than the other ids with its name. The oldest id gets the key without "+"."""
+        """Record that this id is newer than the other ids with its name.
+
+        For example, if two ids have the name n4, `key` returns "n4" for the older id and "n4+" for the newer one.
+        """
         if identifier in self._names:
             self._names[identifier] = self._names.pop(identifier)
 

@@ -128,6 +128,8 @@ class _Docker(msgspec.Struct):
 
 
 _docker = msgspec.json.Decoder(_Docker).decode
+_ESCAPE: Final = re.compile(rb"(?i)\\\\|\\ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}|(?P<half>\\ud[89a-f][\da-f]{2})")
+"""Matches an escaped backslash, a whole pair of surrogates, or a lone surrogate."""
 _decode = msgspec.json.Decoder(dict[str, Any]).decode
 
 
@@ -183,6 +185,6 @@ def json_object(line: bytes) -> dict[str, Any] | None:
     """Return the fields of a JSON object, or None for other lines."""
     try:
         return _decode(line)
-    except JSON_ERRORS:  # The decoder refuses half a character (a lone surrogate), so try again without surrogates.
-        repaired, count = re.subn(rb"\\u[dD][89a-fA-F][0-9a-fA-F]{2}", rb"\\ufffd", line)
-        return json_object(repaired) if count else None
+    except JSON_ERRORS:  # The decoder refuses half a character (a lone surrogate), so replace it and try again.
+        repaired = _ESCAPE.sub(lambda it: rb"\ufffd" if it["half"] else it[0], line)
+        return json_object(repaired) if repaired != line else None
