@@ -99,13 +99,14 @@ class LearnScreen(Acting):
     # -- showing ------------------------------------------------------------------------------------------
 
     def on_resize(self) -> None:
+        self.text.needs_scrolling = True
         self.call_after_refresh(self.update_views)
 
     def on_screen_resume(self) -> None:
         if self._is_held and self.is_active:
             self._is_held = False
             self.show.resume()
-        self.on_resize()
+        self.call_after_refresh(self.update_views)
 
     def on_screen_suspend(self) -> None:
         self._clock.stop()
