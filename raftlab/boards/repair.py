@@ -58,7 +58,7 @@ class Repair(Board, frozen=True):
             for at, term in enumerate(self.original, 1)
         ]
         if any(it.look == "bad" for it in original):
-            original.append(Box(tr("deleted"), "bad"))
+            original.append(Box(tr("× = deleted"), "muted"))
         rows = (
             (Box(tr("entry"), "muted"), *(Box(str(it), "muted") for it in self._indices)),
             (Box(tr("you"), "strong"), *own),

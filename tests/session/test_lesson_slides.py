@@ -276,7 +276,7 @@ def test_a_sentence_on_a_slide_doesnt_end_inside_a_quotation() -> None:
     slides = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show.slides
 
     assert any(
-        'before it: "Do you have entry 4, from term 2?"' in text
+        'entry earlier: "Do you have entry 4, from term 2?"' in text
         for it in slides
         for text in (it.sheet.sentence, it.sheet.reason)
     )

@@ -270,7 +270,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
     ("lesson", "step", "keys", "expected"),
     [
         ("why-logs", 1, "enter n", "┆tea=2┆"),
-        ("log-replication", 10, "s n", "its old log t1 t1 t1 t1 × t1 × t1 deleted"),
+        ("log-replication", 10, "s n", "its old log t1 t1 t1 t1 × t1 × t1 × = deleted"),
         ("single-server-changes", 5, "s enter enter enter", "n1 counts n1 n2 n3 n4"),
         ("joint-consensus", 9, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· deleted"),
@@ -292,3 +292,12 @@ async def test_a_text_with_the_whole_screen_keeps_its_empty_lines() -> None:
 
         assert rows[-1] == "Press tab to see the picture."
         assert "" in rows[:-2]
+
+
+async def test_all_options_stay_visible_when_the_window_gets_small() -> None:
+    async with showing(lambda: screen_at("partition-recovery", 2), (140, 45)) as (app, pilot):
+        await pilot.press("n")  # A remark appears below the options.
+        await pilot.resize_terminal(*SMALL)
+        await pilot.pause()
+
+        assert "n1 commits it." in words_on(app)
