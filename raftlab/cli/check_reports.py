@@ -100,7 +100,10 @@ def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
     for runs in groups.values():
         run = min((it for it in runs if it.first or it.has_possible_bug), key=Run.rank, default=explained)
         if run is not explained and run.answer and run.has_possible_bug:
-            say(tr("To see a possible bug: {command}", command=shlex.join(["raftlab", "check", *run.answer.files])))
+            text = tr("To see a possible bug: {command}")
+            if not run.answer.has_hint:  # That command reads only the recording, so it doesn't know about the failure.
+                text = tr("To see a hint for a failed test: {command}")
+            say(text.format(command=shlex.join(["raftlab", "check", *run.answer.files])))
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:

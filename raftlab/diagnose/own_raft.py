@@ -69,7 +69,9 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}
     hint, numbers = facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
-    return Diagnosis(True, sentences(tr("raftlab finds no broken rule in this recording."), hint, numbers), hint=hint)
+    verdict = tr("raftlab finds no broken rule in this recording.")
+    more = tr("`raftlab check` looks for more kinds of mistakes in a recording.")
+    return Diagnosis(True, sentences(verdict, hint, numbers, more), hint=hint)
 
 
 def _sentence(text: str) -> str:

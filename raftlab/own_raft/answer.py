@@ -20,7 +20,7 @@ from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import conflict, facts, missing_commit
-from raftlab.own_raft.notes import election_hints, false_assumption, late_step_down, notes_on
+from raftlab.own_raft.notes import election_hints, false_assumption, file_and_line, late_step_down, notes_on
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
 
@@ -78,6 +78,7 @@ class Answer(Struct, frozen=True):
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
     has_only_starts: bool = False  # The lines show one cluster with no mistake, and only starts and crashes.
     hint_event: int = 0  # This is the position of the event that the first hint names, or of the last event.
+    hint_place: str = ""  # This is the line that the first hint names, such as "run.jsonl:7". Timer hints have none.
 
     @property
     def file(self) -> str:
@@ -147,6 +148,7 @@ def check(*paths: Path | str) -> Answer:
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
         has_only_starts=has_only_starts,
         hint_event=unrest.steps.election.position if unrest and not hints else _event_at(trace, places[:1]),
+        hint_place=file_and_line(*places[0]) if places else "",
     )
 
 
@@ -167,13 +169,14 @@ def doubt_words(answers: Sequence[Answer]) -> str:
 
 def limits(answers: Sequence[Answer]) -> str:
     """Return a warning for recordings without a broken rule: their code can still have bugs."""
+    has_leader = any(it.facts for it in answers)
     untested = tr(
         "Here no node deletes an entry, so perhaps the logs never conflict. Test this case, too. Cut off the leader, "
         "and send commands to the old and the new leader. Then reconnect the old leader."
     )
     return sentences(
         tr("This doesn't prove that your Raft is correct. Many bugs appear only in some runs."),
-        untested if all(it.has_no_conflict for it in answers) else "",
+        untested if all(it.has_no_conflict for it in answers) and has_leader else "",
     )
 
 

@@ -20,6 +20,9 @@ if TYPE_CHECKING:
 
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 """If one of these rules breaks, the cluster has lost a committed entry."""
+_ZERO_AS_NO_VOTE: Final = tr(
+    'Does your code use 0 for "no vote"? The value 0 means a vote for S0. Use -1 or an empty value.'
+)
 _UNCHECKED: Final = {
     Assumption.ENTRIES: tr(
         "Some entries up to index `last` are missing from the field `log`. So raftlab can't check the rules about logs"
@@ -82,7 +85,7 @@ def notes_on(
         yield _several_clusters(recording)
     elif hints:
         for state, hint in hints:
-            yield sentences(hint, tr("See {places}.", places=_place(state.file, state.line)))
+            yield sentences(hint, tr("See {places}.", places=file_and_line(state.file, state.line)))
     elif len(recording.nodes) > 1 and not violations and not any(it.role is LEADER for it in recording.states):
         yield tr(
             "The recording shows no node that becomes the leader. If your test needs a leader, check four things. "
@@ -95,7 +98,7 @@ def notes_on(
             "At {place}, a node has a snapshot, but `before` is {term}. `before` must be the term of the snapshot's "
             "last entry, so at least 1. Check that you record this term. Also check that your code keeps it after "
             "InstallSnapshot and after a restart.",
-            place=_place(snapshot.file, snapshot.number),
+            place=file_and_line(snapshot.file, snapshot.number),
             term=snapshot.line.before,
         )
     if unrest:
@@ -111,12 +114,13 @@ def false_assumption(recording: Recording) -> Assumption | None:
     return next((it for it in _UNCHECKED if it not in recording.verdict.assumptions and it not in ignored), None)
 
 
-def _place(file: str, line: int) -> str:
+def file_and_line(file: str, line: int) -> str:
+    """Return a place such as "run.jsonl:7"."""
     return f"{Path(file).name}:{line}"
 
 
 def _perhaps_broken(rule: str, state: State) -> str:
-    place = _place(state.file, state.line)
+    place = file_and_line(state.file, state.line)
     return tr("Perhaps {node} breaks the rule {rule} at {place}.", node=state.node, rule=shown(rule), place=place)
 
 
@@ -160,7 +164,7 @@ def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
         leader=trace.events[won].node,
     )
     if unrest.entry and (entry := trace.origins[unrest.entry.position]):
-        stores, starts = (_place(it.file, it.line) for it in (entry, origin))
+        stores, starts = (file_and_line(it.file, it.line) for it in (entry, origin))
         example = tr("The entry is at {entry}, and the election is at {election}.", entry=stores, election=starts)
     return sentences(timers.HEADLINE, unrest.effect), example, sentences(timers.LOOK_AT, timers.ADVICE)
 
@@ -231,7 +235,7 @@ def late_step_down(state: State, states: Sequence[State]) -> str:
             "At {place}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
             "entries before it steps down, followers can delete correct entries. But that line of the recording "
             "doesn't prove a bug. Correct code can record the new term first, and the new role later.",
-            place=_place(leader.file, leader.line),
+            place=file_and_line(leader.file, leader.line),
             node=leader.node,
             term=leader.term,
         )
@@ -257,7 +261,8 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
     """Yield hints about elections that break no rule, each with the state that shows the problem."""
     if recording.clusters > 1 or len(recording.nodes) == 1:
         return
-    states = recording.states
+    states, kept, late = recording.states, list(recording.kept_votes()), recording.verdict.late_votes
+    zero = _ZERO_AS_NO_VOTE if all(it.vote == "S0" for it in kept + late) else ""
     in_broken_term = [it for first in recording.verdict.violations[:1] for it in states if it.term == first.state.term]
     if state := _candidate_without_own_vote(in_broken_term) or _candidate_without_own_vote(states):
         yield (
@@ -269,31 +274,15 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
                 term=state.term,
             ),
         )
-    elif state := next(recording.kept_votes(), None):
-        yield (
-            state,
-            tr(
-                "{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}. But the recording "
-                "doesn't show {vote} as a candidate in term {term}. Check that a node resets its vote when it sees a "
-                "higher term.",
-                node=state.node,
-                term=state.term,
-                vote=state.vote,
-                old_term=state.previous.term,
-            ),
+    elif kept:
+        yield kept[0], sentences(_kept_vote(kept[0]), zero)
+        zero = ""
+    for state in late[:1]:
+        text = tr(
+            "{node} votes for {vote} in term {term}, but the recording doesn't show {vote} as a candidate in this "
+            "term. Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower terms."
         )
-    for state in recording.verdict.late_votes[:1]:
-        yield (
-            state,
-            tr(
-                "{node} votes for {vote} in term {term}, but the recording doesn't show {vote} as a candidate in this "
-                "term. Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower "
-                "terms.",
-                node=state.node,
-                term=state.term,
-                vote=state.vote,
-            ),
-        )
+        yield state, sentences(text.format(node=state.node, term=state.term, vote=state.vote), zero)
     unsaved = (it for it in states if it.unsaved and not (it.previous.unsaved or it.dead or it.restarted))
     if state := next((it for it in unsaved if it.has_only_new_term), None):
         text = tr(
@@ -325,6 +314,17 @@ def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
                 leader=leaders[state.term],
             ),
         )
+
+
+def _kept_vote(state: State) -> str:
+    text = tr("{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}.")
+    if state.vote == state.node:
+        text = tr("{node} votes for itself in term {old_term}, and keeps this vote in term {term}.")
+    return sentences(
+        text.format(node=state.node, vote=state.vote, old_term=state.previous.term, term=state.term),
+        tr("But the recording doesn't show {vote} as a candidate in term {term}.", vote=state.vote, term=state.term),
+        tr("Check that a node resets its vote when it sees a higher term."),
+    )
 
 
 def _candidate_without_own_vote(states: Sequence[State]) -> State | None:

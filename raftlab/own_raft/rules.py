@@ -173,7 +173,7 @@ RULES: Final = {
         tr("If two logs have an entry with the same index and term, the logs match up to this entry."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        sentences(_CONFLICT, _PREVIOUS, _ONLY_NEW, _CREATOR),
+        checklist=(_PREVIOUS, _CONFLICT, _ONLY_NEW, _CREATOR),
     ),
     "Leader Completeness": RuleTexts(
         "5.4",
@@ -303,7 +303,9 @@ def texts_for(
     if invariant == "Election Quorum" and broken.voters_from_older_terms:
         return replace(RULES[invariant], checklist=(_LATE_VOTE, _MAJORITY_SIZE, _COUNT_ONCE))
     if invariant == "Log Matching" and "Same Index" in all_broken:
-        return replace(RULES[invariant], advice=sentences(_ONLY_NEW, _CONFLICT, _PREVIOUS, _CREATOR))
+        return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _CREATOR))
+    if invariant == "Saved Before Seen" and broken.index:  # Only a leader's commit of an unsaved entry has an index.
+        return replace(RULES[invariant], look_at=tr("Look at the code where the leader appends a new entry."))
     if is_leader and invariant == "Leader Creates Entries":
         return replace(RULES[invariant], advice=tr("A new entry must get the leader's current term."))
     if not is_leader and invariant == "Quorum Commit":

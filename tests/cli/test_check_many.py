@@ -739,3 +739,12 @@ def test_a_panic_replaces_the_hints_about_the_end_of_the_run(message: str, is_bu
     for report in (text, Path("bug.html").read_text()):
         assert ("The test panics at raft.go:164." in report) == is_bug
         assert ("nextIndex" in report) == ("a possible bug" in report) != is_bug
+
+
+def test_a_command_promises_no_possible_bug_if_the_recording_alone_shows_none() -> None:
+    Path("behind").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+
+    text = raftlab("check -o out --test A --test B -- sh -c", 'cp behind "$RAFTLAB"; false {}').stdout
+
+    assert "To see a hint for a failed test: raftlab check out/" in text
+    assert "To see a possible bug" not in text

@@ -1046,14 +1046,14 @@ def test_the_proof_shows_the_real_votes_and_no_vote_from_an_earlier_win(path, wi
     assert found.rule.checklist[0].startswith(first)
 
 
-@pytest.mark.parametrize(("log", "first"), [("111", "Append only"), ("11", "If an old entry")])
+@pytest.mark.parametrize(("log", "first"), [("111", "Append only"), ("11", "Before the node")])
 def test_an_entry_at_a_wrong_index_chooses_the_first_advice_for_log_matching(path, log, first):
     again = "a term=2 role=candidate; c term=2 vote=a; a role=leader"
     path.write_text(recording(f"{ELECTED}; a log=11; b log=11 command=y; {again}; c log={log}"))
 
     found = check(path).first
     assert found.invariant == "Log Matching"
-    assert found.rule.advice.startswith(first)
+    assert found.rule.checklist[0].startswith(first)
 
 
 def test_the_bar_of_a_commit_says_whose_entry_it_counts(path):
@@ -1119,3 +1119,38 @@ def test_json_names_a_possible_bug(path):
     path.write_text(recording(f"{ELECTED}; b vote=none"))
 
     assert json.loads(run("check", path, "--format", "json").stdout)[0]["possible_bug"]
+
+
+def test_check_says_how_to_reach_the_line_of_a_hint_in_the_debugger(path):
+    text = said(path, f"{ELECTED}; c term=1 role=candidate vote=c; a log=1; c log=1; b log=1")
+
+    assert "See run.jsonl:9." in text
+    assert "press `g` and type `run.jsonl:9`" in text
+    assert parse_place("run.jsonl:9", open_traces([str(path)]).timeline) == check(path).hint_event
+    assert "`raftlab check`" in " ".join(run("diagnose", path).stdout.split())
+    assert "press `g`" not in said(path, STORED)
+
+
+@pytest.mark.parametrize(("name", "count"), [("S0", 1), ("S1", 0)])
+@pytest.mark.parametrize("votes", ["b term=2", "b term=2 vote=none; b vote=a"])
+def test_only_unexplained_votes_for_node_0_get_a_question_about_0(path, votes, name, count):
+    lines = recording(f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; {votes}; a log=1")
+    path.write_text(lines.replace('"a"', f'"{name}"'))
+
+    assert " ".join(check(path).notes).count('0 for "no vote"') == count
+
+
+@pytest.mark.parametrize(
+    ("changes", "right", "wrong"),
+    [
+        ("a term=1 role=candidate vote=a", "no node that becomes the leader", "Cut off the leader"),
+        (f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; a term=2 role=follower", "for itself", "a votes for a"),
+        (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", "the leader appends", "makes this change"),
+        (f"{ELECTED}; a log=1; b log=1 unsaved=true", "makes this change", "the leader appends"),
+    ],
+)
+def test_the_advice_fits_what_the_node_has_done(path, changes, right, wrong):
+    text = said(path, changes)
+
+    assert right in text
+    assert wrong not in text

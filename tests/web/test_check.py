@@ -104,6 +104,7 @@ def test_a_possible_bug_is_first_in_the_list_and_opens_at_its_line(tmp_path):
 
     assert re.search(r"odd\s+no rule broken, but a possible bug\s*good\s+no rule broken", view.text)
     assert "its vote is still for a" in view.text
+    assert "whether its test has failed" in view.text
 
 
 @pytest.mark.parametrize("commit", [0, 1])

@@ -206,7 +206,8 @@ class Check(Page):
             return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)
 
         title = tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
-        return tag("h2", title), tag("div.scrolls", map(row, self._answers))
+        limit = tag("p.muted", tr("A recording doesn't show whether its test has failed."))
+        return tag("h2", title), tag("div.scrolls", limit, map(row, self._answers))
 
 
 def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:
