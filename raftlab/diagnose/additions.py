@@ -23,6 +23,8 @@ _OTHERS_DOWN: Final = (
 )
 _CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
 """A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
+_NO_CAUSE_OF_A_SIGNAL: Final = ("new-learner", "odd-flag")
+"""These are kinds of changes, not kinds of trouble."""
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 
 
@@ -75,6 +77,8 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
     if finding.kind in ("overloaded", "heartbeat-late", "killed", "all-ended", "stopped"):
         # Only the node's own settings and membership matter.
         changes = [it for it in changes if it.node in finding.nodes and (it.flag or it.is_membership)]
+    if finding.kind == "stopped":  # These changes would look like causes of the signal.
+        changes = [it for it in changes if it.kind not in _NO_CAUSE_OF_A_SIGNAL]
     if finding.kind in ("updated-address", "unused-address", "other-address"):
         changes = [it for it in changes if it.node in ("", *finding.nodes)]
     if finding.kind == "killed":  # A flag can explain a sudden end only if it can fill the memory.
@@ -163,7 +167,7 @@ def with_other_stop(known: Evidence, main: Finding) -> Finding:
 
 def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     """If nobody can write, also name the other voters that fail to start: in the headline, and in the advice."""
-    cases = (it for it in known.outcomes if it.node in known.voters and it.node in known.ending.down)
+    cases = [it for it in known.outcomes if it.node in known.voters and it.node in known.ending.down]
     failed = [it for it in cases if it.stays_down and (it.has("attempt") or it.kind in kinds_with("only-at-a-start"))]
     also_fails = any(it.kind == main.kind and it.node in main.nodes for it in failed)
     if not (known.ending.too_many_down and (also_fails or {*main.nodes} & {*known.ending.down})):
@@ -173,8 +177,10 @@ def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     unnamed = [node for node in others if all(node not in it.mentions for it in main.do_first)]
     if advice := fill(tr("Also repair {nodes}. The advice for this is under “Also found”."), {"nodes": unnamed}):
         main = replace(main, do_first=(*main.do_first, Action(advice)))
-    headline = sentences(main.headline, fill(text, {"nodes": others}))
-    return replace(main, headline=headline, in_headline=main.in_headline.union(others))
+    blocked = sorted({it.node for it in cases if it.stays_blocked} - {*main.nodes, *others})
+    waits = (fill(kinds()["already-running"].headline, {"node": it}) for it in blocked)
+    headline = sentences(main.headline, fill(text, {"nodes": others}), *waits)
+    return replace(main, headline=headline, in_headline=main.in_headline.union(others, blocked))
 
 
 def with_nodes_to_start(known: Evidence, main: Finding) -> Finding:

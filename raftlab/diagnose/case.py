@@ -103,6 +103,11 @@ class Case:
         return self.has("exits") and not self.history.first("started", self.node, self.last.at_us + 1)
 
     @property
+    def stays_blocked(self) -> bool:
+        """Return whether a start waits for a locked file, and the files show no end of this wait."""
+        return self.kind == "already-running" and not (self.has("exits") or self.is_back or self.logged.address)
+
+    @property
     def last_leader(self) -> str:
         """Return the last leader that the node has known until the end of the case, or ""."""
         role = self.history.last_with_leader(self.node, self.end_us)
@@ -197,7 +202,9 @@ class Case:
 
     def _mark_working_start(self) -> None:
         """After a fatal error, mark the first later start that doesn't fail as "back"."""
-        for start in self.history.all("started", self.node, self.last.at_us + 1) if self.logged.fatal else ():
+        # A disk error can begin with a warning.
+        is_fatal = self.logged.fatal or (self.kind == "disk-error" and self.last.logged.fatal)
+        for start in self.history.all("started", self.node, self.last.at_us + 1) if is_fatal else ():
             end = self.history.first("down", self.node, start.at_us, start.at_us + JUST_BEFORE)
             if not end or end.how != "fatal":
                 self.marks.setdefault("back", start)

@@ -90,9 +90,7 @@ class Change(NamedTuple):
         """Return whether a size limit, such as the quota, can be higher than before. "" and "0" mean the default."""
         if not (default := _DEFAULT_BYTES.get(self.flag)):
             return False
-        # A negative quota turns the limit off.
-        old, new = ((float(it or 0) or default) if it.isdecimal() or not it else inf for it in (self.old, self.new))
-        return new > old
+        return _limit_bytes(self.new, default) > _limit_bytes(self.old, default)
 
     @property
     def is_membership(self) -> bool:
@@ -203,6 +201,18 @@ def undoing_changes(history: ClusterHistory, nodes: Collection[str], at_us: int,
     later = _of_settings(history, end_us, history.end_us) if made else ()
     found = tuple(it for it in later if it.is_new_flag and (it.node, it.flag, it.new) in old)
     return found if len(found) == len(old) else ()
+
+
+def has_lowest_quota(history: ClusterHistory, node: str, at_us: int) -> bool:
+    """Return whether other nodes have logged their quotas until this time, and each is higher than this node's."""
+    last = {it.node: it.logged.value for it in history.settings("quota-backend-bytes", end_us=at_us)}
+    quotas = {name: _limit_bytes(it, _DEFAULT_BYTES["quota-backend-bytes"]) for name, it in last.items()}
+    return quotas.pop(node, inf) < min(quotas.values(), default=0)
+
+
+def _limit_bytes(value: str, default: float) -> float:
+    """Return the limit that this value of a flag sets. A negative quota turns the limit off."""
+    return (float(value or 0) or default) if value.isdecimal() or not value else inf
 
 
 def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> list[str]:

@@ -116,7 +116,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
         return tr("The cluster still seems to lack its old data.")
     if gone := _left_behind(known):
         return fill(_WRITES_ALONE, {"leader": ending.leader, "gone": gone})
-    seems_over = ending.all_follow and known.each_case_has_ended()
+    seems_over = ending.all_follow and known.each_case_has_ended() and not known.lacks_promotion()
     if ending.support.has_majority and seems_over and not may_be_planned(findings):
         return SEEMS_OVER
     if ending.shutdown and ending.leader and seems_over:

@@ -131,6 +131,12 @@ class Evidence:
         """Return whether the last list of members has a learner."""
         return any(it.learners for it in self.history.all("voters")[-1:])
 
+    def lacks_promotion(self) -> bool:
+        """Return whether an etcd cluster has only 2 voters after a removal, and also has a learner."""
+        history = self.history
+        last = history.last("voters", self.ending.leader) or history.last("voters")
+        return history.is_etcd and len(self.voters) == 2 and bool(last and last.learners and history.first("removed"))
+
     def working_voters(self) -> set[str]:
         """Return the voters that show no failure at the end."""
         return self.voters.difference(self.ending.down, self.ending.searching, self.ending.unreached)
@@ -178,12 +184,13 @@ class Evidence:
         return is_majority(sorted(nodes)[1:], self.voters)
 
     def needed_voters(self) -> set[str] | None:
-        """Return the voters that still work, if the cluster needs each of them and has no learner and no alarm."""
+        """Return the voters that still work, if the cluster needs each of them and has no extra learner or alarm."""
         up = self.voters.difference(self.ending.down, (it.node for it in self.outcomes if self.is_shut_out(it)))
         up -= self.waiting_for_snapshot()
         new_ids = {it for node in self.history.gone() for it in self.unused_new_ids(node)}
         up -= new_ids - self.unused_voters().keys()  # The `unused_voters` have their own warning.
-        return None if self.has_reserve(up) or self.has_learners() or self.has_alarm() else up
+        has_extra_learner = self.has_learners() and not self.lacks_promotion()
+        return None if self.has_reserve(up) or has_extra_learner or self.has_alarm() else up
 
     def waiting_for_snapshot(self) -> set[str]:
         """Return the etcd nodes whose snapshots fail until the files end. Such a node can't confirm new entries."""
@@ -198,7 +205,8 @@ class Evidence:
 
     def two_remain(self) -> bool:
         """Return whether removals have left only 2 voters, and both work."""
-        return len(self.voters) == 2 and self.needed_voters() == self.voters and bool(self.history.gone())
+        has_shrunk = bool(self.history.gone()) or self.lacks_promotion()
+        return len(self.voters) == 2 and self.needed_voters() == self.voters and has_shrunk
 
     def voters_for_repair(self, case: Case) -> list[str]:
         """Return the voters that a working leader knows, or else those that the node of the case knows.

@@ -152,6 +152,6 @@ def _other_stop(known: Evidence, main: Finding, gaps: list[Period]) -> str:
     if len(gaps) > 1 or not leader or not main.nodes or leader.node in main.nodes:
         return ""
     stop = known.history.last("down", leader.node, at_us - _STOP_AND_GAP, at_us + _STOP_AND_GAP)
-    if not stop or stop.unseen:
+    if not stop or stop.unseen or known.history.first("lost-majority", leader.node, leader.at_us, stop.at_us):
         return ""
     return fill(tr("This period begins when leader {node} stops."), {"node": leader.node})

@@ -53,6 +53,7 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "leader-unknown",
         "unused-voter",
         "two-voters",
+        "not-promoted",
     }
     earlier = {"any", "node"}
     for name, kind in kinds().items():

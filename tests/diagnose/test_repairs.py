@@ -41,8 +41,8 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         for it in actions:
             if DESTROYS.search(f"{it.text} {it.command} {it.reason}") and kind != "needed-voter-removed":
                 assert it.wipes, it.text
-                # These two are no kinds of trouble. The voters at the end of the files decide whether they appear.
-                assert kind in ("already-removed", "added-again") or kinds()[kind].until, kind
+                # These are no kinds of trouble. The voters at the end of the files decide whether they appear.
+                assert kind in ("already-removed", "added-again", "not-promoted") or kinds()[kind].until, kind
 
 
 @pytest.mark.parametrize(

@@ -33,6 +33,8 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         advice = (*system.advice["works-again"], *rest)
     elif outcome.state is State.UNDONE:
         advice = system.advice["undone"] + advice
+    elif outcome.state is State.REMOVED and known.lacks_promotion() and known.shows_majority():
+        advice = system.advice["not-promoted"]
     elif outcome.state is State.REMOVED:
         advice = system.advice.get("added-again" if known.unused_new_ids(case.node) else "removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):

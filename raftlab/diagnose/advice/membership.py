@@ -17,11 +17,14 @@ def with_third_voter(known: Evidence, main: Finding) -> Finding:
     """If the ending warns that only 2 voters remain, advise to add a voter, unless the finding already does."""
     if not (known.describes_the_end(main) and known.shows_majority() and known.two_remain()) or _adds_a_node(main):
         return main
-    new = [filled(it, {}) for it in known.system.advice.get("two-voters", ())]
+    advice = known.system.advice.get("not-promoted" if known.lacks_promotion() else "two-voters", ())
+    new = [filled(it, {}) for it in advice]
+    new = [it for it in new if it not in main.do_first]
     if new and main.kind == "needed-voter-removed":  # Its own advice would add a second node.
         return replace(main, do_first=tuple(new))
     # The majority is back, so the advice for its loss only looks for the cause. Other advice can be a repair.
-    return replace(main, do_first=(*new, *main.do_first) if main.kind == "majority-lost" else (*main.do_first, *new))
+    is_first = main.kind == "majority-lost" or (known.lacks_promotion() and known.each_case_has_ended())
+    return replace(main, do_first=(*new, *main.do_first) if is_first else (*main.do_first, *new))
 
 
 def with_removals(known: Evidence, main: Finding) -> Finding:

@@ -14,7 +14,9 @@ def add_end_of_alarm(case: Case) -> None:
     history = case.history
     if not case.mark("back", history.first("alarm-removed", start_us=case.end_us)):
         case.mark("removed", history.last("alarm-removed", start_us=case.start_us))
-        if not case.has("removed"):
+        if removed := case.marks.get("removed"):  # Show how soon the alarm returns.
+            case.mark("last", history.first(case.first.name, removed.node, removed.at_us + 1))
+        else:
             case.mark("start_in_alarm", history.last("started", start_us=case.start_us))
             case.mark("defragmented", history.last("defragmented", start_us=case.start_us))
     case.end_us = case.marks["back"].at_us if case.is_back else history.end_us

@@ -185,6 +185,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: add-node
       command: etcdctl member add NAME --peer-urls=PEER_URL
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
+  not-promoted:
+    - text: The cluster has a learner, which can't vote. If it has never run, start it with an empty data directory and `--initial-cluster-state=existing`.
+      wipes: true
+      reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
+    - text: If the learner should be the third voter, promote it.
+      command: etcdctl member promote ID
+      reason: etcd refuses this command until the learner has almost all entries.
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
       starts: [still_stopped]
@@ -492,6 +499,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   no-space:
+    - text: "{?!back}{?limit_is_still_low}Restart {low_limit} with the same `--quota-backend-bytes` as the other nodes. Then remove the alarm. If the alarm stays off, skip the next steps."
+      stops: [low_limit]
+      command: etcdctl alarm disarm
     - text: "{?!back}{?defragmented}If each database is now below its limit, remove the alarm and skip the next steps."
       command: |-
         etcdctl endpoint status --cluster -w table
@@ -702,7 +712,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?!owners}Replace this certificate with one that allows client authentication."
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
       reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`.
-    - {<<: *key-usage, text: "Check the certificates of {owners}. Replace each one that doesn't allow client authentication."}
+    - {<<: *key-usage, text: "Check the certificates of {owners}. Replace each one that doesn't allow client authentication.", reason: "It is usually the file in `--peer-cert-file`, and needs both `serverAuth` and `clientAuth`. If the new file has the same path, etcd needs no restart."}
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.

@@ -257,7 +257,7 @@ no-space:
   traits: [stops-writes, spares-the-node, alarm]
   about: cluster
   add: [add_full_database, add_end_of_alarm]
-  headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
+  headline: ["The database was full (NOSPACE) on {low_limit}, which had a lower size limit than other nodes.", "{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes from {time} on."]
   steps:
     first: ["{first}'s database reaches its limit of {limit}. etcd then turns on an alarm.", "{owner}'s database reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
@@ -269,7 +269,7 @@ no-space:
 disk-error:
   traits: [stops-again]
   headline: ["{?full}{node}'s disk was full.", "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader.", "{?read_only}{node}'s file system was read-only.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
-  together: "{nodes} could not write or read files."
+  together: ["{?full}The disks of {nodes} were full.", "{nodes} could not write or read files."]
   effect: &can-be-fatal
     - *untimed-and-back
     - *untimed

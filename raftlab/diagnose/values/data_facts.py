@@ -92,7 +92,12 @@ class DataFacts:
         for case, outcome in self._known.outcomes.items():
             # If both repairs delete data, each finding could tell the reader to follow the other one first.
             wipes = any(action.wipes for action in self._known.system.advice.get(case.kind, ()))
-            if case.node in self._wanted and case.stays_down and not wipes and not outcome.works_again:
+            if (
+                case.node in self._wanted
+                and (case.stays_down or case.stays_blocked)
+                and not wipes
+                and not outcome.works_again
+            ):
                 failed.add(case.node)
         return sorted(failed)
 

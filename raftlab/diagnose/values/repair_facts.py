@@ -10,7 +10,7 @@ from typing import NamedTuple
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import UNKNOWN, is_etcd_id
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import never_answered
+from raftlab.diagnose.changes import has_lowest_quota, never_answered
 from raftlab.diagnose.client_urls import usable_urls
 from raftlab.diagnose.ending.splits import has_left
 from raftlab.diagnose.evidence import Evidence
@@ -245,6 +245,19 @@ class RepairFacts:
         has_ended = case.is_back and case.marks["back"].at_us >= case.last.at_us
         is_away = case.node in ending.down or case.node in ending.unreached or self.still_searches
         return has_ended and self.enough and not is_away
+
+    @property
+    def low_limit(self) -> str:
+        """The node whose database is full, if it has the lowest quota at that time."""
+        sign = self._case.marks["first"]
+        node = sign.node if sign.logged.limit else sign.logged.owner
+        return node if self._case.kind == "no-space" and has_lowest_quota(self._history, node, sign.at_us) else ""
+
+    @property
+    def limit_is_still_low(self) -> bool:
+        """`low_limit` is still in the cluster, and still has the lowest quota."""
+        node, history = self.low_limit, self._history
+        return bool(node) and node not in history.gone() and has_lowest_quota(history, node, history.end_us)
 
     # Other nodes at the end
 

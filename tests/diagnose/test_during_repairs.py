@@ -1,0 +1,31 @@
+"""Answers for real etcd log files that end before, during or just after a repair."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.diagnose import as_text
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+
+
+@pytest.mark.parametrize(
+    ("folder", "right", "wrong"),
+    [
+        ("inodes", "df -i", "could not write or read"),
+        ("inodes", "seems to be over", "start n2 with its old data"),
+        ("learner-added", "Only 2 voters remain", "needs no repair"),
+        ("learner-runs", "first: The cluster has a learner", "seems to be over"),
+        ("key-usage", "`--peer-cert-file`", "Restart"),
+        ("quota-low", "first: Restart n4 with the same", "first: Save"),
+        ("quota-low", "12:09:31  The alarm is on again", "12:09:38  The alarm"),
+        ("quota-raised", "on n4, which had a lower size limit", "Restart n4"),
+        ("quota-raised", "1  12:07:55  n4 gets a signal", "adds n4 as a learner"),
+        ("locked", "(WAL). n2's start was blocked", "If n2 is down"),
+        ("locked", "no leader from 12:07:41", "when leader n1 stops"),
+    ],
+)
+def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:
+    text = as_text(diagnosed(OUTAGES.parent / "during-repairs" / folder), 900)
+
+    assert right in text
+    assert wrong not in text
