@@ -294,12 +294,12 @@ def _result(request: _Request, now_us: int, timeout_us: int | None) -> Box:
 
 _IN_ONE_ROW: Final = {
     "timers": tr("time left"), "disks": tr("disks"), "round-trips": tr("round trips"), "commits": tr("commit index"),
-    "clocks": tr("clocks since the lease began"),
+    "clocks": tr("clocks since the sending"),
 }  # fmt: skip
 """On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {
     "timers": (tr("The time until each election timer runs out"), _timers),
-    "clocks": (tr("The time since the lease began, on each node's own clock"), _clocks),
+    "clocks": (tr("The time since the lease's heartbeat was sent, on each node's clock"), _clocks),
     "disks": (tr("The time that each disk needs for an fsync"), _disks),
     "round-trips": (tr("The time from the leader to each node and back"), _round_trips),
     "values": (tr("The value on each node"), _values),

@@ -51,7 +51,8 @@ def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette
         ink, term_ink = palette.muted if cell.state == "lost" else palette.ink, palette.lines[term]
         if painting.shows_only_terms and cell.state != "lost":
             ink = term_ink  # A thin frame alone doesn't show where a term ends.
-        left, right = x if indent else x - 1, x + width + 1 if needs_gap else x + width
+        left = x if indent else x - 1
+        right = x + width + 1 if needs_gap else x + width
         canvas.frame(left, y, right - left, term_ink, high=high, dashed=True, lines=len(lines))
         if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
             heading += " "
