@@ -147,8 +147,8 @@ def check(*paths: Path | str) -> Answer:
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
         has_only_starts=has_only_starts,
-        hint_event=unrest.steps.election.position if unrest and not hints else _event_at(trace, places[:1]),
-        hint_place=file_and_line(*places[0]) if places else "",
+        hint_event=unrest.steps.election.position if unrest and not places else _event_at(trace, places[:1]),
+        hint_place=file_and_line(*places[0], among=recording.texts) if places else "",
     )
 
 

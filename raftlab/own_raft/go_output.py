@@ -100,7 +100,7 @@ def _without_go_calls(stack: str) -> str:
 def go_panic(output: Path) -> tuple[str, str]:
     """Return the start of a Go panic, and its place in the user's code, such as "raft.go:12". Each can be ""."""
     text = last_lines(output, count=10_000, most_bytes=_MEGABYTE)
-    found = re.search(r"(?m)^(panic: .*\n)(?:.*\n){1,5}?goroutine .*\n((?:.+\n?)+)", text)
+    found = re.search(r"(?m)^(panic: .*\n)(?:(?!panic: ).*\n)+?goroutine .*\n((?:.+\n?)+)", text)
     if not found:
         return "", ""
     own = parse_goroutines(found[0], folder=os.getcwd() + "/", trimmed=_trimmed_folder())

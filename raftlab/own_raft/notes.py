@@ -13,7 +13,7 @@ from raftlab.language import listed, sentences, shown, tr
 from raftlab.own_raft import timers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
     from raftlab.importers.imported import Imported
     from raftlab.importers.own_raft.recording import Recording
@@ -85,7 +85,7 @@ def notes_on(
         yield _several_clusters(recording)
     elif hints:
         for state, hint in hints:
-            yield sentences(hint, tr("See {places}.", places=file_and_line(state.file, state.line)))
+            yield sentences(hint, tr("See {places}.", places=file_and_line(state.file, state.line, recording.texts)))
     elif len(recording.nodes) > 1 and not violations and not any(it.role is LEADER for it in recording.states):
         yield tr(
             "The recording shows no node that becomes the leader. If your test needs a leader, check four things. "
@@ -114,9 +114,10 @@ def false_assumption(recording: Recording) -> Assumption | None:
     return next((it for it in _UNCHECKED if it not in recording.verdict.assumptions and it not in ignored), None)
 
 
-def file_and_line(file: str, line: int) -> str:
-    """Return a place such as "run.jsonl:7"."""
-    return f"{Path(file).name}:{line}"
+def file_and_line(file: str, line: int, among: Iterable[str] = ()) -> str:
+    """Return a place such as "run.jsonl:7". Keep the folder if another file in `among` has the same name."""
+    name = Path(file).name
+    return f"{file if any(it != file and Path(it).name == name for it in among) else name}:{line}"
 
 
 def _perhaps_broken(rule: str, state: State) -> str:

@@ -50,7 +50,8 @@ def _position_of_line(file: str, line: int, timeline: Timeline) -> int:
     """Return the position of the last event up to a line. `file` can be "" if the recording has only one file."""
     origins = {at: it for at in range(len(timeline)) if (it := timeline.origin(at))}
     files = {it.file for it in origins.values()}
-    named = [it for it in files if not file or f"/{it}".endswith(f"/{Path(file)}")]
+    exact = [it for it in files if Path(it) == Path(file)]
+    named = exact or [it for it in files if not file or f"/{it}".endswith(f"/{Path(file)}")]
     if len(named) != 1:
         raise RaftlabError(
             tr("Type a file and a line, such as `{file}:{line}`.", file=min(files, default=""), line=line)

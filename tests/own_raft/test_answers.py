@@ -1154,3 +1154,60 @@ def test_the_advice_fits_what_the_node_has_done(path, changes, right, wrong):
 
     assert right in text
     assert wrong not in text
+
+
+def write_each_node(files, changes):
+    lines = [json.loads(it) for it in recording(changes).splitlines()]
+    for node, file in zip("abc", files, strict=True):
+        own = [it for it in lines if it["node"] == node]
+        file.parent.mkdir(exist_ok=True)
+        file.write_text("".join(json.dumps({**it, "n": n}) + "\n" for n, it in enumerate(own, 1)))
+
+
+@pytest.mark.parametrize("name", ["b/run.jsonl", "./b/run.jsonl", "run.jsonl", "./run.jsonl"])
+def test_the_debugger_finds_a_hint_in_files_with_the_same_name(tmp_path, monkeypatch, name):
+    monkeypatch.chdir(tmp_path)
+    files = ["a/run.jsonl", name, "c/run.jsonl"]
+    write_each_node([tmp_path / it for it in files], f"{ELECTED}; b vote=none")
+
+    answer = check(*files)
+
+    assert parse_place(answer.hint_place, open_traces(files).timeline) == answer.hint_event
+
+
+def test_a_snapshot_hint_comes_before_a_timer_hint(path):
+    snapshot = {"first": 2, "last": 1, "commit": 1, "before": -1}
+    path.write_text("".join(json.dumps(json.loads(it) | snapshot) + "\n" for it in recording(UNREST).splitlines()))
+
+    answer = check(path)
+
+    assert answer.hint_place == "run.jsonl:1"
+    assert open_traces([str(path)]).timeline.origin(answer.hint_event).line == 1
+
+
+def test_an_old_leader_is_not_blamed_if_the_current_leader_has_the_entry_too(path):
+    path.write_text(
+        recording(f"{SECOND}; a log=11; a term=2 vote=none; a role=follower; b log=12; c log=12; b log=11; c log=11")
+    )
+
+    assert {it.has_earlier_cause for it in check(path).broken if it.line == 18} == {False}
+
+
+@pytest.mark.parametrize(("vote", "count"), [("a", 1), ("e", 0)])
+def test_two_hints_ask_about_0_once_and_only_if_both_votes_are_for_node_0(path, vote, count):
+    first = "a term=1 role=candidate vote=a; e term=1 role=candidate vote=e; b term=1 vote=a; c term=1"
+    second = f"c term=2 role=candidate vote=c; b term=2; d term=2; d vote={vote}; a role=follower; e role=follower"
+    path.write_text(recording(f"{first}; {second}", "abcde").replace('"a"', '"S0"'))
+
+    text = " ".join(check(path).notes)
+
+    assert [text.count(it) for it in ("keeps this vote", "arrived late", '0 for "no vote"')] == [1, 1, count]
+
+
+def test_with_several_files_the_last_line_of_a_node_can_explain_an_earlier_vote(path, tmp_path):
+    changes = f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2; a role=follower"
+    files = [tmp_path / it for it in "abc"]
+    write_each_node(files, changes)
+
+    assert "keeps this vote" in said(path, changes)
+    assert not check(*files).has_hint

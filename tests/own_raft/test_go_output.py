@@ -1,8 +1,10 @@
-"""After a timeout, raftlab finds the goroutines that wait for a lock."""
+"""raftlab finds a panic, or the goroutines that wait for a lock after a timeout."""
+
+from pathlib import Path
 
 import pytest
 
-from raftlab.own_raft.go_output import parse_goroutines
+from raftlab.own_raft.go_output import go_panic, parse_goroutines
 
 
 @pytest.mark.parametrize(
@@ -14,3 +16,14 @@ def test_readers_and_writers_can_wait_for_a_lock(call: str, waits: bool) -> None
     (found,) = parse_goroutines(stacks, folder="/src/raft/", trimmed="raft/")
 
     assert found.waits_for_lock == waits
+
+
+@pytest.mark.parametrize("more_lines", [0, 2, 50])
+def test_the_message_of_a_panic_can_have_many_lines(tmp_path: Path, more_lines: int) -> None:
+    panic = "panic: log mismatch" + "\nwant 1" * more_lines
+    stack = f"goroutine 6 [running]:\nraft.Start(0x0)\n\t{Path.cwd()}/raft.go:4\n"
+    (tmp_path / "out").write_text(f"panic: only printed\n{panic} [recovered]\n\t{panic}\n\n{stack}")
+
+    text, place = go_panic(tmp_path / "out")
+
+    assert (text.splitlines()[0].removesuffix(" [recovered]"), place) == ("panic: log mismatch", "raft.go:4")
