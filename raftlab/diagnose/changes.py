@@ -136,11 +136,15 @@ def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: in
 
 
 def logs_removal(history: ClusterHistory, node: str, start_us: int) -> bool:
-    """Return whether a line shows the node's removal after this time. A node that starts logs old lists of voters."""
+    """Return whether a line shows the node's removal after this time."""
     pairs = (pair for it in history.files for pair in pairwise(history.all("voters", it)))
     lists = (new for old, new in pairs if old.members - new.members == {node} and new.at_us >= start_us)
-    starts = (history.first("started", it.node, it.at_us - START_TIME, it.at_us + START_TIME) for it in lists)
-    return bool(history.first("removed", node, start_us)) or not all(starts)
+    return bool(history.first("removed", node, start_us)) or any(not _is_replayed(history, it) for it in lists)
+
+
+def _is_replayed(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether the line is near a start of its node. A node that starts logs old lists of voters again."""
+    return bool(history.first("started", sign.node, sign.at_us - START_TIME, sign.at_us + START_TIME))
 
 
 def never_answered(history: ClusterHistory, node: str) -> bool:
@@ -215,9 +219,13 @@ def _limit_bytes(value: str, default: float) -> float:
     return (float(value or 0) or default) if value.isdecimal() or not value else inf
 
 
-def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> list[str]:
-    """Return the flags that got a new value on some node in this time, such as "`--pre-vote`"."""
-    return sorted({f"`--{it.flag}`" for it in _of_settings(history, start_us, end_us) if it.is_new_flag})
+def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> tuple[list[str], list[str]]:
+    """Return the flags that got a new value in this time, such as "`--pre-vote`", and those that the user can undo."""
+    changes = [it for it in _of_settings(history, start_us, end_us) if it.is_new_flag]
+    flags = {f"`--{it.flag}`" for it in changes}
+    # The database can already be larger than the old quota.
+    raised = {f"`--{it.flag}`" for it in changes if it.flag == "quota-backend-bytes" and it.can_raise_a_limit}
+    return sorted(flags), sorted(flags - raised)
 
 
 def upgrade(history: ClusterHistory, start_us: int, end_us: int) -> Upgrade | None:

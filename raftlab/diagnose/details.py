@@ -148,6 +148,7 @@ class Stops(Struct):
     changed: list[str] = []  # These nodes have got the new version.
     unchanged: list[str] = []  # These running voters still have the old version.
     new_flags: list[str] = []  # A rolling restart has changed these flags.
+    flags_to_undo: list[str] = []  # These are the `new_flags` without a raised quota.
 
 
 class Slowness(Struct):

@@ -389,3 +389,27 @@ def test_the_restart_of_a_killed_node_with_a_new_flag_is_one_step(tmp_path: Path
     steps = [it.text for it in diagnosed(tmp_path / "logs").findings[0].steps if "restarts" in it.text]
 
     assert steps == ["c restarts with `--snapshot-count=9`. Before, the value was `5`."]
+
+
+@pytest.mark.parametrize(("old", "new", "can_undo"), [(9, 2, True), (2, 9, False)])
+def test_the_advice_never_undoes_a_raised_quota(old: int, new: int, can_undo: bool, tmp_path: Path) -> None:
+    for node, second in ("a", 10), ("b", 20):
+        start = {"msg": "starting an etcd server"}
+        follows = {"logger": "raft", "msg": f"raft.node: {node} elected leader c at term 2"}
+        run = [
+            {
+                "logger": "raft",
+                "msg": f"newRaft {node} [peers: [a,b,c], term: 2, commit: 9, applied: 0, lastindex: 9, lastterm: 2]",
+            },
+            follows,
+        ]
+        first = [start | {"quota-size-bytes": old}, *run]
+        restart = [{"msg": "received signal; shutting down"}, start | {"quota-size-bytes": new}, *run]
+        lines = [*enumerate(first), *enumerate(restart, second)]
+        rows = ({"level": "info", "ts": f"2024-05-01T10:00:{at:02}Z"} | it for at, it in lines)
+        (tmp_path / f"{node}.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in rows))
+
+    text = as_text(diagnosed(tmp_path), 500)
+
+    assert "This changed `--quota-backend-bytes`" in text
+    assert ("undo the change" in text) == can_undo

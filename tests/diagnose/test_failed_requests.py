@@ -356,3 +356,11 @@ def test_an_old_stop_does_not_hide_waiting_writes(tmp_path: Path) -> None:
             print(json.dumps({**start, **line}, separators=(",", ":")), file=file)
 
     assert [it.kind for it in diagnosed(tmp_path / "logs").findings] == ["stopped", "slow-writes"]
+
+
+def test_the_ping_does_not_go_to_a_leader_that_was_removed_later(tmp_path: Path) -> None:
+    lines = [*(f"0 b lists {it}" for it in "abc"), "0 abc voters 10 11 12; 1 c leads 2; 1 ab follows c 2"]
+    lines += (f"{at} b warns timed out waiting for read index response" for at in (20, 22, 24))
+    write_logs("; ".join([*lines, "200 c stops; 202 a leads 3; 202 b follows a 3; 300 a removes c"]), tmp_path / "logs")
+
+    assert "ping -c 20 a" in [it.command for found in diagnosed(tmp_path / "logs").findings for it in found.do_first]

@@ -21,16 +21,20 @@ FOLDER = OUTAGES.parent / "member-changes"
 @pytest.mark.parametrize(
     ("files", "right", "wrong"),
     [
-        ("clone", "the name in front of n3's URL. Then start n4", "Check that n2 and n4 are running"),
+        ("clone", "n3's real name in front of its URL. Then start n4", "Check that n2 and n4 are running"),
         ("clone", "not by their names", "old ID"),
         ("clone-readded", "The cluster no longer has n4's old ID", "member remove"),
         ("clone/n[234]*", "Then remove n4 from the cluster", "old ID"),
-        ("clone-readded", "Then start n4 with an empty data directory", "start it with its old data"),
+        ("clone-readded", "`unstarted`, start n4 with an empty data directory", "start it with its old data"),
         ("clone-repaired/n[123]*", "is connected to 7b7a99 again", "The last logged attempt"),
         ("clone-readded/n[134]*", "The cluster no longer has n4's old ID", "member remove"),
         ("readded/n[12]*", "If one more node fails", "seems to be over"),
         ("clone-readded/n[123]*", "If one more node fails", "majority. If one more node fails"),
-        ("readded", "If this voter has never run, start it with an empty data directory", "needs no repair"),
+        (
+            "readded",
+            "first: If the new voter with n3's peer URL has never run, start it with an empty data directory",
+            "needs no repair",
+        ),
         ("clone-readded", "each node has a different name", "Also found: n4 could not join"),
         ("clone-repaired", "The process at n4's address had", "was removed"),
         ("clone-repaired", "restart n3 with its old data", "Then start n4"),

@@ -90,7 +90,7 @@ def _as_one(group: list[Case]) -> Case:
     if kind == "rolling-restart":
         if found := upgrade(case.history, case.start_us, group[-1].end_us):
             case.stops.version, case.stops.changed, case.stops.unchanged = found.version, found.changed, found.unchanged
-        case.stops.new_flags = changed_flags(case.history, case.start_us, group[-1].end_us)
+        case.stops.new_flags, case.stops.flags_to_undo = changed_flags(case.history, case.start_us, group[-1].end_us)
     if kind == "leaders-killed":
         slow = (case.history.all("slow-requests", it.node, it.at_us - REPORT_DELAY, it.at_us) for it in signs)
         case.mark("large_read", next((it for lines in slow for it in reversed(lines) if it.logged.key), None))

@@ -175,9 +175,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "The cluster no longer has {node}'s old ID. If {node} is down and you need it, look for its peer URL with the command below."
       wipes: true
       command: etcdctl member list -w table
-      reason: "If the peer URL is missing, run `etcdctl member add`. In `--initial-cluster`, list each node's real name and peer URL. Then start {node} with an empty data directory and `--initial-cluster-state=existing`."
+      reason: "If the list lacks this URL, run `etcdctl member add`. In `--initial-cluster`, list each node's real name and peer URL. If the list now shows this URL as `unstarted`, start {node} with an empty data directory and `--initial-cluster-state=existing`."
   added-again:
-    - text: "Somebody removed {node}, and then added a voter with the same peer URL. If this voter has never run, start it with an empty data directory and `--initial-cluster-state=existing`."
+    - text: "If the new voter with {node}'s peer URL has never run, start it with an empty data directory and `--initial-cluster-state=existing`."
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   two-voters:
@@ -186,7 +186,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member add NAME --peer-urls=PEER_URL
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   not-promoted:
-    - text: The cluster has a learner, which can't vote. If it has never run, start it with an empty data directory and `--initial-cluster-state=existing`.
+    - text: The cluster has a learner, which can't vote. If this learner has never run, start it with an empty data directory and `--initial-cluster-state=existing`.
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
     - text: If the learner should be the third voter, promote it.
@@ -265,7 +265,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
       risk: "Risk: etcd can show {owner} with {node}'s name. Find the nodes by their IDs and peer URLs, not by their names."
-      reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If a name appears twice in this value, correct the name in front of {owner}'s URL. Then start {node} with `--initial-cluster-state=existing`."
+      reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If a name appears twice in this value, put {owner}'s real name in front of its URL. Then start {node} with `--initial-cluster-state=existing`."
     - text: "{?!own_id}When all nodes are healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
       risk: *stops-writes
       reason: At each start, a node stores its name and its client URL in the cluster.
@@ -506,7 +506,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?!back}{?start_in_alarm}If you have raised the limit on all nodes, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
+    - {text: "{?!back}{?start_in_alarm}If you have raised the limit of each full database, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
     - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save backup.db}
     - text: "{?!back}Look up the current revision."
       command: etcdctl endpoint status -w json
@@ -712,7 +712,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?!owners}Replace this certificate with one that allows client authentication."
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
       reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`.
-    - {<<: *key-usage, text: "Check the certificates of {owners}. Replace each one that doesn't allow client authentication.", reason: "It is usually the file in `--peer-cert-file`, and needs both `serverAuth` and `clientAuth`. If the new file has the same path, etcd needs no restart."}
+    - {<<: *key-usage, text: "Check the certificates of {owners}. Replace each one that doesn't allow client authentication.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If the new file has the same path, etcd needs no restart."}
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.
@@ -993,7 +993,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.
-    - text: "{?!version}If clients have had trouble since these restarts, undo the change of {new_flags}."
+    - text: "{?!version}If clients have had trouble since these restarts, undo the change of {flags_to_undo}."
     - text: Check whether your team planned these restarts.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:

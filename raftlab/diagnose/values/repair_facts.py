@@ -120,7 +120,8 @@ class RepairFacts:
     @property
     def other_node(self) -> str:
         """The host of another working voter, if possible of the leader."""
-        nodes = (it for it in (self._case.last_leader, *sorted(self._known.working_voters())) if it != self._case.node)
+        others = self._known.working_voters() - self._history.gone() - {self._case.node}
+        nodes = sorted(others, key=lambda it: (it != self._case.last_leader, it))
         urls = (self._history.peer_urls.get(it, "") for it in nodes if not self._history.about("address-updated", it))
         return next((found[1] for it in urls if (found := re.match(r"https?://(\w[\w.-]*):", it))), "")
 
