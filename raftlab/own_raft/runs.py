@@ -37,7 +37,7 @@ class Run(Struct):
     stem: str = ""  # the path of the run's files, without their endings
     waits_for_lock: bool = False  # whether a goroutine in the user's code waited for a lock at the timeout
     mistake: str = ""  # `error` without its file and line, if it names a line
-    panic_place: str = ""  # the innermost call of a Go panic in the user's code, such as "raft.go:12"
+    panic_place: str = ""  # This is the innermost call of a Go panic in the user's code, such as "raft.go:12".
 
     @property
     def first(self) -> Finding | None:

@@ -225,16 +225,16 @@ def storyboard(parts: Sequence[Part], path: Path, theme: Theme) -> None:
     is_pdf = path.suffix.lower() == ".pdf"
     views = _handout_views(parts, 2 * _PDF_ROWS if is_pdf else 2)
     rows = _PDF_ROWS if is_pdf else (len(views) + 1) // 2  # A PNG file has only one page.
-    drawing, pages, both = LectureDrawing(theme), [], 2 * width + gap
+    drawing, pages, row_width = LectureDrawing(theme), [], 2 * width + gap
     for number, first in enumerate(range(0, len(views), 2 * rows), 1):
-        page = Image.new("RGB", _A4 if is_pdf else (both + 2 * gap, rows * (height + gap) + gap), "white")
-        margin = (page.width - both) // 2
+        page = Image.new("RGB", _A4 if is_pdf else (row_width + 2 * gap, rows * (height + gap) + gap), "white")
+        margin = (page.width - row_width) // 2
         if is_pdf:
             label = Text("page", 1, WIDTH, 40, str(number), 40, "#000000", "end")
-            page.paste(_painted(Frame([], [label]), both, "#ffffff"), (margin, margin + rows * (height + gap)))
+            page.paste(_painted(Frame([], [label]), row_width, "#ffffff"), (margin, margin + rows * (height + gap)))
         for place, view in enumerate(views[first : first + 2 * rows]):
             if view:
-                picture = _painted(drawing.frame(view), both if view.rules else width, theme.ground)
+                picture = _painted(drawing.frame(view), row_width if view.rules else width, theme.ground)
                 page.paste(picture, (margin + place % 2 * (width + gap), margin + place // 2 * (height + gap)))
         pages.append(page)
     with _new_file(path) as file:

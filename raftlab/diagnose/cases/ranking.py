@@ -34,9 +34,8 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
     # A long log file has thousands of cases, so compare only with the newest case of each kind.
     newest = {it.kind: it for it in sorted(serious, key=lambda it: (_lasts(it), it.end_us))}.values()
     places = {case: at for at, case in enumerate(cases)}
-    long_waits = (
-        it for it in cases if it.kind in kinds_with("slows-clients") and it.slowness.took_us >= ELECTION_TIMEOUT
-    )
+    slow_kinds = kinds_with("slows-clients")
+    long_waits = (it for it in cases if it.kind in slow_kinds and it.slowness.took_us >= ELECTION_TIMEOUT)
     last_wait = max((places[it] for it in long_waits), default=-1)
 
     def place(case: Case) -> tuple[bool, float]:

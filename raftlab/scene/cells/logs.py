@@ -191,7 +191,8 @@ def _snapshot(painting: Painting, row: Row, y: int, palette: Palette) -> None:
     term = row.snapshot_term
     width, text = count * places.entry_width - 1, snapshot_text(row.snapshot)
     if row.has_longer_snapshot:
-        painting.canvas.text(places.log_x + (width - cells(tr("deleted"))) // 2, y, tr("deleted"), palette.muted)
+        word = tr("deleted")
+        painting.canvas.text(places.log_x + (width - cells(word)) // 2, y, word, palette.muted)
         return
     if row.shows_snapshot_term:
         texts = (tr("last term: {term}", term=term), tr("term {term}", term=term))
