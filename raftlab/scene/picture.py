@@ -391,7 +391,7 @@ class Picture(Struct, frozen=True):
         return any(row.log or row.last or row.snapshot for row in self.rows)
 
     def fitting_bars(self) -> tuple[Bar, ...]:
-        """Return the bars that fit beside the nodes. If room is short, each node keeps only its weakest bar."""
+        """Return the bars that fit. If room is short, each node keeps only the bar that lacks the most answers."""
         if len(self.bars) <= 3:
             return self.bars
         by_node = {bar.node: [it for it in self.bars if it.node == bar.node] for bar in self.bars}
