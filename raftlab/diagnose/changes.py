@@ -135,18 +135,6 @@ def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: in
     )
 
 
-def logs_removal(history: ClusterHistory, node: str, start_us: int) -> bool:
-    """Return whether a line shows the node's removal after this time."""
-    pairs = (pair for it in history.files for pair in pairwise(history.all("voters", it)))
-    lists = (new for old, new in pairs if old.members - new.members == {node} and new.at_us >= start_us)
-    return bool(history.first("removed", node, start_us)) or any(not _is_replayed(history, it) for it in lists)
-
-
-def _is_replayed(history: ClusterHistory, sign: Sign) -> bool:
-    """Return whether the line is near a start of its node. A node that starts logs old lists of voters again."""
-    return bool(history.first("started", sign.node, sign.at_us - START_TIME, sign.at_us + START_TIME))
-
-
 def never_answered(history: ClusterHistory, node: str) -> bool:
     """Return whether somebody added the node as a voter, and the files show no connection to it."""
     is_added = any(it.kind == "new-voter" and it.node == node for it in _commands(history))

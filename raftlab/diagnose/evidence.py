@@ -5,13 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
+from itertools import pairwise
 from pathlib import PurePath
 from typing import Final
 
 from raftlab.core.model import is_etcd_id
 from raftlab.core.times import format_us
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import logs_removal, never_answered
+from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.ending.splits import stopped_by_removal
@@ -20,7 +21,7 @@ from raftlab.diagnose.history import ONLY_AN_ID, UNNAMED, ClusterHistory, is_maj
 from raftlab.diagnose.outcome import CaseOutcome, State
 from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import EVER, MINUTE, SECOND, SLACK
+from raftlab.diagnose.windows import EVER, MINUTE, SECOND, SLACK, START_TIME
 from raftlab.language import tr
 from raftlab.trace import Timeline
 from raftlab.view.clock_words import span
@@ -118,14 +119,18 @@ class Evidence:
         nodes = self.voters | ({*self.history.files} - self.history.gone()) if self.voters else set()
         return nodes - self.unused_voters().keys()
 
-    def removed_since(self, at_us: int) -> set[str]:
-        """Return the voters of this time that etcd has removed and not added again. Return none for a split cluster."""
-        if not (self.history.is_etcd and self.voters) or self.ending.is_split:
+    def without_old_id(self, start_us: int) -> set[str]:
+        """Return the nodes whose IDs etcd has dropped since this time. One that still tries to join is not `gone`."""
+        history = self.history
+        if not (history.is_etcd and self.voters) or self.ending.is_split:
             return set()
-        learners = {node for it in self.history.all("voters")[-1:] for node in it.learners}
-        earlier = {it for node in self.history.files for it in self.history.voters(node, at_us)}
-        # The last list of voters can be old, so only a logged removal counts.
-        return {it for it in earlier - self.voters - learners if logs_removal(self.history, it, at_us)}
+        nodes = history.gone(start_us)
+        for old, new in (pair for it in history.files for pair in pairwise(history.all("voters", it))):
+            # A node that starts logs old lists of voters again.
+            is_replayed = history.first("started", new.node, new.at_us - START_TIME, new.at_us + START_TIME)
+            if new.at_us >= start_us and len(old.members - new.members) == 1 and not is_replayed:
+                nodes |= old.members - new.members
+        return nodes.difference(self.voters, *(it.learners for it in history.all("voters")[-1:]))
 
     def has_learners(self) -> bool:
         """Return whether the last list of members has a learner."""

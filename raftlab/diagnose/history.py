@@ -198,9 +198,9 @@ class ClusterHistory:
         rest = [it for it in voters if not (self.period("down", it, at_us) or self.period("search", it, at_us))]
         return bool(voters) and not is_majority(rest, voters)
 
-    def gone(self) -> set[str]:
-        """Return the nodes that were removed, and that did not join again."""
-        last = {it.node: it for it in self.all("removed")}
+    def gone(self, start_us: int = -EVER) -> set[str]:
+        """Return the nodes that were removed at this time or later, and that did not join again."""
+        last = {it.node: it for it in self.all("removed", start_us=start_us)}
         starts = {node: self.last("started", node, it.at_us) for node, it in last.items()}
         return {node for node, it in starts.items() if not it or self.first("removed-still-running", node, it.at_us)}
 

@@ -139,11 +139,10 @@ def _surely_wrong_us(sign: Sign) -> int:
 
 def _is_removed_later(case: Case) -> bool:
     """Return whether the node failed or didn't answer, and somebody then removed it."""
-    history, node = case.history, case.node
-    is_fatal = bool(kinds()[case.kind].until) and case.has("exits")
-    removal = history.first("removed", node, case.last.at_us if is_fatal else case.start_us)
+    if kinds()[case.kind].until and case.has("exits"):
+        return case.node in case.history.gone(case.last.at_us)
     is_silent = case.kind in ("unreachable", "connection-broke", "other-id")
-    return (is_fatal or is_silent) and bool(removal) and node in history.gone()
+    return is_silent and case.node in case.history.gone(case.start_us)
 
 
 def _shown_us(case: Case) -> int:

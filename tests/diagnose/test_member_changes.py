@@ -62,4 +62,4 @@ def test_a_voter_that_is_back_as_a_learner_does_not_count_as_removed(later: str,
     history = infer_history(timeline, read_signs(timeline, system, ()), simulated=False)
     added = next(it for it in history.all("voters") if len(it.voters) == 4)
 
-    assert len(Evidence(timeline, "trace", history, system, {}).removed_since(added.at_us)) == removed
+    assert len(Evidence(timeline, "trace", history, system, {}).without_old_id(added.at_us)) == removed

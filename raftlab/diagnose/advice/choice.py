@@ -39,25 +39,15 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         advice = system.advice.get("added-again" if known.unused_new_ids(case.node) else "removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
-    advice, values = _without_removed_nodes(known, case, advice, values)
+    without_id = known.without_old_id(case.first.at_us)
+    if case.node in without_id:
+        (instead,) = system.advice["already-removed"]
+        advice = tuple(instead if it.removes_node and fill(it.text, values) else it for it in advice)
+    # If a start can still help, keep this advice: the next step can destroy data.
+    cannot_start = without_id & known.history.gone()
+    values = values | {key: [it for it in values.get(key) or () if it not in cannot_start] for key in _TO_START}
     actions = (filled(it, values) for it in with_own_commands(known, advice) if fill(it.text, values))
     return tuple(sorted(actions, key=lambda it: not it.repair_first))
-
-
-def _without_removed_nodes(
-    known: Evidence, case: Case, advice: tuple[Advice, ...], values: dict[str, Any]
-) -> tuple[tuple[Advice, ...], dict[str, Any]]:
-    """Fit the advice and its values to the voters that somebody has removed after the trouble.
-
-    The action `already-removed` replaces a second removal of the case's node.
-    The values in `_TO_START` lose each removed voter, unless it has started again and can still be in the cluster.
-    """
-    removed = known.removed_since(case.first.at_us)
-    if case.node in removed:
-        instead = known.system.advice.get("already-removed", ())
-        advice = tuple(instead[0] if it.removes_node and fill(it.text, values) else it for it in advice)
-    removed &= known.history.gone()  # If a start can still help, keep this advice: the next step can destroy data.
-    return advice, values | {key: [it for it in values.get(key) or () if it not in removed] for key in _TO_START}
 
 
 def with_own_commands(known: Evidence, advice: tuple[Advice, ...]) -> list[Advice]:
