@@ -16,6 +16,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("learner-added", "Only 2 voters remain", "needs no repair"),
         ("learner-runs", "first: The cluster has a learner", "seems to be over"),
         ("key-usage", "`--peer-cert-file`", "Restart"),
+        ("key-usage", "first: Check the certificates", "still log"),
+        ("key-usage-repaired", "don't show it after 12:09:52", "Check the certificates"),
+        ("key-usage-repaired/n[12]*", "first: Replace this certificate", "still log"),
         ("quota-low", "first: Restart n4 with the same", "first: Save"),
         ("quota-low", "12:09:31  The alarm is on again", "12:09:38  The alarm"),
         ("quota-raised", "on n4, which had a lower size limit", "Restart n4"),
@@ -25,7 +28,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
     ],
 )
 def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:
-    text = as_text(diagnosed(OUTAGES.parent / "during-repairs" / folder), 900)
+    text = as_text(diagnosed(*sorted((OUTAGES.parent / "during-repairs").glob(folder))), 900)
 
     assert right in text
     assert wrong not in text

@@ -32,7 +32,8 @@ FOLDER = OUTAGES.parent / "member-changes"
         ("clone-readded/n[123]*", "If one more node fails", "majority. If one more node fails"),
         (
             "readded",
-            "first: If the new voter with n3's peer URL has never run, start it with an empty data directory",
+            "first: Somebody added a voter with n3's peer URL. "
+            "If this voter has never run, start it with an empty data directory",
             "needs no repair",
         ),
         ("clone-readded", "each node has a different name", "Also found: n4 could not join"),
@@ -45,6 +46,7 @@ FOLDER = OUTAGES.parent / "member-changes"
         ("moved/n3.log.gz", "first: n3 has the new peer URL", "first: Compare"),
         ("rollback", "with etcd 3.5", "older than 3.4"),
         ("stale", "lists no removed node", "old ID"),
+        ("stale", "If n4 still can't start", "if its data is good"),
         ("stale/n3.log.gz", "Somebody removed n3 from the cluster", "no trouble"),
     ],
 )

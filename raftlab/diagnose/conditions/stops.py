@@ -6,6 +6,7 @@ from typing import Final
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case, is_handover
+from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
@@ -146,7 +147,8 @@ def add_reasons_of_the_stops(case: Case) -> None:
     case.stops.ended_without_reason = sorted(silent.difference(case.stops.ended_with_error))
     away = {it.node for it in stops if not it.is_back}.difference(history.gone())
     case.stops.blocked = sorted(it for it in away if _waits_for_a_lock(history, it, history.end_us))
-    case.stops.to_restart = sorted(away.difference(case.stops.blocked))
+    never_joined = (it for it in case.stops.ended_with_error if never_answered(history, it))
+    case.stops.to_restart = sorted(away.difference(case.stops.blocked, never_joined))
     if (back := case.marks.get("back")) and _waits_for_a_lock(history, back.node, back.at_us):
         case.mark("unblocked", back)
     case.stops.still_down = [it for it in case.stops.to_restart if it not in case.stops.ended_with_error]

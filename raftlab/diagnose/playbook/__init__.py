@@ -106,9 +106,8 @@ class Advice(Action, frozen=True):
     Here, `repair_first`, `starts` and `stops` have the names of values, such as `node` or `voters`.
 
     Attributes:
-        wipes: The action deletes or replaces the data of the node with the trouble. If this node works again later,
-            the diagnosis leaves out such an action and all actions before it.
-            tests/diagnose/test_repairs.py also requires this flag if a node that has never run gets an empty directory.
+        wipes: The action can destroy data: it deletes or replaces data, or starts a node with an empty directory.
+            If the node with the trouble works again, the diagnosis leaves out this action and all actions before it.
         removes_node: The command removes the node with the trouble from the cluster, by its ID.
         outlasts_restart: The action stays when the node works again, because a restart doesn't remove the cause.
         commands: If the files come from one of the system's `programs`, its entry here replaces `command`.

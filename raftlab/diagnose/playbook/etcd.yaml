@@ -175,9 +175,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "The cluster no longer has {node}'s old ID. If {node} is down and you need it, look for its peer URL with the command below."
       wipes: true
       command: etcdctl member list -w table
-      reason: "If the list lacks this URL, run `etcdctl member add`. In `--initial-cluster`, list each node's real name and peer URL. Then get the list again. If it shows this URL as `unstarted`, start {node} with an empty data directory and `--initial-cluster-state=existing`."
+      reason: "If the list lacks this URL, run `etcdctl member add`. In `--initial-cluster`, list each node's real name and peer URL. Then get the list again. If it shows this URL as `unstarted`, start {node} with an empty data directory and `--initial-cluster-state=existing`. If it shows `started`, a node with this URL has already joined. Start that node with its own data."
   added-again:
-    - text: "If the new voter with {node}'s peer URL has never run, start it with an empty data directory and `--initial-cluster-state=existing`."
+    - text: "Somebody added a voter with {node}'s peer URL. If this voter has never run, start it with an empty data directory and `--initial-cluster-state=existing`."
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   two-voters:
@@ -506,7 +506,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?!back}{?start_in_alarm}If you have raised the limit of each full database, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
+    - {text: "{?!back}{?start_in_alarm}If each node's limit is now far above the size of its database, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
     - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save backup.db}
     - text: "{?!back}Look up the current revision."
       command: etcdctl endpoint status -w json
@@ -709,10 +709,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   tls-rejected: *certificates
   key-usage:
     - &key-usage
-      text: "{?!owners}Replace this certificate with one that allows client authentication."
+      text: "{?!refusals_have_stopped}{?!owners}Replace this certificate with one that allows client authentication."
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
       reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`.
-    - {<<: *key-usage, text: "Check the certificates of {owners}. Replace each one that doesn't allow client authentication.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If the new file has the same path, etcd needs no restart."}
+    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that doesn't allow client authentication.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If the new file has the same path, etcd needs no restart."}
+    - text: "{?refusals_have_stopped}Check whether the nodes still log this error. The files don't show it after {last.time}. If it returns, replace each certificate that doesn't allow client authentication."
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.

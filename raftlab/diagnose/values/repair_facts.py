@@ -17,6 +17,7 @@ from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.windows import SLACK
 
 
 class _Address(NamedTuple):
@@ -238,6 +239,16 @@ class RepairFacts:
         """The node's last search for a leader has no end."""
         search = self._history.last("search", self._case.node)
         return search is not None and not search.is_back
+
+    @property
+    def refusals_have_stopped(self) -> bool:
+        """Nodes connect after the last refusal of a node's certificate. All voters work, and all have log files."""
+        case, known, history = self._case, self._known, self._history
+        last_us = (history.last(case.last.name) or case.last).at_us
+        is_from_a_node = case.has("owner") or case.connection.owners
+        all_work = known.voters and known.working_voters() == known.voters and not known.missing
+        is_quiet = case.last.at_us == last_us < history.end_us - SLACK  # A refused node tries many times a second.
+        return bool(is_from_a_node and all_work and is_quiet and history.first("connected", start_us=last_us))
 
     @property
     def has_recovered(self) -> bool:
