@@ -31,6 +31,7 @@ from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft.answer import check_all
 from raftlab.own_raft.folders import check_class
+from raftlab.own_raft.results import with_saved_result
 from raftlab.own_raft.runs import PORCUPINE, RECORDING, Run, by_test, recorded_only_starts
 
 _PATH = click.Path(path_type=Path)
@@ -137,11 +138,13 @@ def command(
         if test_command:
             options = RunOptions(test_command, names, times or 1, jobs, timeout, output)
             runs, stop_code = run_command(options, is_graded=bool(gradescope))
+            groups = by_test(runs)
         elif any(map(os.path.isdir, files)):
-            students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
+            groups = students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
-            runs = [Run(", ".join(it.files), it) for it in check_all(files)]
+            groups = {", ".join(it.files): [with_saved_result(it)] for it in check_all(files)}
+            runs = [it for (it,) in groups.values()]
     except Exception as error:  # Without a results file, Gradescope can't tell the student what went wrong.
         if gradescope:
             reason = problem_text(error) if isinstance(error, OSError) else str(error) or repr(error)
@@ -155,14 +158,14 @@ def command(
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
         if form != "json":
-            _print(students or by_test(runs), pages, stop_code, is_class=is_class, offers_page=not html)
+            _print(groups, pages, stop_code, is_class=is_class, offers_page=not html)
         raise
     unexplained = {page: _wrong_answers(page) for page in pages}
     if form == "json":
         found = [it.as_json() for it in (sorted(runs, key=Run.rank) if test_command else runs)]
         print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in unexplained.items()])
     else:
-        _print(students or by_test(runs), pages, stop_code, is_class=is_class, offers_page=not html)
+        _print(groups, pages, stop_code, is_class=is_class, offers_page=not html)
     if stop_code:
         sys.exit(stop_code)
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
@@ -193,7 +196,7 @@ def _wrong_answers(page: str) -> list[str]:
 def _exit(runs: list[Run], *, has_run_tests: bool, has_wrong_history: bool) -> None:
     """Exit with the code for the worst result. If all is well, return."""
     if has_run_tests and not any(it.answer or it.error for it in runs):
-        if any(it.panics_in_recorder for it in runs):
+        if any(it.panic and it.panic.is_in_recorder for it in runs):
             raise RaftlabError(tr("the recorder panicked, so no rule was checked. Check your function `raftlab()`"))
         raise RaftlabError(FAILED_UNRECORDED if runs and all(it.failed for it in runs) else NOTHING_RECORDED)
     if any(it.first or it.failed for it in runs) or has_wrong_history:
@@ -271,8 +274,8 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     if len(groups) > 1 and (shown.first or shown.failed or shown.needs_facts or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
-    if shown.panic and not shown.first:
-        say(shown.panic, "")
+    if shown.panic and shown.panic.place and not shown.first:
+        say(shown.panic.sentence(), "")
     if shown.answer:
         with_facts = shown.needs_facts or is_only_recording
         print_answer(shown.answer, with_facts=with_facts, offers_page=offers_page, has_failed=shown.failed)
@@ -281,7 +284,8 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     files = shown.answer.files if shown.answer else ()
     if files and (shown.went_wrong or is_only_recording) and not shown.first:
         say(tr("To step through the run: {command}", command=shlex.join(["raftlab", "debug", *files])))
-        if shown.answer and (place := shown.answer.hint_place):
+        if shown.answer and shown.answer.hints:
+            place = shown.answer.hints[0].place
             say(*wrapped(tr("In the debugger, press `g` and type `{place}` to see the possible bug.", place=place)))
         if not shown.went_wrong:
             say()  # The limits of the check follow.

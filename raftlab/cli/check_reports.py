@@ -96,13 +96,11 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
 
 
 def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
-    """Print a command for each test or student with a possible bug, unless that run is already explained."""
+    """Print a command for each test or student with a possible bug or advice, unless that run is already explained."""
     for runs in groups.values():
-        run = min((it for it in runs if it.first or it.has_possible_bug), key=Run.rank, default=explained)
-        if run is not explained and run.answer and run.has_possible_bug:
-            text = tr("To see a possible bug: {command}")
-            if not run.answer.has_hint:  # That command reads only the recording, so it doesn't know about the failure.
-                text = tr("To see a hint for a failed test: {command}")
+        run = min((it for it in runs if it.first or it.has_possible_bug or it.has_advice), key=Run.rank, default=None)
+        if run and run is not explained and run.answer and not run.first:
+            text = tr("To see a possible bug: {command}") if run.has_possible_bug else tr("To see advice: {command}")
             say(text.format(command=shlex.join(["raftlab", "check", *run.answer.files])))
 
 
@@ -119,7 +117,7 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
             ("p", sentences(rule.look_at, rule.advice)),
             *(("p", f"• {it}") for it in rule.checklist),
         ]
-    parts.append(("p", run.panic))
+    parts.append(("p", run.panic.sentence() if run.panic else ""))
     if run.answer:
         main, remarks = run.answer.paragraphs(with_facts=run.needs_facts, has_failed=run.failed)
         parts += [("p", it) for it in main + remarks]

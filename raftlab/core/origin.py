@@ -1,4 +1,4 @@
-"""The place in a log file that an imported event comes from."""
+"""The place in a log file that an imported event comes from, and a hint about such a place."""
 
 from __future__ import annotations
 
@@ -18,6 +18,15 @@ class Origin(Struct, frozen=True, gc=False):
     file: str
     line: int
     stamp: str = ""
+
+
+class Hint(Struct, frozen=True):
+    """A line of a recording that shows a possible bug, but breaks no rule. `shown` translates the texts."""
+
+    text: str
+    advice: tuple[str, ...]
+    place: str  # such as "run.jsonl:7"
+    event: int  # the position of the event that best shows the line
 
 
 FOUND_RUN = "shortest run"  # not translated

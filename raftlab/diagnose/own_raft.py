@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from raftlab.core.events import InvariantBroken, NodeObserved
+from raftlab.core.events import InvariantBroken
 from raftlab.core.model import LEADER, UNKNOWN
 from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
@@ -18,15 +18,14 @@ from raftlab.view.describe import describe
 
 
 def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
-    """Report the first broken rule. If no rule is broken, look for a timer or a vote that isn't reset."""
+    """Report the first broken rule. If no rule is broken, report the same hints as `raftlab check`."""
 
     def found(
         kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, *actions: Action
-    ) -> Diagnosis:
+    ) -> Finding:
         steps = tuple(_step(timeline, name, *it) for it in proofs)
         nodes = tuple(sorted({node for it in steps if (node := timeline.event(it.event).node)}))
-        finding = Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, actions)
-        return Diagnosis(False, headline, (finding,))
+        return Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, actions)
 
     for position in timeline.postings("InvariantBroken"):
         event = timeline.event(position)
@@ -41,7 +40,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             name_of_rule = shown(event.invariant)
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
             actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.checklist)
-            return found("broken-rule", _sentence(event.text), effect, event.proofs, position, *actions)
+            return _report(found("broken-rule", _sentence(event.text), effect, event.proofs, position, *actions))
     for position in timeline.postings("InvariantBroken"):
         if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
             effect = tr("The checker Porcupine can't put the requests in an order that explains all answers.")
@@ -49,29 +48,31 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             action = Action(tr("Look at the code that answers clients."), reason=reason)
             proofs = [(position, _sentence(event.text))]
             headline = tr("The answers to the clients contradict each other.")
-            return found("broken-rule", headline, effect, proofs, position, action)
+            return _report(found("broken-rule", headline, effect, proofs, position, action))
     if not timeline.header.nodes:
         return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
+    findings = []
+    for it in timeline.header.hints:
+        if 0 <= it.event < len(timeline):  # The end of a trace can be missing.
+            advice, proofs = sentences(*map(shown, it.advice)), [(it.event, describe(timeline.event(it.event)))]
+            findings.append(found("possible-bug", shown(it.text), advice, proofs, it.event))
     if timeline.header.has_real_times and (unrest := timers.find_unrest(list(timeline.events(0, len(timeline))))):
         action = Action(timers.LOOK_AT, reason=timers.ADVICE)
         win, election, new_term = unrest.steps
         steps = unrest.entry or win, election, new_term
-        return found("timer-not-reset", timers.HEADLINE, unrest.effect, steps, election.position, action)
-    for position in timeline.postings("NodeObserved"):
-        if isinstance(it := timeline.event(position), NodeObserved) and it.keeps_vote():
-            text = describe(it)
-            action = Action(tr("Check that a node resets its vote when it sees a higher term."))
-            return found("vote-not-reset", text, "", [(position, text)], position, action)
-        if isinstance(it, NodeObserved) and it.vote is None and isinstance(it.old_vote, str):
-            text, action = describe(it), Action(tr("Reset the vote only when a new term begins."))
-            return found("vote-reset", text, "", [(position, text)], position, action)
+        findings.append(found("timer-not-reset", timers.HEADLINE, unrest.effect, steps, election.position, action))
+    if findings:
+        return _report(*findings)
     if not timeline.postings("BecameLeader"):
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}
-    hint, numbers = facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
+    advice, numbers = facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
     verdict = tr("raftlab finds no broken rule in this recording.")
-    more = tr("`raftlab check` looks for more kinds of mistakes in a recording.")
-    return Diagnosis(True, sentences(verdict, hint, numbers, more), hint=hint)
+    return Diagnosis(True, sentences(verdict, advice, numbers), hint=advice)
+
+
+def _report(*findings: Finding) -> Diagnosis:
+    return Diagnosis(False, findings[0].headline, findings)
 
 
 def _sentence(text: str) -> str:

@@ -9,18 +9,20 @@ from typing import TYPE_CHECKING, Any, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.events import InvariantBroken, NodeObserved
+from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
-from raftlab.core.model import FOLLOWER, LEADER
+from raftlab.core.model import LEADER
+from raftlab.core.origin import Hint
 from raftlab.core.times import has_date
 from raftlab.importers.imported import without_collector
 from raftlab.importers.own_raft.events import trace_of
+from raftlab.importers.own_raft.hints import file_and_line
 from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.facts import conflict, facts, missing_commit
-from raftlab.own_raft.notes import election_hints, false_assumption, file_and_line, late_step_down, notes_on
+from raftlab.own_raft.notes import false_assumption, late_step_down, notes_on
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
 
@@ -58,7 +60,7 @@ class Answer(Struct, frozen=True):
 
     If no rule is broken, `facts` says how far the cluster got, and `advice` says what to check if that is too little.
     Correct code gets such advice, too, if its recording ends early.
-    `has_hint` means that no rule is broken, but a note names a line with a possible bug.
+    If no rule is broken, `hints` lists the lines with a possible bug. `notes` has their texts, too.
     `is_undecided` means that the lines lack a majority, but can't prove that a rule is broken.
     """
 
@@ -71,14 +73,12 @@ class Answer(Struct, frozen=True):
     clusters: int = 1
     facts: str = ""
     advice: str = ""
-    has_hint: bool = False
+    hints: tuple[Hint, ...] = ()
     missing_commit: str = ""  # This advice is only for a run whose test is known to have failed.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
     has_only_starts: bool = False  # The lines show one cluster with no mistake, and only starts and crashes.
-    hint_event: int = 0  # This is the position of the event that the first hint names, or of the last event.
-    hint_place: str = ""  # This is the line that the first hint names, such as "run.jsonl:7". Timer hints have none.
 
     @property
     def file(self) -> str:
@@ -93,7 +93,7 @@ class Answer(Struct, frozen=True):
     def paragraphs(self, *, with_facts: bool, has_failed: bool = False) -> tuple[list[str], list[str]]:
         """Return the main paragraphs, and the remarks that follow them. After a broken rule, all are remarks."""
         facts = (self.missing_commit if has_failed else "", self.advice, self.facts) if with_facts else ()
-        if self.is_undecided or self.has_hint:
+        if self.is_undecided or self.hints:
             return list(self.notes), list(filter(None, facts))
         texts = [*filter(None, facts), *self.notes]
         return ([], texts) if self.broken else (texts[:1], texts[1:])
@@ -118,19 +118,17 @@ def check(*paths: Path | str) -> Answer:
     broken = tuple(_findings(recording, trace))
     unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
     states, start_us = recording.states, recording.states[0].at_us
-    starts = (it.role is FOLLOWER and (it.is_first or it.restarted) for it in states if not it.dead)
-    has_only_starts = recording.clusters == 1 and not (broken or recording.termless_snapshot) and all(starts)
-    hints = [] if has_only_starts else list(election_hints(recording))
-    notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace, unrest, hints))
+    has_only_starts, hints = recording.has_only_starts(), [] if broken else list(trace.hints)
+    if unrest and (origin := trace.origins[event := unrest.steps.election.position]):
+        place = file_and_line(origin.file, origin.line, recording.texts)
+        hints.append(Hint(timers.HEADLINE, (timers.LOOK_AT, timers.ADVICE), place, event))
+    notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace, unrest))
     logs = {it.node: it.log for it in states}
     advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
     if recording.clusters > 1 and not broken:
         scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.")
         summary = sentences(scope, summary)
     shows_all_entries = recording.clusters == 1 and Assumption.ENTRIES in recording.verdict.assumptions
-    places = [(state.file, state.line) for state, _ in hints]
-    if (snapshot := recording.termless_snapshot) and recording.sets_before:
-        places.append((snapshot.file, snapshot.number))
     return Answer(
         files=tuple(recording.texts),
         lines=sum(it.lines for it in recording.files),
@@ -141,30 +139,13 @@ def check(*paths: Path | str) -> Answer:
         clusters=recording.clusters,
         facts=summary,
         advice=advice,
-        missing_commit="" if broken or advice or unrest or hints else missing_commit(trace.events, logs),
-        has_hint=not broken and bool(unrest or places),
+        missing_commit="" if broken or advice or hints else missing_commit(trace.events, logs),
+        hints=tuple(hints),
         is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
         has_only_starts=has_only_starts,
-        hint_event=unrest.steps.election.position if unrest and not places else _event_at(trace, places[:1]),
-        hint_place=file_and_line(*places[0], among=recording.texts) if places else "",
     )
-
-
-def _event_at(trace: Imported, places: Sequence[tuple[str, int]]) -> int:
-    """Return the position of the event that best shows these lines. Without such an event, return the last one."""
-    found = (at for at, it in enumerate(trace.origins) if it and (it.file, it.line) in places)
-    return max(found, key=lambda at: (type(trace.events[at]) is NodeObserved, at), default=len(trace.events) - 1)
-
-
-def doubt_words(answers: Sequence[Answer]) -> str:
-    """Return a few words that say why "no rule broken" would promise too much, or ""."""
-    if answers and all(it.has_only_starts for it in answers):
-        return tr("no change recorded")
-    if any(it.clusters > 1 for it in answers):
-        return tr("several clusters, or all nodes lost their state")
-    return tr("perhaps a rule is broken") if any(it.is_undecided for it in answers) else ""
 
 
 def limits(answers: Sequence[Answer]) -> str:

@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from raftlab.language import tr_count
+from raftlab.language import tr, tr_count
 from raftlab.own_raft.processes import SHOWN_BYTES, SHOWN_LINES, last_lines
 
 _MEGABYTE: Final = 1 << 20
@@ -97,13 +97,31 @@ def _without_go_calls(stack: str) -> str:
     return re.sub(r"(?m)^(testing\.|runtime\.|panic\().*\n.*\n?", "", stack)
 
 
-def go_panic(output: Path) -> tuple[str, str]:
-    """Return the start of a Go panic, and its place in the user's code, such as "raft.go:12". Each can be ""."""
+class Panic(NamedTuple):
+    """The facts about a panic of a Go test."""
+
+    place: str  # the innermost call in the user's code, such as "raft.go:12", or ""
+    is_in_recorder: bool  # whether the recorder has asked for an index that doesn't exist
+
+    def sentence(self) -> str:
+        """Return a sentence that says where the user's code panics, or ""."""
+        return self.place and tr("The test panics at {place}.", place=self.place)
+
+
+def go_panic(output: Path) -> tuple[str, Panic | None]:
+    """Return the first lines of a Go panic or "", and its facts."""
     text = last_lines(output, count=10_000, most_bytes=_MEGABYTE)
     found = re.search(r"(?m)^(panic: .*\n)(?:(?!panic: ).*\n)+?goroutine .*\n((?:.+\n?)+)", text)
     if not found:
-        return "", ""
+        return "", None
     own = parse_goroutines(found[0], folder=os.getcwd() + "/", trimmed=_trimmed_folder())
     place = f"{own[0].file}:{own[0].line}" if own else ""
     calls = _without_go_calls(found[2])
-    return "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS]), place
+    start = "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS])
+    return start, panic_in(start, place)
+
+
+def panic_in(text: str, place: str = "") -> Panic | None:
+    """Return the panic at the start of `text`, or None. Go's own timeout doesn't count."""
+    is_in_recorder = bool(re.match(r"(?s)panic: runtime error: index out of range.*/raftlab\.go:", text))
+    return Panic(place, is_in_recorder) if re.match(r"panic: (?!test timed out)", text) else None

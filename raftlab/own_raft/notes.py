@@ -8,21 +8,19 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.invariants.recorded.disks import KILL_US
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
+from raftlab.core.model import FOLLOWER, LEADER
+from raftlab.importers.own_raft.hints import file_and_line, snapshot_hints
 from raftlab.language import listed, sentences, shown, tr
 from raftlab.own_raft import timers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
 
     from raftlab.importers.imported import Imported
     from raftlab.importers.own_raft.recording import Recording
 
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 """If one of these rules breaks, the cluster has lost a committed entry."""
-_ZERO_AS_NO_VOTE: Final = tr(
-    'Does your code use 0 for "no vote"? The value 0 means a vote for S0. Use -1 or an empty value.'
-)
 _UNCHECKED: Final = {
     Assumption.ENTRIES: tr(
         "Some entries up to index `last` are missing from the field `log`. So raftlab can't check the rules about logs"
@@ -60,10 +58,8 @@ _UNCHECKED: Final = {
 """The note for each false assumption. The most important one comes first."""
 
 
-def notes_on(
-    recording: Recording, trace: Imported, unrest: timers.Unrest | None, hints: Sequence[tuple[State, str]]
-) -> Iterator[str]:
-    """Yield the notes for a recording, in reading order. See `election_hints` for `hints`."""
+def notes_on(recording: Recording, trace: Imported, unrest: timers.Unrest | None) -> Iterator[str]:
+    """Yield the notes for a recording, in reading order."""
     back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
     if 2 * len(back_at_zero) > len(recording.nodes):
         yield tr(
@@ -83,24 +79,16 @@ def notes_on(
             yield _later_rules(later)
     if recording.clusters > 1:
         yield _several_clusters(recording)
-    elif hints:
-        for state, hint in hints:
-            yield sentences(hint, tr("See {places}.", places=file_and_line(state.file, state.line, recording.texts)))
-    elif len(recording.nodes) > 1 and not violations and not any(it.role is LEADER for it in recording.states):
+    elif len(recording.nodes) > 1 and not (violations or trace.hints or LEADER in (it.role for it in recording.states)):
         yield tr(
             "The recording shows no node that becomes the leader. If your test needs a leader, check four things. "
             "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
             "higher term. A candidate must count its own vote. "
             "A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."
         )
-    if snapshot := recording.termless_snapshot:
-        yield tr(
-            "At {place}, a node has a snapshot, but `before` is {term}. `before` must be the term of the snapshot's "
-            "last entry, so at least 1. Check that you record this term. Also check that your code keeps it after "
-            "InstallSnapshot and after a restart.",
-            place=file_and_line(snapshot.file, snapshot.number),
-            term=snapshot.line.before,
-        )
+    # If the code never sets `before`, the snapshot gets a note, but doesn't count as a possible bug.
+    for hint in (*trace.hints, *(() if recording.sets_before else snapshot_hints(recording, trace))):
+        yield sentences(shown(hint.text), *map(shown, hint.advice), tr("See {places}.", places=hint.place))
     if unrest:
         yield from _timer_hints(unrest, trace)
     if not recording.verdict.violations:
@@ -112,12 +100,6 @@ def false_assumption(recording: Recording) -> Assumption | None:
     # A doubt about a majority would distract from a rule that is certainly broken.
     ignored = (Assumption.MAJORITIES, Assumption.ORDER) if recording.verdict.violations else ()
     return next((it for it in _UNCHECKED if it not in recording.verdict.assumptions and it not in ignored), None)
-
-
-def file_and_line(file: str, line: int, among: Iterable[str] = ()) -> str:
-    """Return a place such as "run.jsonl:7". Keep the folder if another file in `among` has the same name."""
-    name = Path(file).name
-    return f"{file if any(it != file and Path(it).name == name for it in among) else name}:{line}"
 
 
 def _perhaps_broken(rule: str, state: State) -> str:
@@ -256,93 +238,3 @@ def _looks_like_snapshot(state: State) -> bool:
     old, new = ([(it.term, it.text) for it in log] for log in (state.previous.log, state.log))
     lost = len(old) - len(new)
     return 0 < lost <= state.commit and len(new) < state.commit and old[lost:] == new
-
-
-def election_hints(recording: Recording) -> Iterator[tuple[State, str]]:
-    """Yield hints about elections that break no rule, each with the state that shows the problem."""
-    if recording.clusters > 1 or len(recording.nodes) == 1:
-        return
-    states, kept, late = recording.states, list(recording.kept_votes()), recording.verdict.late_votes
-    zero = _ZERO_AS_NO_VOTE if all(it.vote == "S0" for it in kept + late) else ""
-    in_broken_term = [it for first in recording.verdict.violations[:1] for it in states if it.term == first.state.term]
-    if state := _candidate_without_own_vote(in_broken_term) or _candidate_without_own_vote(states):
-        yield (
-            state,
-            tr(
-                "{node} is a candidate in term {term}, but the recording doesn't show its vote for itself. Check that "
-                "a node votes for itself when it starts an election. Otherwise it can also vote for another candidate.",
-                node=state.node,
-                term=state.term,
-            ),
-        )
-    elif kept:
-        yield kept[0], sentences(_kept_vote(kept[0]), zero)
-        zero = ""
-    for state in late[:1]:
-        text = tr(
-            "{node} votes for {vote} in term {term}, but the recording doesn't show {vote} as a candidate in this "
-            "term. Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower terms."
-        )
-        yield state, sentences(text.format(node=state.node, term=state.term, vote=state.vote), zero)
-    unsaved = (it for it in states if it.unsaved and not (it.previous.unsaved or it.dead or it.restarted))
-    if state := next((it for it in unsaved if it.has_only_new_term), None):
-        text = tr(
-            "{node} moves to term {term}, but doesn't save this term at once. This is a bug if {node} tells others "
-            "about the change before it saves."
-        )
-        yield state, text.format(node=state.node, term=state.term)
-    broken = {it.invariant for it in recording.verdict.violations}
-    if "Vote Once" not in broken and (state := _first_reset_of_vote(states)):
-        yield (
-            state,
-            sentences(
-                tr("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term),
-                tr("So the node can vote twice in this term. Reset the vote only when a new term begins."),
-            ),
-        )
-    if "Leader Creates Entries" in broken:
-        return  # The candidate may have created its entry itself.
-    leaders = {it.term: it.node for it in states if it.role is LEADER}
-    if state := _candidate_that_stores(states, leaders):
-        yield (
-            state,
-            tr(
-                "In term {term}, {node} is still a candidate when it stores an entry from leader {leader}. This alone "
-                "loses no data. But Figure 2 says that {node} must become a follower. Check that your code changes the "
-                "role there, and records the new role.",
-                node=state.node,
-                term=state.term,
-                leader=leaders[state.term],
-            ),
-        )
-
-
-def _kept_vote(state: State) -> str:
-    text = tr("{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}.")
-    if state.vote == state.node:
-        text = tr("{node} votes for itself in term {old_term}, and keeps this vote in term {term}.")
-    return sentences(
-        text.format(node=state.node, vote=state.vote, old_term=state.previous.term, term=state.term),
-        tr("But the recording doesn't show {vote} as a candidate in term {term}.", vote=state.vote, term=state.term),
-        tr("Check that a node resets its vote when it sees a higher term."),
-    )
-
-
-def _candidate_without_own_vote(states: Sequence[State]) -> State | None:
-    """Return a candidate that gets a vote in its term, but never votes for itself."""
-    # Only a node that gets a vote has certainly started an election in this term.
-    voted_for = {(it.term, it.vote) for it in states} - {(it.term, it.vote) for it in states if it.vote == it.node}
-    return next((it for it in states if it.role is CANDIDATE and (it.term, it.node) in voted_for), None)
-
-
-def _first_reset_of_vote(states: Sequence[State]) -> State | None:
-    """Return the first state in which a running node deletes its vote, although its term stays the same."""
-    resets = (it for it in states if it.vote is None and it.previous.vote and it.term == it.previous.term)
-    return next((it for it in resets if not (it.restarted or it.dead)), None)
-
-
-def _candidate_that_stores(states: Sequence[State], leaders: dict[int, str]) -> State | None:
-    """Return a running candidate that stores an entry from its term, although another node leads this term."""
-    storing = (it for it in states if it.role is CANDIDATE and it.added and it.added[-1].term == it.term)
-    losers = (it for it in storing if it.term in leaders and leaders[it.term] != it.node)
-    return next((it for it in losers if not (it.restarted or it.dead)), None)

@@ -14,6 +14,8 @@ from msgspec.structs import replace
 from raftlab.files import JSON_ERRORS, read_saved_file, whole_file
 from raftlab.files.walking import paths_below
 from raftlab.language import sentences, tr
+from raftlab.own_raft.answer import Answer
+from raftlab.own_raft.go_output import panic_in
 from raftlab.own_raft.runs import RECORDING, RESULTS, RUNNING, Run
 
 _UNREADABLE: Final = tr("raftlab can't read {path}. Run the tests again.")
@@ -35,19 +37,12 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
     others, runs = {it.test: it for it in recorded}, list[Run]()
     paths = sorted(paths_below(place))
     for path in (it for it in paths if it.name == RESULTS):
-        try:
-            listed = msgspec.json.decode(read_saved_file(path), type=list[Run])
-            if any(
-                it.result not in ("passed", "failed", "timeout", "skipped") and not it.is_placeholder for it in listed
-            ):
-                raise ValueError
-        except (OSError, ValueError, *JSON_ERRORS):
-            listed = [Run(str(path), error=_UNREADABLE.format(path=path))]
+        listed = _read_results(path)
         for run in listed:
             if run.answer and (run.went_wrong or not run.answer.files):
                 run.answer = None  # raftlab never saves this. A forged answer could make us open any file.
             run.stem = run.stem and str(path.parent / run.stem)
-            names = [run.stem + RECORDING + ending for ending in ("", ".gz", ".zst")]
+            names = _recording_names(run)
             if kept := [others.pop(it) for it in names if it in others]:
                 run.answer, run.error = kept[0].answer, kept[0].error
             elif run.stem and not run.failed:  # raftlab kept this run only because of its recording.
@@ -55,6 +50,34 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
         runs += listed
     unfinished = (Run(str(it), error=_unfinished(it)) for it in paths if it.name == RUNNING)
     return [*runs, *others.values(), *unfinished]
+
+
+def with_saved_result(answer: Answer) -> Run:
+    """Return the run of a recording. If a result file in the same folder lists this run, add the test's result."""
+    path = Path(answer.file)
+    for run in _read_results(path.with_name(RESULTS)) if len(answer.files) == 1 else ():
+        if path.name in _recording_names(run):
+            found = replace(run, answer=answer, error="", stem=str(path.parent / run.stem))
+            if found.went_wrong:
+                return found
+    return Run(", ".join(answer.files), answer)
+
+
+def _recording_names(run: Run) -> list[str]:
+    return [run.stem + RECORDING + ending for ending in ("", ".gz", ".zst")]
+
+
+def _read_results(path: Path) -> list[Run]:
+    """Return the runs in a result file. If raftlab can't read the file, return one placeholder."""
+    try:
+        listed = msgspec.json.decode(read_saved_file(path), type=list[Run])
+        if any(it.result not in ("passed", "failed", "timeout", "skipped") and not it.is_placeholder for it in listed):
+            raise ValueError
+    except (OSError, ValueError, *JSON_ERRORS):
+        listed = [Run(str(path), error=_UNREADABLE.format(path=path))]
+    for run in listed:
+        run.panic = run.panic or panic_in(run.output)  # An older file has only the output.
+    return listed
 
 
 def _unfinished(mark: Path) -> str:

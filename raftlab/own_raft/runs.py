@@ -15,8 +15,8 @@ from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.language import tr
-from raftlab.own_raft.answer import Answer, Finding, check, doubt_words
-from raftlab.own_raft.go_output import go_panic, go_timeout
+from raftlab.own_raft.answer import Answer, Finding, check
+from raftlab.own_raft.go_output import Panic, go_panic, go_timeout
 from raftlab.own_raft.processes import Process, last_lines
 from raftlab.own_raft.suites import Tests, was_skipped
 from raftlab.signals import without_signals
@@ -37,7 +37,7 @@ class Run(Struct):
     stem: str = ""  # the path of the run's files, without their endings
     waits_for_lock: bool = False  # whether a goroutine in the user's code waited for a lock at the timeout
     mistake: str = ""  # `error` without its file and line, if it names a line
-    panic_place: str = ""  # This is the innermost call of a Go panic in the user's code, such as "raft.go:12".
+    panic: Panic | None = None
 
     @property
     def first(self) -> Finding | None:
@@ -55,26 +55,16 @@ class Run(Struct):
         return self.result in ("failed", "timeout")
 
     @property
-    def panics(self) -> bool:
-        """Return whether a Go test panics. Go's own timeout doesn't count."""
-        return re.match(r"panic: (?!test timed out)", self.output) is not None
-
-    @property
-    def panic(self) -> str:
-        """Return a sentence that says where the user's code panics, or ""."""
-        return tr("The test panics at {place}.", place=self.panic_place) if self.panics and self.panic_place else ""
-
-    @property
     def needs_facts(self) -> bool:
         """Return whether the end of the recording can explain a failure. A panic ends a run at any moment."""
         if self.result:
-            return self.failed and not self.panics
+            return self.failed and not self.panic
         return bool(self.answer and self.answer.advice)
 
     @property
-    def panics_in_recorder(self) -> bool:
-        """Return whether the Go recorder has asked for an index that doesn't exist."""
-        return re.match(r"(?s)panic: runtime error: index out of range.*/raftlab\.go:", self.output) is not None
+    def has_advice(self) -> bool:
+        """Return whether the report of this run gives advice about the end of the recording."""
+        return bool(self.needs_facts and self.answer and self.answer.advice)
 
     @property
     def restarts_empty(self) -> bool:
@@ -89,7 +79,7 @@ class Run(Struct):
     @property
     def has_possible_bug(self) -> bool:
         """Return whether the recording has a hint, or whether its end can explain why the test has failed."""
-        return bool(self.answer and (self.answer.has_hint or (self.failed and self.needs_facts and self.answer.advice)))
+        return bool(self.answer and self.answer.hints) or (self.failed and self.has_advice)
 
     @property
     def went_wrong(self) -> bool:
@@ -102,7 +92,7 @@ class Run(Struct):
         lines = self.answer.lines if self.answer else 0
         is_harmless = self.first is not None and self.first.is_harmless
         is_indirect = self.first is not None and self.first.has_earlier_cause
-        problems = self.error, self.failed, self.is_undecided, self.has_possible_bug
+        problems = self.error, self.failed, self.is_undecided, self.has_possible_bug, self.has_advice
         return not self.first, is_harmless, is_indirect, *(not it for it in problems), -notes, lines
 
     def read(self, *files: str) -> Run:
@@ -158,8 +148,8 @@ def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Pa
 def _finish(run: Run, result: str) -> Run:
     run.result, run.output = result, last_lines(Path(run.stem + OUTPUT))
     if result == "failed":
-        panic, run.panic_place = go_panic(Path(run.stem + OUTPUT))
-        run.output = panic or run.output
+        text, run.panic = go_panic(Path(run.stem + OUTPUT))
+        run.output = text or run.output
     if result == "timeout":
         run.output, goroutines = go_timeout(Path(run.stem + OUTPUT))
         run.waits_for_lock = any(it.waits_for_lock for it in goroutines)
@@ -205,8 +195,12 @@ def unbroken_words(runs: list[Run]) -> str:
     """Return the result in a few words, for runs without a broken rule."""
     if any(it.error and not it.is_placeholder for it in runs):
         return tr("can't read the recording")
-    if doubt := doubt_words([it.answer for it in runs if it.answer]):
-        return doubt
+    if recorded_only_starts(runs):
+        return tr("no change recorded")
+    if any(it.restarts_empty for it in runs):
+        return tr("several clusters, or all nodes lost their state")
+    if any(it.is_undecided for it in runs):
+        return tr("perhaps a rule is broken")
     if bugs := sum(it.has_possible_bug for it in runs):
         if len(runs) == 1:
             return tr("no rule broken, but a possible bug")

@@ -24,6 +24,8 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _ABOUT_VOTES: Final = ("Vote Once", "Step Down", "Election Quorum", "Election Safety")
+_MOST_COMPARED: Final = 12
+"""A picture has room for this many entries if it shows only their terms."""
 
 
 def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
@@ -80,6 +82,8 @@ def _compared_logs(stage: Stage, broken: e.InvariantBroken, position: int) -> Pi
     marked = Marks(compared=tuple(str(timeline.event(at).node) for at, _ in broken.proofs))
     ends = [cluster.nodes[it].log.last_index or 0 for it in marked.compared if it in cluster.nodes]
     columns = stage.columns(cluster, max(1, max(ends) - 1) if ends else broken.index)
+    if ends and 0 < min(ends) < columns[0] and max(ends) - min(ends) < _MOST_COMPARED:
+        columns = tuple(range(min(ends), max(ends) + 1))
     rows = _rows(stage, broken, position, columns, ())
     if all(it in columns for it in ends):
         return Picture(rows, (), columns, longest=stage.longest, marked=marked)

@@ -140,6 +140,7 @@ def _import_logs(
         cluster_tokens=imported.cluster_tokens,
         times_contradict=imported.times_contradict,
         group=imported.group,
+        hints=imported.hints,
     )
     timeline = Timeline(header)
     timeline.cut_short = imported.cut_short

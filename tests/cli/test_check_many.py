@@ -741,10 +741,30 @@ def test_a_panic_replaces_the_hints_about_the_end_of_the_run(message: str, is_bu
         assert ("nextIndex" in report) == ("a possible bug" in report) != is_bug
 
 
-def test_a_command_promises_no_possible_bug_if_the_recording_alone_shows_none() -> None:
+def test_the_command_for_a_possible_bug_knows_that_the_test_has_failed() -> None:
     Path("behind").write_text(recording(f"{STORED}; a commit=1; c term=1"))
 
     text = raftlab("check -o out --test A --test B -- sh -c", 'cp behind "$RAFTLAB"; false {}').stdout
 
-    assert "To see a hint for a failed test: raftlab check out/" in text
-    assert "To see a possible bug" not in text
+    file = text.partition("To see a possible bug: raftlab check ")[2].strip()
+    ran = raftlab("check", file)
+    assert (ran.exit_code, f"{file}   failed   no rule broken, but a possible bug" in ran.stdout) == (1, True)
+    assert raftlab("check", shutil.copy(file, "out/unlisted.jsonl")).exit_code == 0
+    Path("out/raftlab-results.json").write_text("damaged")
+    assert raftlab("check", file).exit_code == 0
+
+
+def test_other_files_hide_no_advice() -> None:
+    Path("good").write_text(recording(STORED))
+    Path("bad").write_text(recording(DOUBLE_VOTE))
+    Path("behind").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+
+    assert "nextIndex" in raftlab("check good behind").stdout
+    assert "To see advice: raftlab check behind" in raftlab("check bad behind").stdout
+
+
+def test_a_saved_panic_is_not_blamed_on_a_follower_that_stays_behind() -> None:
+    Path("a.jsonl").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+    write_results([Run("A", result="failed", output="panic: oops", stem="a")], Path())
+
+    assert "nextIndex" not in raftlab("check a.jsonl").stdout

@@ -703,8 +703,8 @@ def test_the_debugger_shows_a_kept_vote_as_a_bug_and_not_as_a_new_vote(path):
     timeline = open_traces([str(path)]).timeline
 
     assert ("b", 2) not in [(it.node, it.term) for it in map(timeline.event, timeline.postings("VoteGranted"))]
-    assert diagnose(timeline).headline == "Node b moves to term 2, but its vote is still for a."
-    assert describe(timeline.event(len(timeline) - 1)) == diagnose(timeline).headline
+    assert diagnose(timeline).findings[0].steps[0].text == "Node b moves to term 2, but its vote is still for a."
+    assert describe(timeline.event(len(timeline) - 1)) == diagnose(timeline).findings[0].steps[0].text
 
 
 def test_a_leader_of_term_0_points_to_the_list_of_roles(path):
@@ -870,7 +870,7 @@ def test_a_new_term_can_stay_unsaved_until_the_node_votes_or_stores(path, later,
     answer = check(path)
 
     assert (answer.first and answer.first.text) == headline
-    assert answer.has_hint != bool(answer.broken)
+    assert bool(answer.hints) != bool(answer.broken)
     assert any("doesn't save this term at once" in it for it in answer.notes)
 
 
@@ -1030,8 +1030,8 @@ def test_a_snapshot_needs_a_term_above_0(path, first, terms, has_note, has_hint)
 
     answer = check(path)
 
-    assert any(f":{len(terms)}, a node has a snapshot, but `before` is" in it for it in answer.notes) == has_note
-    assert answer.has_hint == has_hint
+    assert any("snapshot, but `before` is" in it and it.endswith(f":{len(terms)}.") for it in answer.notes) == has_note
+    assert bool(answer.hints) == has_hint
 
 
 @pytest.mark.parametrize(
@@ -1126,8 +1126,7 @@ def test_check_says_how_to_reach_the_line_of_a_hint_in_the_debugger(path):
 
     assert "See run.jsonl:9." in text
     assert "press `g` and type `run.jsonl:9`" in text
-    assert parse_place("run.jsonl:9", open_traces([str(path)]).timeline) == check(path).hint_event
-    assert "`raftlab check`" in " ".join(run("diagnose", path).stdout.split())
+    assert parse_place("run.jsonl:9", open_traces([str(path)]).timeline) == check(path).hints[0].event
     assert "press `g`" not in said(path, STORED)
 
 
@@ -1172,7 +1171,7 @@ def test_the_debugger_finds_a_hint_in_files_with_the_same_name(tmp_path, monkeyp
 
     answer = check(*files)
 
-    assert parse_place(answer.hint_place, open_traces(files).timeline) == answer.hint_event
+    assert parse_place(answer.hints[0].place, open_traces(files).timeline) == answer.hints[0].event
 
 
 def test_a_snapshot_hint_comes_before_a_timer_hint(path):
@@ -1181,8 +1180,8 @@ def test_a_snapshot_hint_comes_before_a_timer_hint(path):
 
     answer = check(path)
 
-    assert answer.hint_place == "run.jsonl:1"
-    assert open_traces([str(path)]).timeline.origin(answer.hint_event).line == 1
+    assert answer.hints[0].place == "run.jsonl:1"
+    assert open_traces([str(path)]).timeline.origin(answer.hints[0].event).line == 1
 
 
 def test_an_old_leader_is_not_blamed_if_the_current_leader_has_the_entry_too(path):
@@ -1210,4 +1209,19 @@ def test_with_several_files_the_last_line_of_a_node_can_explain_an_earlier_vote(
     write_each_node(files, changes)
 
     assert "keeps this vote" in said(path, changes)
-    assert not check(*files).has_hint
+    assert not check(*files).hints
+
+
+@pytest.mark.parametrize("more", ["", "; b vote=none"])
+def test_the_debugger_has_the_same_hints_as_check_even_after_an_import(path, more):
+    path.write_text(recording(f"{ELECTED}; c term=1 role=candidate vote=c; a log=1; c log=1; b log=1{more}"))
+    run("import", path, "-o", trace := path.with_suffix(".trace"))
+
+    for file in (path, trace):
+        findings = diagnose(open_traces([str(file)]).timeline).findings
+        assert "c is still a candidate" in " ".join(it.headline for it in findings)
+        assert [(it.headline, it.main) for it in findings] == [(it.text, it.event) for it in check(path).hints]
+
+
+def test_a_timer_hint_says_how_to_reach_its_line(path):
+    assert "press `g` and type `run.jsonl:" in said(path, UNREST)

@@ -24,6 +24,6 @@ def test_the_message_of_a_panic_can_have_many_lines(tmp_path: Path, more_lines: 
     stack = f"goroutine 6 [running]:\nraft.Start(0x0)\n\t{Path.cwd()}/raft.go:4\n"
     (tmp_path / "out").write_text(f"panic: only printed\n{panic} [recovered]\n\t{panic}\n\n{stack}")
 
-    text, place = go_panic(tmp_path / "out")
+    text, found = go_panic(tmp_path / "out")
 
-    assert (text.splitlines()[0].removesuffix(" [recovered]"), place) == ("panic: log mismatch", "raft.go:4")
+    assert (text.splitlines()[0].removesuffix(" [recovered]"), found.place) == ("panic: log mismatch", "raft.go:4")

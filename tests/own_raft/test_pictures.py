@@ -407,3 +407,13 @@ def test_a_line_that_replaces_an_entry_and_changes_the_snapshot_keeps_the_later_
     logs = [timeline.state(at).nodes["a"].log for at in range(timeline.postings("BecameFollower")[-1], len(timeline))]
     assert {it.last_index for it in logs} == {4}
     assert "".join(str(it.term) for it in logs[-1]) == terms
+
+
+def test_a_vote_for_a_much_longer_but_older_log_shows_both_logs(tmp_path):
+    second = "b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader; b log=12"
+    changes = f"{STORED}; a log=11111111; {second}; a term=3 role=candidate vote=a; b term=3 role=follower vote=a"
+    (tmp_path / "run").write_text(recording(changes))
+
+    picture = last_picture(open_traces([str(tmp_path / "run")]).timeline, "InvariantBroken")
+
+    assert {2, 8} <= set(picture.columns)

@@ -116,3 +116,7 @@ def test_a_note_says_why_a_restarted_node_has_a_dashed_entry(tmp_path, commit):
 
 def test_advice_about_the_end_of_a_recording_opens_at_its_last_line(tmp_path):
     assert '"n": 10,' in page_of(tmp_path, run=BEHIND).text
+
+
+def test_a_recording_with_advice_opens_before_a_recording_without_advice(tmp_path):
+    assert "nextIndex" in page_of(tmp_path, good=STORED, slow=BEHIND).text

@@ -12,6 +12,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import Imported
+from raftlab.importers.own_raft.hints import find_hints
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -41,9 +42,11 @@ def trace_of(recording: Recording) -> Imported:
             report.skip(stored("from a killed process") if state.dead else stored("nothing new"))
     unit = "clock" if recording.has_clock else "step"
     knows = tuple(it for it in _KNOWS if it != "votes" or Assumption.VOTES in recording.verdict.assumptions)
-    return Imported(
+    imported = Imported(
         events, origins, knows, recording.nodes, unit, recording.files, cut_short=recording.cut_short, checked=True
     )
+    imported.hints = tuple(find_hints(recording, imported))
+    return imported
 
 
 class _Trace:

@@ -149,6 +149,7 @@ def with_history(trace: Imported | None, source: Source) -> Imported:
         events=[_moved(it, moved) for _, it in merged],
         origins=[history.origin if old < 0 else trace.origins[old] for old, _ in merged],
         files=[*trace.files, FileReport(source.name, OWN_RAFT, 1, 1, len(added))],
+        hints=tuple(replace(it, event=moved[it.event]) for it in trace.hints),
     )
 
 

@@ -43,6 +43,11 @@ class Recording(Struct, kw_only=True):
     termless_snapshot: FileLine | None  # the first line that has a snapshot, and a `before` of 0 or less
     sets_before: bool  # Some snapshot has a `before` other than 0, which is the default value in Go and Java.
 
+    def has_only_starts(self) -> bool:
+        """Return whether the lines show one cluster with no mistake, and only starts and crashes."""
+        starts = (it.role is FOLLOWER and (it.is_first or it.restarted) for it in self.states if not it.dead)
+        return self.clusters == 1 and not (self.verdict.violations or self.termless_snapshot) and all(starts)
+
     def kept_votes(self) -> Iterator[State]:
         """Yield each state in which a node keeps its old vote in a new term, although no line shows this candidacy."""
         if Assumption.NUMBERED not in self.verdict.assumptions:

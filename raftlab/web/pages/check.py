@@ -15,9 +15,9 @@ from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.language import shown, tr, tr_count
-from raftlab.own_raft.answer import Answer, Finding, check, doubt_words, join_nodes, limits
+from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
 from raftlab.own_raft.proof_lines import ProofLine
-from raftlab.own_raft.runs import RESULTS
+from raftlab.own_raft.runs import RESULTS, Run, unbroken_words
 from raftlab.scene.scene import Scene
 from raftlab.session import open_traces
 from raftlab.session.clock import short_time
@@ -116,8 +116,9 @@ class Check(Page):
         elif not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
-        start = answer.hint_event if answer.has_hint or answer.advice else min(leaders, default=answer.events - 1)
-        stepper.cursor.seek(answer.first.event if answer.first else start)
+        start = leaders[0] if leaders and not answer.advice else answer.events - 1
+        problems = answer.broken or answer.hints
+        stepper.cursor.seek(problems[0].event if problems else start)
         self._chosen = _Chosen(answer, stepper)
 
     def view(self) -> Element:
@@ -139,7 +140,7 @@ class Check(Page):
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
             texts: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps
-        elif answer.has_hint:
+        elif answer.hints:
             texts = headline(tr("raftlab finds a possible bug.")), remarks, errors
         else:
             more = tag("p.remarks", limits(self._answers))
@@ -199,9 +200,8 @@ class Check(Page):
         def row(it: Answer) -> Element:
             is_ambiguous = names[_name(it.file)] > 1
             name = tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)), is_ambiguous and f" ({_difference(it)})")
-            unbroken = tr("no rule broken, but a possible bug") if it.has_hint else tr("no rule broken")
-            words = shown(it.first.invariant) if it.first else doubt_words([it]) or unbroken
-            result = tag("b" if it.first or it.has_hint else "span.muted", words)
+            words = shown(it.first.invariant) if it.first else unbroken_words([Run("", it)])
+            result = tag("b" if it.first or it.hints else "span.muted", words)
             current = self._chosen is not None and it is self._chosen.answer and "true"
             return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)
 
@@ -214,9 +214,10 @@ def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:
     return [tag(kind, marked(screen_text(it.replace(path, Path(path).name)))) for it in texts]
 
 
-def _rank(answer: Answer) -> tuple[bool, bool, bool, str]:
-    """Return a key that sorts broken rules first, then possible bugs, and then recordings with notes."""
-    return not answer.broken, not answer.has_hint, not (answer.broken or answer.notes), _name(answer.file)
+def _rank(answer: Answer) -> tuple[list[bool], str]:
+    """Return a key that sorts broken rules first, then possible bugs, advice and notes."""
+    kinds = answer.broken, answer.hints, answer.advice, answer.broken or answer.notes
+    return [not it for it in kinds], _name(answer.file)
 
 
 def _difference(answer: Answer) -> str:
