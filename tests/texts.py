@@ -38,7 +38,7 @@ DATA = {
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats(_without)?\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
     "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|before_buyer|(long_)?notes"
-    r"|(beats(_without)?|rule_beat)\.(say|why|ask|options|because|frames\.label))",
+    r"|(beats(_without)?|rule_beat)\.(say|why|ask|options|because|handout|frames\.label))",
     #
     # The diagnosis
     "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|effect|steps\.\w+)"

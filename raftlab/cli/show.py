@@ -33,12 +33,8 @@ if TYPE_CHECKING:
 @click.command(epilog=examples("raftlab show lecture", "raftlab show figure-8 --export figure-8.mp4"))
 @click.argument("what", required=False, metavar="[PATH | SCENARIO | LESSON | lecture]")
 @click.option("--export", "target", metavar="FILE.{png,gif,mp4}", help=tr("Write a film or a picture to this file."))
-@click.option(
-    "--storyboard",
-    "handout",
-    metavar="FILE.{png,pdf}",
-    help=tr("Write a handout to this file, with a picture of each step."),
-)
+@click.option("--storyboard", "board", metavar="FILE.{png,pdf}", help=tr("Write a picture of each step to this file."))
+@click.option("--handout", metavar="FILE.pdf", help=tr("Write a lecture's rules and main pictures on a few A4 pages."))
 @click.option("--size", default="1920x1080", show_default=True, metavar="WxH", help=tr("The size of the picture."))
 @click.option(
     "--fps",
@@ -60,6 +56,7 @@ if TYPE_CHECKING:
 def command(
     what: str | None,
     target: str | None,
+    board: str | None,
     handout: str | None,
     size: str,
     fps: int,
@@ -77,12 +74,19 @@ def command(
     no name, you can choose from a list in the window.
     """
     pixels = _size(size)
+    if handout is not None:
+        if target or board or notes:
+            raise click.UsageError(
+                tr("--handout doesn't work with --export, --storyboard or --notes. Use two commands")
+            )
+        _write_handout(find_parts(what, kind, first, last, short=short), Path(handout))
+        return
     if notes:
-        if target or handout:
+        if target or board:
             raise click.UsageError(tr("--notes doesn't work with --export or --storyboard. Use two commands"))
         _print_all_notes(find_parts(what, kind, first, last, short=short))
         return
-    if target is None and handout is None:
+    if target is None and board is None:
         with without_garbage_collection():
             from raftlab.window.window import Window, check_display
 
@@ -92,9 +96,9 @@ def command(
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
-    if target and handout and os.path.realpath(target) == os.path.realpath(handout):
+    if target and board and os.path.realpath(target) == os.path.realpath(board):
         raise click.UsageError(tr("--export and --storyboard name the same file. Use two different files"))
-    for path, endings in ((target, ENDINGS), (handout, STORYBOARDS)):
+    for path, endings in ((target, ENDINGS), (board, STORYBOARDS)):
         if path is not None:
             check_export(Path(path), endings)
         refuse_input(path, (what, kind))
@@ -112,10 +116,10 @@ def command(
                 tr("For pictures of all scenes, use `--storyboard FILE.pdf`."),
                 tr("For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`."),
             )
-    if handout is not None:
-        with keeping_edits(Path(handout)):
-            storyboard(found, Path(handout), THEMES[theme])
-        say(tr("written to {file}", file=handout))
+    if board is not None:
+        with keeping_edits(Path(board)):
+            storyboard(found, Path(board), THEMES[theme])
+        say(tr("written to {file}", file=board))
 
 
 def _presenter(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> Presenter:
@@ -131,6 +135,18 @@ def _presenter(what: str | None, kind: str | None, first: str | None, last: str 
     if what is None:
         presenter.press("s")
     return presenter
+
+
+def _write_handout(parts: list[Part], path: Path) -> None:
+    from raftlab.session.handout import handout_pages
+    from raftlab.window.film import check_export, write_pages
+
+    if not parts[0].lecture:
+        raise click.UsageError(tr("only a lecture has a handout. Name a lecture, or use --storyboard"))
+    check_export(path, (".pdf",))
+    with keeping_edits(path):
+        write_pages(handout_pages(parts, *parts[0].lecture), path)
+    say(tr("written to {file}", file=path))
 
 
 def _print_all_notes(parts: list[Part]) -> None:

@@ -45,6 +45,7 @@ class StoryLine(Struct, frozen=True):
     With `timers`, the picture shows the election timers. Each of a lecture's `frames` is a label and some nodes.
     With `bars` and `at_us`, a bar counts the voters that a leader reaches.
     `diagram` names a drawing that covers the logs.
+    With a text in `handout`, a lecture's handout shows this picture beside this text.
 
     `check` is a query that must be true at this beat. The query checks that the author's words still match the run.
 
@@ -69,6 +70,7 @@ class StoryLine(Struct, frozen=True):
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     on_its_way: bool = False
     diagram: Diagram | None = None
+    handout: str = ""
 
 
 class Scenario(Struct, frozen=True):

@@ -33,13 +33,14 @@ def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, 
 
 def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
     """Return one item of a `beats` list."""
-    keys = (*_KEYS, "timers", "bars", "frames", "on_its_way", "diagram") if is_lecture else (*_KEYS, "timers")
+    keys = (
+        (*_KEYS, "timers", "bars", "frames", "on_its_way", "diagram", "handout") if is_lecture else (*_KEYS, "timers")
+    )
     if not item.is_mapping:
         return StoryLine(see=item.text())
     fields = item.fields((), keys)
-    words = {
-        key: fields[key].text() for key in ("see", "say", "why", "ask", "because", "check", "skip") if key in fields
-    }
+    texts = ("see", "say", "why", "ask", "because", "check", "skip", "handout")
+    words = {key: fields[key].text() for key in texts if key in fields}
     options = fields["options"].texts() if "options" in fields else ()
     right = fields["right"].integer(1, max(1, len(options))) if "right" in fields else 0
     if words.get("ask") and (not 2 <= len(options) <= 4 or not right):

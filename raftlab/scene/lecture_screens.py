@@ -71,6 +71,16 @@ def scene_corner(place: int) -> tuple[int, int]:
     return MARGIN + place % 3 * 604, 176 + place // 3 * 384
 
 
+def promise_text() -> str:
+    """Return the sentence that sums up all rules."""
+    return tr("Raft's promise: every later leader has every committed entry.")
+
+
+def paper_text() -> str:
+    """Return the line that names the Raft paper."""
+    return tr("The paper: “In Search of an Understandable Consensus Algorithm”, Ongaro and Ousterhout, 2014")
+
+
 class LectureDrawing:
     """Draws the content of the lecture window as shapes."""
 
@@ -230,8 +240,7 @@ class LectureDrawing:
         theme = self.theme
         step = min(96.0, 690 / len(rules))
         title = tr("What to remember about Raft")
-        promise = tr("Raft's promise: every later leader has every committed entry.")
-        paper = tr("The paper: “In Search of an Understandable Consensus Algorithm”, Ongaro and Ousterhout, 2014")
+        promise, paper = promise_text(), paper_text()
         found: list[Shape] = [
             Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True),
             Text("homework", 1, WIDTH - MARGIN, 114, tr("Try it at home: `raftlab learn`"), 44, theme.ink, "end"),

@@ -57,6 +57,7 @@ class Part(Struct):
     explains_old_entries: bool = False
     minutes: float = 0  # The author has planned this time for the part.
     is_extra: bool = False  # The lecture ends before such a part. The teacher can choose it from the list.
+    handout: tuple[tuple[int, str], ...] = ()  # The handout shows these beats (from 0), each with its own text.
 
     def title_slide(self, planned: Sequence[Part]) -> tuple[str, str]:
         """Return the title, and this part's place among the `planned` parts of its lecture."""

@@ -177,6 +177,8 @@ def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:
 
 def _lecture_part(plan: LecturePart, path: Path) -> Part:
     folder = path.parent
+    lines = (*plan.beats, replace(plan.rule_beat, say=plan.rule)) if plan.rule else plan.beats
+    handout_texts = [it.handout for it in lines if not it.skip]
 
     def scenario() -> Scenario:
         own = folder / "scenarios" / f"{plan.scenario}.yaml"
@@ -188,7 +190,6 @@ def _lecture_part(plan: LecturePart, path: Path) -> Part:
         else:
             lane = recorded(scenario())
         check_nodes([name for name, _ in plan.cuts], lane.timeline)
-        lines = (*plan.beats, replace(plan.rule_beat, say=plan.rule)) if plan.rule else plan.beats
         show = Show(recite(lane.timeline, lines), is_lecture=True, hidden=plan.hide, cuts=plan.cuts)
         if plan.commit_news:
             show.add_detail(with_commit_news)
@@ -216,6 +217,7 @@ def _lecture_part(plan: LecturePart, path: Path) -> Part:
         is_extra=plan.only == "extra",
         before_buyer=plan.before_buyer,
         explains_old_entries=plan.explains_old_entries,
+        handout=tuple((at, tr(text)) for at, text in enumerate(handout_texts) if text),
     )
 
 

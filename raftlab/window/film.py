@@ -1,4 +1,4 @@
-"""Write pictures and films to .png, .gif and .mp4 files, and storyboards to .png or .pdf. This needs no display.
+"""Write pictures and films to .png, .gif and .mp4 files, and pages to .png or .pdf. This needs no display.
 
 Each frame is written as soon as it is drawn, so even a long film needs little memory. The same run always gives the
 same film.
@@ -16,11 +16,8 @@ from typing import IO, TYPE_CHECKING, Final
 from raftlab.core.errors import RaftlabError
 from raftlab.files import Mark, whole_file
 from raftlab.language import tr
-from raftlab.scene.drawing.frames import Frame
-from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
-from raftlab.scene.places import WIDTH
-from raftlab.scene.shapes import Text
 from raftlab.scene.slide_drawing import SlideDrawing
+from raftlab.session.handout import DOTS_PER_MM, Page, storyboard_pages
 from raftlab.window.paint import Painter
 
 # This variable lets pygame work without a display. We must set it before pygame starts.
@@ -40,9 +37,6 @@ if TYPE_CHECKING:
 
 ENDINGS: Final = (".png", ".gif", ".mp4")
 STORYBOARDS: Final = (".png", ".pdf")
-_PDF_ROWS: Final = 5
-_DOTS_PER_MM: Final = 11
-_A4: Final = (210 * _DOTS_PER_MM, 297 * _DOTS_PER_MM)
 _MARK: Final = "Drawn by raftlab show"  # not translated
 """Each file has this text as a comment. raftlab replaces only files that have it."""
 
@@ -57,7 +51,9 @@ def check_export(path: Path, endings: tuple[str, ...]) -> None:
     if path.suffix.lower() not in endings:
         others, last = ", ".join(endings[:-1]), endings[-1]
         text = tr("{name}: the file name must end in {others} or {last}", name=path.name, others=others, last=last)
-        raise RaftlabError(text)
+        raise RaftlabError(
+            text if others else tr("{name}: the file name must end in {last}", name=path.name, last=last)
+        )
     if not path.parent.is_dir():
         raise RaftlabError(tr("{path}: there is no folder {parent}. Create it first", path=path, parent=path.parent))
     Mark.FILM.check(path)
@@ -193,62 +189,30 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
         raise RaftlabError(text.format(path=path, code=code, reason=words.partition("\n")[0].strip()))
 
 
-def _handout_views(parts: Sequence[Part], places_per_page: int) -> list[LectureScreen | None]:
-    """Return the final picture of each beat. A question gets a second picture with its answer.
-
-    The list has two places for each row, and None is an empty place. The rules come before the extra scenes.
-    They begin a new page, and need at least two rows.
-    """
-    views: list[LectureScreen | None] = [LectureScreen(slide=parts[0].lecture)] if parts[0].lecture else []
-    main = [it for it in parts if not it.is_extra]
-    rules = tuple(it.rule for it in main if it.rule)
-    for part in parts:
-        if part.lecture:
-            views += [None] * (len(views) % 2)  # An empty place moves the title to a new row.
-            views.append(LectureScreen(slide=part.title_slide(parts)))
-        show = part.begin().whole_show()
-        for at, beat in enumerate(show.beats):
-            for is_revealed in (False, True) if beat.question and beat.question.options else (None,):
-                scene = show.scene(at, show.result_ms(at), is_revealed=is_revealed)
-                is_rule = bool(part.rule) and scene.sentence == part.rule
-                views.append(LectureScreen(scene, is_rule=is_rule, is_modified=part.begin().has_modified_label(at)))
-        if rules and part is main[-1]:
-            views += [None] * (-len(views) % places_per_page)
-            views += [LectureScreen(rules=rules), *[None] * max(3, places_per_page - 1)]
-    return views
-
-
 def storyboard(parts: Sequence[Part], path: Path, theme: Theme) -> None:
-    """Write a handout with two pictures in each row. Raise RaftlabError if the file can't be written."""
+    """Write a picture of each step. Raise RaftlabError if the file can't be written."""
     check_export(path, STORYBOARDS)
-    width, height, gap = 960, 540, 40
-    is_pdf = path.suffix.lower() == ".pdf"
-    views = _handout_views(parts, 2 * _PDF_ROWS if is_pdf else 2)
-    rows = _PDF_ROWS if is_pdf else (len(views) + 1) // 2  # A PNG file has only one page.
-    drawing, pages, row_width = LectureDrawing(theme), [], 2 * width + gap
-    for number, first in enumerate(range(0, len(views), 2 * rows), 1):
-        page = Image.new("RGB", _A4 if is_pdf else (row_width + 2 * gap, rows * (height + gap) + gap), "white")
-        margin = (page.width - row_width) // 2
-        if is_pdf:
-            label = Text("page", 1, WIDTH, 40, str(number), 40, "#000000", "end")
-            page.paste(_painted(Frame([], [label]), row_width, "#ffffff"), (margin, margin + rows * (height + gap)))
-        for place, view in enumerate(views[first : first + 2 * rows]):
-            if view:
-                picture = _painted(drawing.frame(view), row_width if view.rules else width, theme.ground)
-                page.paste(picture, (margin + place % 2 * (width + gap), margin + place // 2 * (height + gap)))
-        pages.append(page)
+    write_pages(storyboard_pages(parts, theme, is_one_page=path.suffix.lower() == ".png"), path)
+
+
+def write_pages(pages: Sequence[Page], path: Path) -> None:
+    """Write pages to a .pdf file, or one page to a .png file. Raise RaftlabError if the file can't be written."""
+    first, *others = map(_painted, pages)
     with _new_file(path) as file:
-        if is_pdf:
-            dpi = _DOTS_PER_MM * 25.4
-            pages[0].save(file, "PDF", save_all=True, append_images=pages[1:], resolution=dpi, creator=_MARK.encode())
+        if path.suffix.lower() == ".pdf":
+            dpi = DOTS_PER_MM * 25.4
+            first.save(file, "PDF", save_all=True, append_images=others, resolution=dpi, creator=_MARK.encode())
         else:
-            _write_png(pages[0], file)
+            _write_png(first, file)
 
 
-def _painted(frame: Frame, width: int, ground: str) -> Image.Image:
-    surface = pygame.Surface((width, width * 9 // 16))
-    Painter(surface.get_size(), ground).paint(frame, surface)
-    return _image(surface)
+def _painted(page: Page) -> Image.Image:
+    image = Image.new("RGB", page.size, "white")
+    for tile, corner in page.tiles:
+        surface = pygame.Surface((tile.width, tile.height))
+        Painter((tile.width, tile.width * 9 // 16), tile.ground).paint(tile.frame, surface)
+        image.paste(_image(surface), corner)
+    return image
 
 
 def _image(surface: pygame.Surface) -> Image.Image:

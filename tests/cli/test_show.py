@@ -145,3 +145,26 @@ def test_notes_are_refused_for_a_scenario_and_with_an_export(arguments: str) -> 
     result = CliRunner().invoke(main, ["show", *arguments.split(), "--notes"])
 
     assert (result.exit_code, result.stdout) == (2, "")
+
+
+def test_the_handout_of_the_short_lecture_has_three_pages(tmp_path: Path) -> None:
+    raftlab("show", "lecture", "--short", "--handout", str(tmp_path / "a.pdf"))
+
+    assert (tmp_path / "a.pdf").read_bytes().count(b"/Type /Page\n") == 3
+
+
+@pytest.mark.parametrize(
+    ("arguments", "says"),
+    [
+        ("leader-crash --handout a.pdf", "only a lecture"),
+        ("lecture --handout a.png", "must end in .pdf"),
+        ("lecture --handout a.pdf --storyboard a.pdf", "Use two commands"),
+        ("lecture --handout thesis.pdf", "doesn't replace it"),
+    ],
+)
+def test_a_refused_handout_changes_no_file(arguments: str, says: str, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("thesis.pdf").write_text("mine")
+
+    assert says in raftlab("show", *arguments.split(), code=2).output
+    assert [it.read_text() for it in tmp_path.glob("*.p??")] == ["mine"]

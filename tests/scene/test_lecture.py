@@ -1019,3 +1019,8 @@ def test_only_votes_and_confirmations_have_ticks(kind: str, ticks: int) -> None:
     keys = [it.key for it in Drawing(DARK).painting(end).shapes() if it.key.startswith("bar")]
     assert keys
     assert sum(it.endswith(" tick") for it in keys) == ticks
+
+
+def test_the_step_before_a_question_does_not_answer_it() -> None:
+    (question,) = steps(scene(5), "ask")
+    assert "majority" not in scene(5).beats[question - 1].reason

@@ -228,10 +228,7 @@ def test_a_client_that_asks_a_follower_is_sent_on_to_the_leader() -> None:
 def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_question_follows() -> None:
     it = at_first("crash-any-node", "custom")
     press(it, *"2c3c4c")
-    assert (scene_of(it).sentence, scene_of(it).reason) == (
-        "n4 crashes.",
-        "2 of 5 nodes still run. That is not a majority.",
-    )
+    assert (scene_of(it).sentence, scene_of(it).reason) == ("n4 crashes.", "2 of 5 nodes still run.")
     assert [row.name for row in scene_of(it).after.rows if row.status == "crashed"] == ["n2", "n3", "n4"]
     assert it.player.show.beats[1].question
     assert it.player.show.beats[-1].reason == "The cluster has lost no committed entry."

@@ -329,3 +329,18 @@ def test_the_rotated_files_of_a_dropped_folder_belong_to_one_node(visit, tmp_pat
 
     assert "boom" in page.inner_text("#run")
     assert "unnamed" not in page.inner_text("#run")
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("scene", [5, 8])
+def test_the_longest_notes_fit_into_the_teachers_window(visit, scene):
+    page = visit(f"#/present/lecture?scene={scene}", reduced_motion="reduce")
+    with page.expect_popup() as opened:
+        page.get_by_text("Teacher's window").click()
+    window = opened.value
+    window.set_viewport_size({"width": 1000, "height": 720})
+    window.wait_for_selector("article p")
+    window.wait_for_function("() => getComputedStyle(document.querySelector('.teacher')).display == 'grid'")
+
+    assert window.locator("article").evaluate("it => it.scrollHeight - it.clientHeight") == 0
+    assert window.evaluate("document.body.scrollHeight") <= 720

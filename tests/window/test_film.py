@@ -1,4 +1,4 @@
-"""Pictures, films and handouts in files."""
+"""Pictures, films and storyboards in files."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def part_of(story: Show, rule: str = "") -> Part:
     return Part("name", "Title", lambda: Player(Lane(story.timeline), story), rule)
 
 
-def test_a_handout_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> None:
+def test_a_storyboard_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> None:
     storyboard([part_of(short)] * 3, tmp_path / "board.png", DARK)
     storyboard([part_of(short)] * 5, tmp_path / "board.pdf", DARK)
 
@@ -83,7 +83,7 @@ def test_a_handout_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> N
     assert pages == -(-5 * len(short.beats) // 10)
 
 
-def test_a_handout_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path: Path) -> None:
+def test_a_storyboard_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path: Path) -> None:
     asking = Show(recite(short.timeline, [StoryLine(ask="Who?", options=("n1", "n2"), right=1)]))
     storyboard([part_of(asking, "A rule.")], tmp_path / "board.png", DARK)
 
@@ -94,7 +94,7 @@ def test_a_handout_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path
     assert {it.getpixel((5, 5)) for it in pictures} == {rgb(DARK.ground)}
 
 
-def test_the_handout_of_a_lecture_has_titles_labels_and_page_numbers(tmp_path, monkeypatch) -> None:
+def test_the_storyboard_of_a_lecture_has_titles_labels_and_page_numbers(tmp_path, monkeypatch) -> None:
     painted: list[list[str]] = []
     monkeypatch.setattr(
         Painter, "paint", lambda _, frame, __: painted.append([it.text for it in frame.moving if isinstance(it, Text)])

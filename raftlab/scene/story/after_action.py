@@ -10,7 +10,7 @@ from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
 from raftlab.scene.story.beat_families import Commit
 from raftlab.scene.words import is_person, off_screen, tight
-from raftlab.view.quorum import configuration, is_quorum
+from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from raftlab.core.commands import Propose
@@ -53,11 +53,10 @@ def who_caught_up(before: Picture, after: Picture) -> str:
 
 
 def who_still_runs(cluster: Cluster) -> str:
-    """Say how many nodes run after a crash, and whether they are a majority. Don't say what follows from that."""
+    """Say how many nodes run after a crash. Don't say what follows from that."""
     running = [name for name in members(cluster) if runs(cluster, name)]
     share = share_in_words(len(running), len(members(cluster)), "nodes")
-    text = tr_count("{share} still runs.", "{share} still run.", len(running), share=share)
-    return text if is_quorum(configuration(cluster), running) else sentences(text, tr("That is not a majority."))
+    return tr_count("{share} still runs.", "{share} still run.", len(running), share=share)
 
 
 def request_in_words(request: Propose, node: str) -> str:
