@@ -51,6 +51,8 @@ class StoryLine(Struct, frozen=True):
 
     `skip` leaves out all beats of a kind, such as "elect.votes" or "elect.". If `at_us` is also set, `skip` leaves out
     only the next such beat.
+
+    In a lesson, a line with `cluster` is only for the cluster with this name.
     """
 
     see: str = ""
@@ -63,6 +65,7 @@ class StoryLine(Struct, frozen=True):
     right: int = 0
     because: str = ""
     check: str = ""
+    cluster: str = ""
     skip: str = ""
     mark: tuple[str, ...] = ()
     timers: bool = False

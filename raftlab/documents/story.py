@@ -24,21 +24,21 @@ from raftlab.documents.yaml_reader import Reader
 from raftlab.language import tr
 
 _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right", "because", "check", "skip", "mark")
+_LECTURE_KEYS: Final = ("bars", "frames", "on_its_way", "diagram", "handout")
 
 
-def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, ...]:
+def read_story(reader: Reader, *, is_lecture: bool = False, clusters: tuple[str, ...] = ()) -> tuple[StoryLine, ...]:
     """Return one StoryLine for each item of a `beats` list. Some keys, such as `frames`, are only for lectures."""
-    return tuple(read_line(item, is_lecture=is_lecture) for item in reader.items())
+    return tuple(read_line(item, is_lecture=is_lecture, clusters=clusters) for item in reader.items())
 
 
-def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
-    """Return one item of a `beats` list."""
-    keys = (
-        (*_KEYS, "timers", "bars", "frames", "on_its_way", "diagram", "handout") if is_lecture else (*_KEYS, "timers")
-    )
+def read_line(item: Reader, *, is_lecture: bool, clusters: tuple[str, ...] = ()) -> StoryLine:
+    """Return one item of a `beats` list. In a lesson, the key `in` can name one of the step's `clusters`."""
+    keys = (*_KEYS, "timers", *(_LECTURE_KEYS if is_lecture else ()))
     if not item.is_mapping:
         return StoryLine(see=item.text())
-    fields = item.fields((), keys)
+    fields = item.fields((), (*keys, "in") if clusters else keys)
+    cluster = fields["in"].choice(clusters) if "in" in fields else ""
     texts = ("see", "say", "why", "ask", "because", "check", "skip", "handout")
     words = {key: fields[key].text() for key in texts if key in fields}
     options = fields["options"].texts() if "options" in fields else ()
@@ -58,7 +58,7 @@ def read_line(item: Reader, *, is_lecture: bool) -> StoryLine:
     frames = tuple(map(_frame, fields["frames"].items())) if "frames" in fields else ()
     return StoryLine(
         **words, at_us=at_us, message=message, options=options, right=right, mark=mark, timers=timers, bars=bars,
-        frames=frames, on_its_way=on_its_way, diagram=diagram,
+        frames=frames, on_its_way=on_its_way, diagram=diagram, cluster=cluster,
     )  # fmt: skip
 
 

@@ -113,7 +113,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         show, focus = fields.show, fields.focus  # The next step uses these values if it has none of its own.
         identifier = _step_id(found[kind.kind], steps)
         setup = fields.actions("do")
-        beats = read_story(found["beats"]) if "beats" in found else ()
+        beats = read_story(found["beats"], clusters=fields.clusters) if "beats" in found else ()
         if all(name in found for name in kind.required):
             own = kind.read(fields)
             own.update(show=fields.clusters, board=fields.board, tables=fields.tables())

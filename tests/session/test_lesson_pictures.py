@@ -41,6 +41,7 @@ from raftlab.session.actions import next_value
 from raftlab.session.lesson.controls import LessonControls
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
+from raftlab.session.lesson.stills import last_committed
 from raftlab.tutor import Progress
 from raftlab.tutor.library import lesson_names, open_lesson
 from raftlab.view.looks import to_the_leader
@@ -224,7 +225,7 @@ def test_both_pictures_of_the_race_end_at_the_same_moment() -> None:
     show.finish()
 
     three, four = (it.scene() for it in show.players)
-    assert (three.at_us, three.sentence) == (four.at_us, four.sentence)
+    assert three.at_us == four.at_us
 
 
 def test_a_cut_into_equal_halves_names_both_sides() -> None:
@@ -271,7 +272,7 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
 @pytest.mark.parametrize(
     ("step", "label", "check", "result"),
     [
-        (5, "x=5", "entry 4 from term 2?", "No"),
+        (4, "x=5", "entry 4 from term 2?", "No"),
         (7, "x=3", "entry 2 from term 1?", "Yes"),
         (9, "x=2", "entry 1 from term 1?", "Yes"),
     ],
@@ -285,7 +286,7 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
     assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
-@pytest.mark.parametrize("step", [5, 7])
+@pytest.mark.parametrize("step", [4, 7])
 def test_the_check_covers_no_entry(step: int) -> None:
     next(results(show := at("log-replication", step)))
     boxes = {it.key: it for it in Drawing(DARK).nodes(show.players[0].scene()).still if isinstance(it, Box)}
@@ -300,7 +301,7 @@ def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
     assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
 
 
-@pytest.mark.parametrize(("step", "failed"), [(5, (5,)), (7, (3, 4, 5)), (9, ())])
+@pytest.mark.parametrize(("step", "failed"), [(4, (5,)), (7, (3, 4, 5)), (9, ())])
 def test_a_check_shows_the_earlier_steps_of_the_search(step: int, failed: tuple[int, ...]) -> None:
     scene = at("log-replication", step).players[0].scene()
 
@@ -316,8 +317,8 @@ def test_on_a_phone_a_candidate_has_a_label() -> None:
 
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
-    show, checks = at("log-replication", 4), []
-    for _ in range(4):
+    show, checks = at("log-replication", 3), []
+    for _ in range(5):
         show.solve()
         for player in show.players:
             checks += [player.show.act(it).end.check for it in range(len(player.show.beats))]
@@ -340,7 +341,7 @@ def test_a_deletion_shows_the_check_at_the_node_that_deletes() -> None:
 
 
 def test_the_suggested_command_continues_the_log_of_the_leader() -> None:
-    assert next_value(at("partition-recovery", 10).play.session.state()) == "x=3"
+    assert next_value(at("log-replication", 10).play.session.state()) == "x=3"
 
 
 def test_an_entry_names_its_term_with_a_word() -> None:
@@ -474,8 +475,12 @@ def test_a_hint_replaces_the_offer_of_a_hint() -> None:
     assert "need a hint" not in controls.remark
 
 
-def test_a_caption_that_two_clusters_share_gives_the_result_of_each() -> None:
-    assert all("160 ms" in it.sentence and "20 ms" in it.sentence for it in last_scenes("odd-node-sizing", 5))
+def test_each_cluster_of_a_race_has_its_own_caption() -> None:
+    three, four = last_scenes("odd-node-sizing", 5)
+
+    assert "commits" in three.sentence
+    assert "still waits" in four.sentence
+    assert "160 ms" in four.reason
 
 
 def test_the_race_ends_while_the_four_nodes_still_wait() -> None:
@@ -497,7 +502,7 @@ def test_a_heartbeat_visibly_refills_the_timer_of_each_follower() -> None:
 
 
 def test_sending_a_hidden_log_from_its_start_takes_too_many_messages() -> None:
-    show = at("log-replication", 10)
+    show = at("log-replication", 11)
 
     for index in "12345":
         show.move(f"send {index}")
@@ -832,6 +837,7 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
     controls = LessonControls(at("quorum-math", 4).play, lambda: None)
 
     for command in Crash("n5"), Partition((("n1", "n2"), ("n3", "n4", "n5"))):
+        assert not controls.wanted_test
         controls.give(command)
         controls.show.finish()
 
@@ -850,14 +856,14 @@ def test_the_refusal_of_an_early_membership_change_stays_on_the_screen() -> None
 
 
 def test_a_refusal_names_the_leader() -> None:
-    controls = LessonControls(at("partition-recovery", 10).play, lambda: None)
+    controls = LessonControls(at("log-replication", 10).play, lambda: None)
     controls.give(Propose("x=3", "n3"))
 
     assert controls.message == "n3 refuses `x=3`, because it isn't the leader. Send it to n2."
 
 
 def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
-    play = at("partition-recovery", 10).play
+    play = at("log-replication", 10).play
 
     for node in ("n3", "n2"):
         play.do(Propose("x=3", node))
@@ -1033,7 +1039,7 @@ def test_the_task_about_a_safe_command_shows_only_the_old_value_and_the_learners
     assert [it.text for it in show.players[0].scene().after.rows[0].log] == ["x=1", "x=2", "x=2"]
 
 
-@pytest.mark.parametrize(("name", "step"), [("disks", 2), ("figure-8", 5), ("partition-recovery", 6)])
+@pytest.mark.parametrize(("name", "step"), [("disks", 2), ("figure-8", 6), ("partition-recovery", 6)])
 def test_a_later_lesson_tells_a_commit_in_one_beat(name: str, step: int) -> None:
     show = at(name, step)
     show.solve()
@@ -1087,16 +1093,14 @@ def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_l
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
-    show = at("figure-8", 10)
+    show = at("commit", 8)
 
     assert show.play.session.state().nodes["n2"].log.last_index == 2
     assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("figure-8", 11).players[0].scene().flying] == [
-        ("n2", "n1")
-    ]
+    assert [(it.flight.source, it.flight.target) for it in at("commit", 9).players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
@@ -1219,7 +1223,7 @@ def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -
 
 
 def test_the_caption_does_not_give_away_an_open_task() -> None:
-    show = at("partition-recovery", 10)
+    show = at("log-replication", 10)
 
     show.do(Propose("x=3", node="n3"))
     show.finish()
@@ -1228,7 +1232,7 @@ def test_the_caption_does_not_give_away_an_open_task() -> None:
 
 
 def test_the_last_picture_shows_the_committed_entry_that_is_lost() -> None:
-    assert [name for name, _ in last_scenes("figure-8", 6)[0].after.deleted] == ["n2", "n3", "n4"]
+    assert [name for name, _ in last_scenes("figure-8", 7)[0].after.deleted] == ["n2", "n3", "n4"]
 
 
 def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels() -> None:
@@ -1333,11 +1337,11 @@ def test_a_side_keeps_its_candidate_before_the_lesson_about_terms(name: str, ste
 
 
 def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts() -> None:
-    scene = at("log-replication", 5).labelled_scene(0)
+    scene = at("log-replication", 4).labelled_scene(0)
     assert scene.sentence == "n4's message is on its way to n5."
     assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
-    assert at("partition-recovery", 10).labelled_scene(0).reason == "The message checks entry 2, and brings no entry."
+    assert at("log-replication", 10).labelled_scene(0).reason == "The message checks entry 2, and brings no entry."
 
 
 def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:
@@ -1356,7 +1360,7 @@ def test_a_vote_that_is_still_on_its_way_gets_a_label() -> None:
 
 
 def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
-    picture = last_scenes("figure-8", 7)[0].after
+    picture = last_scenes("figure-8", 8)[0].after
 
     assert (picture.lit, picture.bars[0].term) == (3, 4)
 
@@ -1402,12 +1406,17 @@ def test_the_last_picture_highlights_two_different_committed_entries() -> None:
     assert last_scenes("joint-consensus", 4)[0].after.lit == 2
 
 
+@pytest.mark.parametrize(("name", "step"), [("disks", 9), ("vote-rule", 5), ("vote-rule", 6)])
+def test_a_question_about_logs_fills_the_committed_entries(name: str, step: int) -> None:
+    assert last_committed(at(name, step).players[0]) == 2
+
+
 def test_logs_from_the_lessons_file_explain_their_dashes() -> None:
-    assert "dashed" in at("vote-rule", 5).players[0].scene().reason
+    assert "dashed" in at("vote-rule", 7).players[0].scene().reason
 
 
 def test_a_step_without_an_animation_can_have_its_own_caption() -> None:
-    assert at("log-replication", 11).players[0].scene().sentence == "In our first cluster, n4 has repaired n5's log."
+    assert at("log-replication", 12).players[0].scene().sentence == "In our first cluster, n4 has repaired n5's log."
 
 
 def test_an_ignored_vote_request_gets_no_answer() -> None:
@@ -1505,7 +1514,7 @@ def test_a_screen_for_one_picture_shows_each_moment_in_both_clusters() -> None:
         fronts.add((lesson.front, lesson.players[lesson.front].scene().sentence[:8]))
         lesson.skip()
 
-    assert fronts >= {(cluster, it) for cluster in (0, 1) for it in ("Both lea", "A commit")}
+    assert fronts >= {(cluster, it) for cluster in (0, 1) for it in ("Both lea", "After 20")}
 
 
 def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
@@ -1515,7 +1524,7 @@ def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
 
 
 def test_a_slow_answer_stays_in_the_picture_while_it_is_on_its_way() -> None:
-    (lesson := at("figure-8", 10)).solve()
+    (lesson := at("commit", 8)).solve()
     lesson.finish()
 
     assert "yes (term 1)" in small_picture(lesson.players[0].scene())
@@ -1549,7 +1558,7 @@ def test_the_loser_with_the_long_log_has_as_many_votes_as_the_explanation_says()
 
 
 def test_the_repair_of_a_hidden_log_goes_on_after_a_skipped_entry() -> None:
-    show = at("log-replication", 10)
+    show = at("log-replication", 11)
 
     for index in "75767":
         assert show.play.verdict is None
@@ -1559,7 +1568,7 @@ def test_the_repair_of_a_hidden_log_goes_on_after_a_skipped_entry() -> None:
 
 
 def test_a_page_of_a_board_stays_until_people_have_read_its_second_sentence() -> None:
-    show = at("log-replication", 2)
+    show = at("log-replication", 6)
     show.answer("all-match")
 
     show.tick(3_000)
@@ -1568,7 +1577,7 @@ def test_a_page_of_a_board_stays_until_people_have_read_its_second_sentence() ->
 
 
 def test_figure_8_has_no_test_of_the_new_entry_if_n5_restarts_first() -> None:
-    show = at("figure-8", 5)
+    show = at("figure-8", 6)
 
     show.do(Restart("n5"))
     show.play.conclude()

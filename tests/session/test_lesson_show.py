@@ -326,7 +326,7 @@ def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: st
 
 
 def test_a_follower_with_a_longer_log_is_not_called_behind() -> None:
-    show = course_step("partition-recovery", "exam-repair")
+    show = course_step("log-replication", "exam-repair")
 
     assert status(show.play.session.state()) == "n2 leads, but has fewer entries than n3."
 
@@ -356,7 +356,7 @@ def test_a_lesson_can_skip_lost_elections() -> None:
 
 
 def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_terms() -> None:
-    play = also_allowing("crash", "partition-recovery", "exam-repair")
+    play = also_allowing("crash", "log-replication", "exam-repair")
     play.lesson = replace(play.lesson, has_simple_commits=True)
     show = LessonShow(play)
     show.do(Crash("n2"))
@@ -377,7 +377,7 @@ def test_the_table_of_a_solved_task_shows_the_result_of_the_last_beat() -> None:
 
 
 def test_the_last_picture_of_a_solved_task_dims_no_node() -> None:
-    show = course_step("partition-recovery", "exam-repair")
+    show = course_step("log-replication", "exam-repair")
     show.do(Propose("x=3"))
     told(show)
 
@@ -594,7 +594,7 @@ def test_a_candidate_that_hears_of_a_higher_term_is_no_rival_in_this_term() -> N
 
 
 def test_a_deletion_names_the_conflict() -> None:
-    show = LessonShow(LessonPlay(*open_lesson("partition-recovery"), Progress(), "exam-repair"))
+    show = LessonShow(LessonPlay(*open_lesson("log-replication"), Progress(), "exam-repair"))
     show.solve()
 
     (drop,) = (it for it in show.players[0].show.beats if it.kind == "log.drop")

@@ -204,12 +204,12 @@ async def test_you_can_type_your_own_command_into_a_list_of_commands() -> None:
 
 
 async def test_the_keys_for_a_hidden_log_appear_as_one_range() -> None:
-    async with showing(lambda: screen_at("log-replication", 10), SMALL) as (app, _):
+    async with showing(lambda: screen_at("log-replication", 11), SMALL) as (app, _):
         assert "1-7 send this entry" in words_in(app, "#keys")
 
 
 async def test_a_log_repair_shows_all_entries_and_names_the_columns() -> None:
-    async with showing(lambda: screen_at("log-replication", 4), SMALL) as (app, _):
+    async with showing(lambda: screen_at("log-replication", 3), SMALL) as (app, _):
         rows = [row.split() for row in words_in(app, "#cluster0").splitlines()]
 
         assert ["node", "entry", "1", "2", "3", "4", "5"] in rows
@@ -270,7 +270,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
     ("lesson", "step", "keys", "expected"),
     [
         ("why-logs", 1, "enter n", "┆tea=2┆"),
-        ("log-replication", 10, "s n", "its old log t1 t1 t1 t1 × t1 × t1 × = deleted"),
+        ("log-replication", 11, "s n", "its old log t1 t1 t1 t1 × t1 × t1 × = deleted"),
         ("single-server-changes", 5, "s enter enter enter", "n1 counts n1 n2 n3 n4"),
         ("joint-consensus", 9, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· deleted"),

@@ -214,7 +214,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
     [
         ("odd-node-sizing", 5, "1 enter n", "2 of 4 confirmed"),
         ("split-votes", 4, "1 enter n", "1 of 3 votes each"),
-        ("log-replication", 10, "s n", "its old log"),
+        ("log-replication", 11, "s n", "its old log"),
         ("snapshots", 4, "s n", "n3 installs the snapshot."),
         ("reads", 3, "s n", "This value is old."),
         ("tuning", 7, "s n", "x=6 → n2"),
@@ -236,7 +236,7 @@ async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, 
 async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
     screen = screen_at("vote-rule", 11)
     async with showing(lambda: screen) as (_, pilot):
-        for page in range(1, 6):
+        for page in range(1, 4):
             await pilot.press(key)
             screen.show.tick(60_000)
 

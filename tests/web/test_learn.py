@@ -376,9 +376,9 @@ def test_a_dialog_repeats_the_last_hint():
 
 
 def test_a_caption_about_two_clusters_goes_across_both():
-    learner = at("split-votes", "narrow-or-wide")
-    learner.solve()
-    learner.see_all()
+    learner = at("odd-node-sizing", "one-more-answer")
+    learner.choose("The leader of three nodes")
+    learner.press("enter")
     assert [it.attributes["data-shared"] for it in learner.view.walk() if "data-shared" in it.attributes] == [
         "across",
         "hidden",

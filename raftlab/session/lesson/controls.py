@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError
-from raftlab.core.events import ClientAnswered, ConfigRefused
+from raftlab.core.events import ClientAnswered, CommandGiven, ConfigRefused
 from raftlab.core.model import LEADER, UP
 from raftlab.language import sentences, tr, tr_as
 from raftlab.session.lesson.play import LessonPlay
@@ -172,9 +172,12 @@ class LessonControls:
         if not self.show.learners_turn or self.show.stops_early:
             return ""
         step, cluster = self.play.step, self.play.session.state()
-        needs_entry = any(isinstance(it, Give) and isinstance(it.command, Propose) for it in step.solution)
-        if not needs_entry or "propose" not in step.tested_by or (leader := cluster.leader()) is None:
+        needed = {type(it.command) for it in step.solution if isinstance(it, Give)}
+        if Propose not in needed or "propose" not in step.tested_by or (leader := cluster.leader()) is None:
             return ""
+        events = self.play.session.timeline.events(self.play.start.positions[self.play.session.focus] + 1)
+        if needed - {Propose} - {type(it.command) for it in events if isinstance(it, CommandGiven)}:
+            return ""  # The test comes last, after the crash or the partition.
         for old in cluster.leaders():
             if old.log.last_index > leader.log.last_index:
                 words = tr('You wrote to the old leader {old}. Now test {new} with "Write a value" (`p`).')

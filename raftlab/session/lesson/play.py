@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 
     from raftlab.boards.board import Board, Key
     from raftlab.core.commands import AnyCommand
+    from raftlab.core.scenario import StoryLine
+    from raftlab.session.lane import Lane
     from raftlab.session.lesson.played_step import PlayedStep, StepStart
     from raftlab.tutor.judge import Verdict
     from raftlab.tutor.lesson import Action, Lesson
@@ -115,6 +117,11 @@ class LessonPlay:
         if self.chosen and (self.passed or not typed):
             return self.step.form(self.chosen, self._words.options, "")
         return self.step.form(typed, self._words.options, "`▏`")
+
+    def beats_of(self, lane: Lane) -> list[StoryLine]:
+        """Return the beats that the step's author has written for this cluster."""
+        names = [name for name, it in zip(self.step.show, self.session.lanes, strict=True) if it is lane]
+        return [it for it in self.step.beats if not it.cluster or it.cluster in names]
 
     @property
     def label(self) -> str:

@@ -316,7 +316,7 @@ class LessonShow:
         is_short = self.play.lesson.has_short_commits
         lines = [
             line if line.at_us is None else replace(line, at_us=line.at_us + self._since_us)
-            for line in self.play.step.beats
+            for line in self.play.beats_of(lane)
         ]
         try:
             return Show(tell(lane.timeline, lines=lines, start=start, stop=stop, has_short_commits=is_short))
@@ -374,9 +374,10 @@ class LessonShow:
         player.begin()
         self._has_explained_ring |= player.show.beats[player.beat].reason == RING
         if self.shows_both and playlist.coming and (other := playlist.coming[0]).cluster != self.front:
-            # An author's beat for a moment belongs to both clusters. Show it in both, so that their clocks agree.
+            # Show the author's beats for one moment together, so that the clocks of both clusters agree.
             beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]
-            if beat.kind == twin.kind == "custom" and beat.sentence == twin.sentence:
+            is_same_moment = abs(beat.at_us - twin.at_us) < 1000 or beat.sentence == twin.sentence
+            if beat.kind == twin.kind == "custom" and is_same_moment:
                 self.players[other.cluster].go(playlist.take_next().beat)
 
     def _shown_us(self) -> int:

@@ -94,8 +94,8 @@ def _caption(play: LessonPlay, lane: Lane, reason: str, waiting: MessageSent | N
         why = check_and_entry(waiting)
     elif not play.lesson.has_simple_commits and _has_only_given_logs(lane):
         why = tr("All entries are dashed, because this picture doesn't show earlier commits.")
-    if play.step.goal is None and play.step.beats:  # Nothing moves, so the first beat is the caption.
-        say, why = play.step.beats[0].say or say, play.step.beats[0].why
+    if play.step.goal is None and (beats := play.beats_of(lane)):  # Nothing moves, so the first beat is the caption.
+        say, why = beats[0].say or say, beats[0].why
     return StoryLine(at_us=timeline.time_of(max(0, lane.position)) - timeline.time_of(0), say=say, why=reason or why)
 
 
