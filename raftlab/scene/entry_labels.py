@@ -67,7 +67,11 @@ def change_of_voters(cluster: Cluster, node: Node, entry: Entry) -> str:
     if old.outgoing:
         return tr_as("entry", "new")
     if {*old.learners} != {*new.learners} and {*old.voters} - {*new.learners} == {*new.voters}:
-        return LEARNER
+        learner, *others = {*old.learners} ^ {*new.learners}
+        if others:
+            return MEMBERS
+        label = LEARNER if learner in new.learners else "-{node}"
+        return label.format(node=short_name(learner))
     changes = [f"{'+' if it in new.voters else '-'}{short_name(it)}" for it in {*old.voters} ^ {*new.voters}]
     return tr_as("entry", "new") if len(changes) > 2 else " ".join(sorted(changes)) or MEMBERS
 

@@ -148,7 +148,8 @@ def test_all_numbers_beside_the_nodes_are_ballots() -> None:
 
     lines = CellDrawing(80, 13, DARK).draw(scene).lines()[2:]
 
-    assert " ".join(it for it in " ".join(lines).split() if it.isalnum()) == "promised accepted n1 2 2 tea n2 2 n3 2"
+    words = " ".join(lines).replace("┆", " ").split()
+    assert " ".join(it for it in words if it.isalnum()) == "promised accepted n1 2 2 tea n2 2 n3 2"
 
 
 def test_a_proposer_takes_the_value_with_the_highest_ballot_among_the_promises() -> None:

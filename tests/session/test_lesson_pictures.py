@@ -951,7 +951,7 @@ def test_the_learner_sees_the_commit_of_a_membership_change_before_the_next_turn
     assert [row.name for row in rows for it in row.log if (it.text, it.state) == ("-n3", "committed")] == ["n1", "n2"]
 
 
-@pytest.mark.parametrize(("learners", "text"), [(("n1",), "learner"), ((), "-n1")])
+@pytest.mark.parametrize(("learners", "text"), [(("n1",), "n1 learner"), ((), "-n1")])
 def test_a_voter_that_becomes_a_learner_does_not_look_removed(learners: tuple[str, ...], text: str) -> None:
     show = at("a-real-outage", 8)
     show.do(ChangeMembers(voters=("n2", "n3"), learners=learners))
@@ -986,11 +986,11 @@ def test_a_command_for_the_leader_gets_a_reply_if_there_is_no_leader() -> None:
 
 
 def test_an_entry_that_changes_only_the_learners_says_so() -> None:
-    show = at("joint-consensus", 8)
+    show = at("joint-consensus", 9)
     show.solve()
     show.finish()
 
-    assert "learner" in [cell.text for cell in show.players[0].scene().after.rows[0].log]
+    assert "n4 learner" in [cell.text for cell in show.players[0].scene().after.rows[0].log]
 
 
 @pytest.mark.parametrize(
@@ -1133,7 +1133,7 @@ def test_joint_consensus_labels_the_voters_of_each_list() -> None:
     assert [labels[it] for it in ("n1", "n3", "n5")] == ["old voter", "in both lists", "new voter"]
 
 
-@pytest.mark.parametrize(("step", "label"), [(7, "lease: 250 ms left"), (9, "lease: 36 ms left")])
+@pytest.mark.parametrize(("step", "label"), [(9, "lease: 250 ms left"), (10, "lease: 36 ms left")])
 def test_a_leader_shows_the_rest_of_its_lease(step: int, label: str) -> None:
     assert [it.remark for it in at("reads", step).players[0].scene().after.rows] == [label, "", ""]
 
@@ -1182,7 +1182,9 @@ def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_follow
     assert show.players[0].scene().after.broken == (("n1", "n3"),)
 
 
-@pytest.mark.parametrize(("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (7, "Bob"), (9, "Bob")])
+@pytest.mark.parametrize(
+    ("step", "client"), [(1, "Bob"), (2, "Bob"), (5, "Bob"), (6, "Carol"), (9, "Bob"), (10, "Bob")]
+)
 def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> None:
     shown = " ".join(captions_of("reads", step))
 
@@ -1299,7 +1301,7 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
 
 
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
-    show = at("joint-consensus", 10)
+    show = at("joint-consensus", 11)
     before = show.players[0].scene().after
     show.solve()
     show.finish()
@@ -1366,14 +1368,14 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
 
 
 def test_the_question_about_wrong_clocks_uses_the_numbers_of_the_table() -> None:
-    slow, fast, _ = re.findall(r"\d+ ms", at("reads", 9).tables()[0][1].text)
+    slow, fast, _ = re.findall(r"\d+ ms", at("reads", 10).tables()[0][1].text)
     sections = data_path("lessons", "18-reads", "text.en.md").read_text("utf-8").split("\n## ")
 
     assert [it.split()[0] for it in sections if slow in it and fast in it] == ["exam-drift"]
 
 
 def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
-    next(results(show := at("reads", 9)))
+    next(results(show := at("reads", 10)))
 
     assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms  limit: 300 ms"
 
@@ -1477,7 +1479,7 @@ def test_a_pre_vote_does_not_look_like_a_vote() -> None:
     assert [it.text for it in act.flights] == [it.label for it in act.end.arrows()] == ["pre-vote?"]
 
 
-@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 7, "250 ms left")])
+@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 9, "250 ms left")])
 def test_a_small_terminal_keeps_the_label_of_a_leader(name: str, step: int, label: str) -> None:
     assert label in small_picture(at(name, step).players[0].scene())
 
@@ -1586,7 +1588,7 @@ def test_figure_8_has_no_test_of_the_new_entry_if_n5_restarts_first() -> None:
 
 
 def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
-    slow, fast, limit = (box for row in at("reads", 9).tables(headings=True) for box in row if box.look == "bar")
+    slow, fast, limit = (box for row in at("reads", 10).tables(headings=True) for box in row if box.look == "bar")
 
     assert limit.text == "300 ms"
     assert slow.part < limit.part < fast.part
@@ -1624,8 +1626,16 @@ def test_after_going_back_the_last_picture_shows_the_stored_entry() -> None:
 
 
 def test_a_commit_does_not_change_the_label_of_the_joint_entry() -> None:
-    assert all("old+new" in it and "joint" not in it for it in pictures("joint-consensus", 7))
+    assert all("old+new" in it and "joint" not in it for it in pictures("joint-consensus", 8))
 
 
 def test_two_candidates_with_two_lists_get_one_count_each() -> None:
-    assert re.findall(r". of 3 ... voters", pictures("joint-consensus", 10)[0]) == ["0 of 3 new voters"] * 2
+    assert re.findall(r". of 3 ... voters", pictures("joint-consensus", 11)[0]) == ["0 of 3 new voters"] * 2
+
+
+def test_after_the_first_of_two_commands_the_table_agrees_with_the_picture() -> None:
+    show = at("exactly-once", 6)
+    show.do(Propose("x=2"))
+    show.finish()
+
+    assert "later moment" not in str(show.tables())

@@ -857,11 +857,10 @@ def test_after_a_lost_election_the_winner_first_asks_for_votes() -> None:
     assert told(show)[1:3] == ["n2 and n3 do not vote for n4.", "n2 asks the others for their votes."]
 
 
-def test_the_bars_show_that_a_wrong_clock_lets_a_node_vote_during_the_lease() -> None:
-    for step, is_safe in (("lease-rule", True), ("wrong-clocks", False)):
-        lease, _, voting, *_ = (row[-1] for row in course_step("reads", step).board.sheet.rows)
+def test_the_bars_show_that_a_lease_ends_before_a_node_can_vote() -> None:
+    lease, _, voting, *_ = (row[-1] for row in course_step("reads", "lease-rule").board.sheet.rows)
 
-        assert (lease.start + lease.part < voting.start) == is_safe
+    assert lease.start + lease.part < voting.start
 
 
 def test_a_slow_request_waits_for_the_second_command_of_a_task() -> None:

@@ -67,9 +67,9 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
-    async with showing(lambda: screen_at("joint-consensus", 12), SMALL) as (app, _):
+    async with showing(lambda: screen_at("joint-consensus", 7), SMALL) as (app, _):
         assert "its log is older" in words_on(app)
-        assert "To change several voters" in words_on(app)
+        assert "The five lines show" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
@@ -125,7 +125,7 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
         ("disks", 6),
         ("disks", 8),
         *(("partial-partitions", it) for it in (4, 6, 8)),
-        *(("reads", it) for it in (2, 4, 7, 9)),
+        *(("reads", it) for it in (2, 5, 9, 10)),
     ],
 )
 async def test_a_question_about_the_logs_leaves_room_for_them(lesson: str, step: int) -> None:
@@ -162,7 +162,7 @@ async def test_paxos_has_a_proposer_and_no_candidate() -> None:
 
 
 async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
-    screen = screen_at("final-exam", 19)
+    screen = screen_at("final-exam", 21)
     async with showing(lambda: screen, SMALL) as (_, pilot):
         await pilot.press("3", "enter", "4", "enter", "1", "enter", "3", "enter")
         assert not screen.play.passed
@@ -272,9 +272,10 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("why-logs", 1, "enter n", "┆tea=2┆"),
         ("log-replication", 11, "s n", "its old log t1 t1 t1 t1 × t1 × t1 × = deleted"),
         ("single-server-changes", 5, "s enter enter enter", "n1 counts n1 n2 n3 n4"),
-        ("joint-consensus", 9, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
+        ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· deleted"),
-        ("reads", 6, "", "n3 can't win"),
+        ("joint-consensus", 9, "s n", "(n4)"),
+        ("reads", 8, "", "n3 can't win"),
         ("raft-and-paxos", 8, "", "3 of 5 promised ballot 4"),
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
     ],
@@ -301,3 +302,8 @@ async def test_all_options_stay_visible_when_the_window_gets_small() -> None:
         await pilot.pause()
 
         assert "n1 commits it." in words_on(app)
+
+
+async def test_an_accepted_ballot_is_inside_its_box() -> None:
+    async with showing(lambda: screen_at("raft-and-paxos", 8), SMALL) as (app, _):
+        assert "┆2  tea" in words_on(app)

@@ -373,7 +373,7 @@ def at_step(visit, lesson, step):
 
 def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
     page = at_step(visit, "joint-consensus", "empty-node")
-    page.get_by_text("step 8 of").wait_for()
+    page.get_by_text("step 9 of").wait_for()
 
     for key, dialogs in (("m", 1), ("a", 1), ("Enter", 0)):
         page.keyboard.press(key)
@@ -494,9 +494,9 @@ def test_a_phone_does_not_squeeze_a_column_of_a_table(visit, name, step):
     assert page.locator(".sheet tr").last.bounding_box()["height"] < 46
 
 
-def test_a_phone_shows_that_two_times_overlap(visit):
-    progress = {"raftlab progress reads": write_records({"reads": LessonRecord(at="wrong-clocks")}).decode()}
+def test_a_phone_shows_the_gap_between_two_times(visit):
+    progress = {"raftlab progress reads": write_records({"reads": LessonRecord(at="lease-rule")}).decode()}
     page = visit("#/learn/reads", 390, 844, storage=progress)
 
     lease, voting = (page.locator(".sheet i").nth(it).bounding_box() for it in (0, 2))
-    assert 20 < lease["x"] + lease["width"] - voting["x"] < 40
+    assert 3 < voting["x"] - lease["x"] - lease["width"] < 7

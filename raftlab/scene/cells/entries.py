@@ -21,7 +21,6 @@ if TYPE_CHECKING:
 _SHORTER: Final = {
     JOINT: tr_as("entry", "joint"),
     MEMBERS: tr_as("entry", "list"),
-    LEARNER: tr_as("entry", "learn"),
 }
 """A narrow membership entry gets these labels."""
 _MOST_LINES: Final = 4
@@ -56,7 +55,8 @@ def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette
         canvas.frame(left, y, right - left, term_ink, high=high, dashed=True, lines=len(lines))
         if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
             heading += " "
-    canvas.text(x, y, tag, term_ink, style=BOLD)
+    tag_x = x + 1 if painting.picture.has_ballots and cell.state != "committed" else x  # A ballot stays in its frame.
+    canvas.text(tag_x, y, tag, term_ink, style=BOLD)
     canvas.text(x + max(0, width - cells(heading)) // 2, y - 1, heading, term_ink)
     for down, line in enumerate(lines):
         canvas.text(x + max(indent, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)
@@ -83,6 +83,12 @@ def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
     most = min(_lines_at(painting.places, it) for it in painting.places.ys)  # Equal entries must look equal.
     if cells(text) > room and not cell.command and most == 1:
         text = re.sub(r"^(([+-]n)\d+) \2", r"\1,", text)  # "+n4 +n5" becomes "+n4,5".
+    name, _, role = text.partition(" ")
+    if text == LEARNER.format(node=name) and cells(text) > room:
+        if most > 1 and not tag and max(cells(name), cells(role)) <= width:
+            return _Labels(heading, tag, [name, role], 0, True)
+        short = f"({name})"  # People would read "n4 le…" as "n4 leads".
+        return _Labels(heading, "", _wrapped(short, width, 1), 0, True)
     lines = _wrapped(text, room, most)
     if lines[-1].endswith("…") and not text.startswith(cell.text.rstrip("…")):  # A label is better than half a command.
         lines = _wrapped(cell.text, room, most)

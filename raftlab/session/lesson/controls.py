@@ -367,8 +367,7 @@ class LessonControls:
 
     def move(self, move: str) -> None:
         """Make a move on the board."""
-        verdict = self.play.verdict
-        if verdict and not verdict.right and any(it.key == "enter" for it in self.play.boards[-1].controls()):
+        if self.play.can_pick_again:
             self.play.reset()  # After a wrong answer, start again, so that `enter` can give a new answer.
         with self._attempt():
             self.show.move(move)

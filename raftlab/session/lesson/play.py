@@ -199,9 +199,15 @@ class LessonPlay:
         if not self.boards:
             return []
         board = self.boards[-1]
-        acts = self.step.focus == self.step.board and self.verdict is None
+        acts = self.step.focus == self.step.board and (self.verdict is None or self.can_pick_again)
         words = (*board.looks, *(self.step.allow if acts else ()))  # `looks` only change what the learner sees.
         return [key for key in board.controls() if key.move.partition(" ")[0] in words]
+
+    @property
+    def can_pick_again(self) -> bool:
+        """Return whether the learner has given a wrong answer on a board that takes its answers with `enter`."""
+        is_wrong = self.verdict is not None and not self.verdict.right
+        return is_wrong and any(it.key == "enter" for board in self.boards[-1:] for it in board.controls())
 
     @property
     def passed(self) -> bool:
