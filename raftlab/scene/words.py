@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.log import Entry
 
-RING: Final = tr("A node with a border but no crown is a candidate: it wants to become the leader.")
+RING: Final = tr("A running node with a border but no crown is a candidate: it wants to lead.")
 
 
 def list_or_count(names: Sequence[str], most: int = 3) -> str:

@@ -133,6 +133,8 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
     if action == "do('space')":
         if is_crowded(screen) and screen.controls.wanted_test:
             return None  # The text asks for `p`, and `t` needs the room.
+        if play.step.plays_by_itself and not screen.show.is_playing:
+            return None  # `enter` starts the animation.
         return tr_as("key", "stop") if screen.show.moving else tr_as("key", "play")
     if screen.controls.has_failed and action in ("do('reset')", "enter"):  # Both keys work, but the texts name `t`.
         return None if action == "enter" else screen.controls.enter_words

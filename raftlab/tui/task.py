@@ -81,7 +81,7 @@ def _answers(controls: LessonControls) -> list[Line]:
         if marked and is_wrong:
             sign, ink, attributes = "✗ ", "bad_text", 0
         else:
-            sign = "✓ " if right and not marked else ""
+            sign = "✓ " if right else ""
             ink, attributes = "ink", BOLD | REVERSE if marked or right else 0
         found.append((Piece(f" {number}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
     return found

@@ -364,7 +364,7 @@ def test_the_summary_names_each_rule_that_breaks_first_in_a_run() -> None:
         assert "Needless Truncation broken first in 1 of 2 runs" in text
         assert "Vote Once broken first in 1 of 2 runs" in text
     assert "To see a run that breaks Needless Truncation first: raftlab check raftlab-runs" in ran.stdout
-    assert "A node with a border but no crown is a candidate" in text
+    assert "A running node with a border but no crown is a candidate" in text
     assert "A grey crown" in text
 
 

@@ -68,8 +68,8 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
     async with showing(lambda: screen_at("joint-consensus", 7), SMALL) as (app, _):
-        assert "its log is older" in words_on(app)
-        assert "The five lines show" in words_on(app)
+        assert "needs n2 or n3" in words_on(app)
+        assert "Can the old list" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
@@ -307,3 +307,16 @@ async def test_all_options_stay_visible_when_the_window_gets_small() -> None:
 async def test_an_accepted_ballot_is_inside_its_box() -> None:
     async with showing(lambda: screen_at("raft-and-paxos", 8), SMALL) as (app, _):
         assert "┆2  tea" in words_on(app)
+
+
+async def test_only_one_key_offers_to_start_an_animation() -> None:
+    async with showing(lambda: screen_at("joint-consensus", 7), SMALL) as (app, _):
+        assert "enter watch" in words_in(app, "KeyLine")
+        assert "space" not in words_in(app, "KeyLine")
+
+
+async def test_your_right_answer_gets_a_tick() -> None:
+    async with showing(lambda: screen_at("log-replication", 6), SMALL) as (app, pilot):
+        assert "✓" not in words_on(app)
+        await pilot.press("2", "enter", "n")
+        assert "✓ No. They must match" in words_on(app)
