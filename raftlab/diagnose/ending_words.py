@@ -77,6 +77,7 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     if known.shows_majority():
         leads = fill(texts.LEADS, values | {"time": known.time(known.history.end_us)})
         return sentences(
+            tr("The elections seem to have ended.") if findings[0].kind == "late-answers" and ending.all_follow else "",
             "" if known.has_alarm() else sentences(leads, later_win),
             *(fill(it, values) for it in (*texts.OUTSIDE, texts.COPY_COUNTS, texts.ALL_RESTORED)),
             fill(texts.UNREACHED, {"unreached": known.unreached_old_voters()}),

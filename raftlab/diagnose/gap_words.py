@@ -13,7 +13,7 @@ from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.periods import Period, has_known_start, periods
 from raftlab.diagnose.playbook import kinds_with
-from raftlab.diagnose.windows import REPORT_DELAY, SECOND, SLACK
+from raftlab.diagnose.windows import ELECTION_TIME, REPORT_DELAY, SECOND, SLACK
 from raftlab.language import sentences, tr
 
 _ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
@@ -93,6 +93,8 @@ def _after_lost_majority(known: Evidence, findings: Sequence[Finding], gap: Peri
     loss = next((it for it in losses if it.from_us <= gap.from_us <= it.to_us < gap.to_us), None)
     if not loss or gap.to_us >= known.history.end_us:
         return ""
+    if gap.to_us <= loss.to_us + ELECTION_TIME and (times := time_without_majority(known, findings)):
+        return times  # A later finding gives almost the same length, and two numbers would confuse the reader.
     return tr(
         "For about {length}, from {time} to {end}, probably no leader had a majority.",
         length=known.span(gap.to_us - loss.from_us),

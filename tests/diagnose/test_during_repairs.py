@@ -1,4 +1,7 @@
-"""Answers for real etcd log files that end before, during or just after a repair."""
+"""Answers for real etcd log files that end before, during or just after a repair.
+
+Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +28,11 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("quota-raised", "1  12:07:55  n4 gets a signal", "adds n4 as a learner"),
         ("locked", "(WAL). n2's start was blocked", "If n2 is down"),
         ("locked", "no leader from 12:07:41", "when leader n1 stops"),
+        ("slow-network/n1*", "first: In your monitoring system", "log was behind"),
+        ("slow-network", "The elections seem to have ended. At", "seems to be over"),
+        ("all-restarted", "n2 stepped down at 14:38:21", "14:38:39"),
+        ("second-stop", "2. Start n2", "From about 14:38:39"),
+        ("wrong-user", "From about 14:38:22 until at least 14:38:35", "14.5 s"),
     ],
 )
 def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:

@@ -32,6 +32,11 @@ def without_effects(found: list[Case]) -> list[Case]:
     answers = [it for it in found if it.kind in kinds_with("still-answers")]
     found = [it for it in found if not (_is_only_silent(it) and _answers_soon(it, answers))]
     found = [it for it in found if not _ends_for_a_restore(it)]
+    for outage in [it for it in found if it.kind == "new-voter-missing"]:
+        later = [it for it in found if _majority_was_already_lost(it, outage)]
+        down = {node for it in later for node in it.stops.still_down}  # The advice must still start these nodes.
+        outage.stops.to_restart = sorted(down.difference(outage.membership.also_silent))
+        found = [it for it in found if it not in later]
     # This filter comes last, because a dropped case must not add its effect to a pause or a slow disk.
     stalls = [it for it in found if it.kind in (*kinds_with("pause"), "slow-disk")]
     kept = []
@@ -71,6 +76,12 @@ def _ends_for_a_restore(case: Case) -> bool:
         nodes = [ANY_NODE]
     starts = (case.history.first("started", it, case.start_us, case.start_us + SAME_TROUBLE) for it in nodes)
     return all(it and it.restored for it in starts)
+
+
+def _majority_was_already_lost(case: Case, outage: Case) -> bool:
+    """Return whether stops only seem to cost the majority: no node has won since an earlier outage began."""
+    is_later = case.kind == "majority-lost" and outage.start_us < case.start_us
+    return is_later and not case.history.first("new-leader", ANY_NODE, outage.start_us, case.start_us)
 
 
 def _stalls_behind(search: Case, stalls: list[Case]) -> list[Case]:

@@ -59,6 +59,8 @@ def refusal_matters(case: Case) -> bool:
     start = history.first("started", case.node, case.start_us - JUST_BEFORE, case.end_us)
     if start and start.has_no_data and (old or new):
         return False  # The log of a new node is always behind.
+    if old and case.end_us < old.at_us + ELECTION_TIME and all(it.term == old.term for it in case.signs):
+        return False  # These requests come late: another node has just won this term.
     return all(it.node != case.node for it in (old, new) if it) and (len(case.others) > 1 or not new)
 
 

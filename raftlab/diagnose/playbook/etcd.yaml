@@ -266,8 +266,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member add {name} --peer-urls={peer_url}
       risk: "Risk: etcd can show {owner} with {node}'s name. Find the nodes by their IDs and peer URLs, not by their names."
       reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If a name appears twice in this value, put {owner}'s real name in front of its URL. Then start {node} with `--initial-cluster-state=existing`."
-    - text: "{?!own_id}When all nodes are healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
-      risk: *stops-writes
+    - text: "{?!own_id}When all nodes are running and healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
       reason: At each start, a node stores its name and its client URL in the cluster.
   unexpected-commit:
     - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
@@ -384,7 +383,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         removes_node: true
         command: *add-again
         risk: "Risk: until {node} runs again, another failure can stop the cluster."
-      - text: "{?enough}{?!is_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
+      - text: "{?enough}{?!is_needed}{?several}Move {node}'s data directory `{directory}` to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
         reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
     - text: "Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
@@ -890,6 +889,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The cluster got a leader again at {back.time}. Next time, use `--learner` when you add a node."
     - text: "{?!back}{?only_stopped}Start {also_silent} with <also_silent:its|their> old data."
       starts: [also_silent]
+    - text: "Start {to_restart}, if <to_restart:its|their> data is good."
+      starts: [to_restart]
     - text: "{?!back}Somebody also added {also_silent}, and the files show no answer from it. Start it at `{also_url}` with `--initial-cluster-state=existing`."
     - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also_silent} <also_silent:is|are> running. If a node is down, start it with its old data."
       starts: [also_silent]
@@ -986,7 +987,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?cause_unknown}{?was_cut_off}Find out why {node} lost contact.", reason: *why-alone}
   log-behind:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
-      reason: &only-copy "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
+      reason: &only-copy "Don't delete any data. Perhaps some entries are on only one node."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *only-copy}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.

@@ -171,7 +171,7 @@ advice:
     - *proxy
   log-behind:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
-      reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
+      reason: &keep-data "Don't delete any data. Perhaps some entries are on only one node."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
     - {text: "{?raised_nodes}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it.", risk: *restarts}
     - text: "Find out why {node}'s log was behind."

@@ -59,7 +59,7 @@ advice:
       risk: "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
   log-behind:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
-      reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
+      reason: &keep-data "Don't delete any data. Perhaps some entries are on only one node."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
     - {<<: *pre-vote, text: "{?raised_nodes}Use a version of your system that has PreVote."}
     - text: "Find out why {node}'s log was behind."
