@@ -284,9 +284,6 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     files = shown.answer.files if shown.answer else ()
     if files and (shown.went_wrong or is_only_recording) and not shown.first:
         say(tr("To step through the run: {command}", command=shlex.join(["raftlab", "debug", *files])))
-        if shown.answer and shown.answer.hints:
-            place = shown.answer.hints[0].place
-            say(*wrapped(tr("In the debugger, press `g` and type `{place}` to see the possible bug.", place=place)))
         if not shown.went_wrong:
             say()  # The limits of the check follow.
     if shown.stem and os.path.isfile(page := shown.stem + PORCUPINE):

@@ -96,12 +96,18 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
 
 
 def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
-    """Print a command for each test or student with a possible bug or advice, unless that run is already explained."""
+    """Print a command for each kind of hint in the tests or students that are not yet explained."""
+    similar: dict[tuple[str, ...], list[str]] = {}
     for runs in groups.values():
-        run = min((it for it in runs if it.first or it.has_possible_bug or it.has_advice), key=Run.rank, default=None)
+        run = min((it for it in runs if it.first or it.has_possible_bug or it.advice), key=Run.rank, default=None)
         if run and run is not explained and run.answer and not run.first:
             text = tr("To see a possible bug: {command}") if run.has_possible_bug else tr("To see advice: {command}")
-            say(text.format(command=shlex.join(["raftlab", "check", *run.answer.files])))
+            hints = " ".join(it.text for it in run.answer.hints) or run.advice
+            kind = re.sub("|".join([*map(re.escape, run.answer.nodes), r"\d"]), "", hints)
+            similar.setdefault((text, kind), []).append(shlex.join(["raftlab", "check", *run.answer.files]))
+    for (for_one, _), commands in similar.items():
+        text = tr("To see one of {count} similar hints: {command}") if len(commands) > 1 else for_one
+        say(text.format(count=len(commands), command=commands[0]))
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:

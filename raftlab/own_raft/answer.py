@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
-from msgspec.structs import replace
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
@@ -187,9 +186,7 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         text, state = shown(violation.text), violation.state
         rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, all_broken=all_broken)
         if cause := late_step_down(state, recording.states):
-            look_at = tr("First look at the code that handles a higher term.")
-            otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), rule.look_at, rule.advice)
-            rule = replace(rule, look_at=look_at, advice=cause, checklist=(otherwise, *rule.checklist))
+            rule = rule.after(tr("First look at the code that handles a higher term."), cause)
         yield Finding(
             event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, bool(cause)
         )

@@ -19,6 +19,12 @@ if TYPE_CHECKING:
     from raftlab.importers.imported import Imported
     from raftlab.importers.own_raft.recording import Recording
 
+NO_LEADER: Final = tr(
+    "The recording shows no node that becomes the leader. If your test needs a leader, check four things. "
+    "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
+    "higher term. A candidate must count its own vote. "
+    "A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."
+)
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 """If one of these rules breaks, the cluster has lost a committed entry."""
 _UNCHECKED: Final = {
@@ -80,12 +86,7 @@ def notes_on(recording: Recording, trace: Imported, unrest: timers.Unrest | None
     if recording.clusters > 1:
         yield _several_clusters(recording)
     elif len(recording.nodes) > 1 and not (violations or trace.hints or LEADER in (it.role for it in recording.states)):
-        yield tr(
-            "The recording shows no node that becomes the leader. If your test needs a leader, check four things. "
-            "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
-            "higher term. A candidate must count its own vote. "
-            "A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."
-        )
+        yield NO_LEADER
     # If the code never sets `before`, the snapshot gets a note, but doesn't count as a possible bug.
     for hint in (*trace.hints, *(() if recording.sets_before else snapshot_hints(recording, trace))):
         yield sentences(shown(hint.text), *map(shown, hint.advice), tr("See {places}.", places=hint.place))

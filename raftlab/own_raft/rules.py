@@ -24,9 +24,15 @@ class RuleTexts(Struct, frozen=True):
     advice: str = ""
     checklist: tuple[str, ...] = ()
 
+    def after(self, look_at: str, advice: str) -> RuleTexts:
+        """Return texts that name a more likely cause first. The usual advice moves into the checklist."""
+        otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), self.look_at, self.advice)
+        return replace(self, look_at=look_at, advice=advice, checklist=(otherwise, *self.checklist))
+
 
 _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
 _APPEND_ENTRIES: Final = tr("Look at the code that answers AppendEntries.")
+_SNAPSHOT: Final = tr("Look at the code that takes or installs a snapshot.")
 _COUNTING: Final = tr("Look at the code that counts the votes.")
 _LEADER_COMMIT: Final = tr("Look at the code that increases the leader's commit index.")
 _FOLLOWER_COMMIT: Final = tr("Look at the code that sets a follower's commit index.")
@@ -43,9 +49,12 @@ _LATE_VOTE: Final = tr(
     "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
     "changed since the request."
 )
-_COUNT_ONCE: Final = tr("Count each voter only once. Reset the count at the start of each election.")
+_COUNT_ONCE: Final = tr(
+    "Count each voter only once, and only if `voteGranted` is true. Reset the count at the start of each election."
+)
 _ONLY_NEW: Final = tr("Append only the entries that the log doesn't have yet.")
 _CREATOR: Final = tr("Also check that only the leader creates entries.")
+_KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it must keep each entry's own term.")
 
 RULES: Final = {
     "Vote Once": RuleTexts(
@@ -65,7 +74,8 @@ RULES: Final = {
         _REQUEST_VOTE,
         tr(
             "The node must first compare the terms of the last entries in the two logs. The log with the "
-            "lower term is behind. If the terms are equal, the shorter log is behind."
+            "lower term is behind. If the terms are equal, the shorter log is behind. "
+            "Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends."
         ),
     ),
     "Monotonic Term": RuleTexts(
@@ -110,8 +120,8 @@ RULES: Final = {
         "5.3",
         tr("Only a leader creates new entries, and it gives them its current term."),
         _DIFFERENT,
-        tr("Look at the code that adds a new command to the log."),
-        tr("This code must first check that the node is still the leader. Otherwise the node must refuse the command."),
+        tr("Look at all code that adds entries to the log."),
+        sentences(tr("If a node is not the leader, it must refuse new commands."), _KEEP_TERM),
     ),
     "Same Index": RuleTexts(
         "5.3",
@@ -173,7 +183,7 @@ RULES: Final = {
         tr("If two logs have an entry with the same index and term, the logs match up to this entry."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        checklist=(_PREVIOUS, _CONFLICT, _ONLY_NEW, _CREATOR),
+        checklist=(_PREVIOUS, _CONFLICT, _ONLY_NEW, _KEEP_TERM, _CREATOR),
     ),
     "Leader Completeness": RuleTexts(
         "5.4",
@@ -188,7 +198,7 @@ RULES: Final = {
     "Own Term": RuleTexts(
         "5.4.2",
         tr("A leader commits entries from older terms only together with an entry from its own term."),
-        tr("If the older entry is not on all nodes, the cluster can still lose it."),
+        tr("In some runs, the cluster can lose such an entry."),
         _LEADER_COMMIT,
         tr(
             "It is not enough that a majority has stored the entry, even if this run loses nothing. In some runs, a "
@@ -249,7 +259,7 @@ RULES: Final = {
         "7",
         tr("A snapshot keeps the index and the term of its last entry."),
         tr("So the node can give wrong answers to RequestVote and AppendEntries."),
-        tr("Look at the code that takes or installs a snapshot."),
+        _SNAPSHOT,
         tr(
             "Before you shorten the log, read the term of the snapshot's last entry. Store this term in the snapshot, "
             "not the node's current term."
@@ -302,8 +312,23 @@ def texts_for(
         return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice, checklist=())
     if invariant == "Election Quorum" and broken.voters_from_older_terms:
         return replace(RULES[invariant], checklist=(_LATE_VOTE, _MAJORITY_SIZE, _COUNT_ONCE))
+    is_all_snapshot = log is not None and 0 < log.snapshot_index == log.last_index
+    if invariant in ("Needless Truncation", "Commit Is Final") and is_all_snapshot:
+        look_at = tr("Look at the code that handles InstallSnapshot and AppendEntries.")
+        advice = tr(
+            "If a snapshot ends at or before the node's commit index, ignore this snapshot. "
+            "If the log has the snapshot's last entry with the same term, keep all entries after it."
+        )
+        return replace(RULES[invariant], look_at=look_at, advice=sentences(advice, RULES[invariant].advice))
+    if broken.has_new_snapshot and RULES[invariant].look_at == _APPEND_ENTRIES:
+        advice = tr(
+            "The node records a new snapshot in the line that breaks the rule. "
+            "When the node shortens its log, each remaining entry must keep its index. "
+            "Also check the recorded field `first`."
+        )
+        return RULES[invariant].after(_SNAPSHOT, advice)
     if invariant == "Log Matching" and "Same Index" in all_broken:
-        return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _CREATOR))
+        return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))
     if invariant == "Saved Before Seen" and broken.index:  # Only a leader's commit of an unsaved entry has an index.
         return replace(RULES[invariant], look_at=tr("Look at the code where the leader appends a new entry."))
     if is_leader and invariant == "Leader Creates Entries":
@@ -314,14 +339,6 @@ def texts_for(
             "rule, check which value the leader sends as `leaderCommit`."
         )
         return replace(RULES[invariant], look_at=_FOLLOWER_COMMIT, advice=advice, checklist=())
-    is_all_snapshot = log is not None and 0 < log.snapshot_index == log.last_index
-    if invariant in ("Needless Truncation", "Commit Is Final") and is_all_snapshot:
-        look_at = tr("Look at the code that handles InstallSnapshot and AppendEntries.")
-        advice = tr(
-            "If a snapshot ends at or before the node's commit index, ignore this snapshot. "
-            "If the log has the snapshot's last entry with the same term, keep all entries after it."
-        )
-        return replace(RULES[invariant], look_at=look_at, advice=sentences(advice, RULES[invariant].advice))
     if term != 0 or invariant not in ("Election Quorum", "Election Safety"):
         return RULES[invariant]
     advice = tr(

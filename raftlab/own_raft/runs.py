@@ -17,6 +17,7 @@ from raftlab.core.errors import TraceError
 from raftlab.language import tr
 from raftlab.own_raft.answer import Answer, Finding, check
 from raftlab.own_raft.go_output import Panic, go_panic, go_timeout
+from raftlab.own_raft.notes import NO_LEADER
 from raftlab.own_raft.processes import Process, last_lines
 from raftlab.own_raft.suites import Tests, was_skipped
 from raftlab.signals import without_signals
@@ -62,9 +63,11 @@ class Run(Struct):
         return bool(self.answer and self.answer.advice)
 
     @property
-    def has_advice(self) -> bool:
-        """Return whether the report of this run gives advice about the end of the recording."""
-        return bool(self.needs_facts and self.answer and self.answer.advice)
+    def advice(self) -> str:
+        """Return the advice that this run's report gives about the end of the recording, or ""."""
+        if not (self.needs_facts and self.answer):
+            return ""
+        return NO_LEADER if NO_LEADER in self.answer.notes else self.answer.advice or self.answer.missing_commit
 
     @property
     def restarts_empty(self) -> bool:
@@ -79,7 +82,7 @@ class Run(Struct):
     @property
     def has_possible_bug(self) -> bool:
         """Return whether the recording has a hint, or whether its end can explain why the test has failed."""
-        return bool(self.answer and self.answer.hints) or (self.failed and self.has_advice)
+        return bool(self.answer and self.answer.hints) or (self.failed and bool(self.advice))
 
     @property
     def went_wrong(self) -> bool:
@@ -92,7 +95,7 @@ class Run(Struct):
         lines = self.answer.lines if self.answer else 0
         is_harmless = self.first is not None and self.first.is_harmless
         is_indirect = self.first is not None and self.first.has_earlier_cause
-        problems = self.error, self.failed, self.is_undecided, self.has_possible_bug, self.has_advice
+        problems = self.error, self.failed, self.is_undecided, self.has_possible_bug, self.advice
         return not self.first, is_harmless, is_indirect, *(not it for it in problems), -notes, lines
 
     def read(self, *files: str) -> Run:

@@ -768,3 +768,23 @@ def test_a_saved_panic_is_not_blamed_on_a_follower_that_stays_behind() -> None:
     write_results([Run("A", result="failed", output="panic: oops", stem="a")], Path())
 
     assert "nextIndex" not in raftlab("check a.jsonl").stdout
+
+
+@pytest.mark.parametrize("changes", [STORED, "a term=1 role=candidate vote=a"])
+@pytest.mark.parametrize("code", [0, 1])
+def test_each_failed_test_with_a_hint_has_a_possible_bug(changes: str, code: int) -> None:
+    Path("in").write_text(recording(changes))
+
+    assert ("a possible bug" in raftlab("check -- sh -c", f'cp in "$RAFTLAB"; exit {code}').stdout) == bool(code)
+
+
+def test_hints_that_differ_only_in_nodes_and_numbers_share_a_command() -> None:
+    Path("bug").write_text(recording(DOUBLE_VOTE))
+    Path("one").write_text(recording(f"{STORED}; b vote=none"))
+    Path("two").write_text(recording(f"{STORED}; c term=1 vote=a; c vote=none"))
+    Path("other").write_text(recording(f"{STORED}; c term=1 unsaved=true"))
+
+    assert raftlab("check bug one two other").stdout.splitlines()[-2:] == [
+        "To see one of 2 similar hints: raftlab check one",
+        "To see a possible bug: raftlab check other",
+    ]

@@ -1121,13 +1121,12 @@ def test_json_names_a_possible_bug(path):
     assert json.loads(run("check", path, "--format", "json").stdout)[0]["possible_bug"]
 
 
-def test_check_says_how_to_reach_the_line_of_a_hint_in_the_debugger(path):
+def test_check_names_the_line_of_a_hint(path):
     text = said(path, f"{ELECTED}; c term=1 role=candidate vote=c; a log=1; c log=1; b log=1")
 
     assert "See run.jsonl:9." in text
-    assert "press `g` and type `run.jsonl:9`" in text
     assert parse_place("run.jsonl:9", open_traces([str(path)]).timeline) == check(path).hints[0].event
-    assert "press `g`" not in said(path, STORED)
+    assert "press `g`" not in text
 
 
 @pytest.mark.parametrize(("name", "count"), [("S0", 1), ("S1", 0)])
@@ -1223,5 +1222,34 @@ def test_the_debugger_has_the_same_hints_as_check_even_after_an_import(path, mor
         assert [(it.headline, it.main) for it in findings] == [(it.text, it.event) for it in check(path).hints]
 
 
-def test_a_timer_hint_says_how_to_reach_its_line(path):
-    assert "press `g` and type `run.jsonl:" in said(path, UNREST)
+def test_a_timer_hint_names_its_line_once(path):
+    assert said(path, UNREST).count(check(path).hints[0].place) == 1
+
+
+@pytest.mark.parametrize(
+    ("changes", "advice"),
+    [
+        (f"{STORED}; c term=2 role=candidate vote=c; b term=2 vote=c", "that the candidate sends"),
+        ("a term=1 role=candidate vote=a; a role=leader", "`voteGranted`"),
+        (f"{ELECTED}; a term=2 role=candidate; a role=leader", "`voteGranted`"),
+        (f"{SECOND}; c log=2; b", "its entry 1 is from term 1."),
+        (f"{SECOND}; c log=2; b", "keep each entry's own term"),
+        (f"{SECOND}; b log=12; c log=22 command=y", "keep each entry's own term"),
+    ],
+)
+def test_the_answer_also_fits_the_less_common_cause(path, changes, advice):
+    assert advice in said(path, changes)
+
+
+@pytest.mark.parametrize(("between", "code"), [("", "takes or installs a snapshot"), ("; b", "answers AppendEntries")])
+def test_the_snapshot_code_comes_first_only_if_the_wrong_line_has_a_new_snapshot(path, between, code):
+    path.write_text(recording(f"{ELECTED}; a log=11; b log=11; a commit=1; b commit=1 first=2 {between} command=y"))
+
+    assert code in check(path).first.rule.look_at
+    assert code in str(diagnose(open_traces([str(path)]).timeline).findings[0].do_first[0])
+
+
+def test_own_term_does_not_claim_that_this_entry_is_in_danger(path):
+    path.write_text(recording(f"{SECOND}; b commit=1"))
+
+    assert check(path).first.rule.effect.startswith("In some runs")

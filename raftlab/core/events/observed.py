@@ -86,6 +86,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     `lacks_own_vote` means that the node was a candidate in its previous line, and its vote is now for another node.
     `voters_from_older_terms` has the nodes whose votes in the proofs are from a lower term than the violation.
     For Same Index, `original_index` is the index at which the first proof has the command.
+    `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
     """
 
     weight = ALARM
@@ -99,3 +100,4 @@ class InvariantBroken(Event, frozen=True, gc=False):
     lacks_own_vote: bool = False
     voters_from_older_terms: tuple[str, ...] = ()
     original_index: int = 0
+    has_new_snapshot: bool = False

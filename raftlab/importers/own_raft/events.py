@@ -129,6 +129,7 @@ class _Trace:
                 e.InvariantBroken, last, invariant=violation.invariant, text=text, proofs=tuple(proofs),
                 index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, voters_from_older_terms=old,
                 original_index=violation.proofs[0].index if violation.invariant == "Same Index" else 0,
+                has_new_snapshot=state.log.snapshot_index > state.previous.log.snapshot_index,
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 

@@ -73,7 +73,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("colon", "do('searches.until')", tr("run until a condition is true, such as term > 3"), display=":"),
         hidden("enter", "do('searches.again', 1)", tr("search again, forward"), display="enter"),
         hidden("backspace", "do('searches.again', -1)", tr("search again, backward")),
-        shown("g", _GO_TO, tr("go to"), tr("go to an event by its number or time")),
+        shown("g", _GO_TO, tr("go to"), tr("go to an event number, time or FILE:LINE")),
         hidden("l,ampersand", "only", tr("list only some events: by kind, node, term or text"), display="l &"),
         hidden("h", "filter", tr("hide unimportant events. Press again to hide more")),
     ),

@@ -254,12 +254,14 @@ class Logs:
             return
         text = stored(
             "{node} stores entry {index} from term {term}. Only {winner}, the winner of this term, can create such an "
-            "entry. But when {winner} next records its state, its log doesn't have this entry at index {index}.",
-            winner=winner,
-            node=node,
-            index=index,
-            term=term,
+            "entry. But when {winner} next records its state, its log doesn't have this entry at index {index}."
         )
+        if copy and copy.term != term:
+            text = stored(
+                "{node} stores entry {index} from term {term}. Only {winner}, the winner of this term, can create such "
+                "an entry. But when {winner} next records its state, its entry {index} is from term {other}."
+            )
+        text = text.format(winner=winner, node=node, index=index, term=term, other=later.log.term_at(index))
         proof, needs = Proof(state, "log", text), (Assumption.EVERY_CHANGE, Assumption.VOTERS)
         if original.entry.index == index:
             self._found.add("Leader Creates Entries", creates, in_term(old), proof, needs=needs, index=index)
