@@ -73,7 +73,7 @@ def scene_corner(place: int) -> tuple[int, int]:
 
 def promise_text() -> str:
     """Return the sentence that sums up all rules."""
-    return tr("Raft's promise: every later leader has every committed entry.")
+    return tr("Once Raft commits an entry, every later leader has it.")
 
 
 def paper_text() -> str:

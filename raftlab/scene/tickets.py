@@ -105,7 +105,7 @@ def ticket_labels(picture: Picture) -> dict[str, str]:
 def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     """Draw the sold tickets in a line below the logs. If they don't all fit, leave out the oldest ones."""
     labels = ticket_labels(picture)
-    if not labels:
+    if not labels or picture.diagram == "newer-log":  # These example logs aren't part of the story.
         return []
     title, tickets = tr("Sold tickets:"), list(labels)
     widths = {it: width_of(labels[it], _SIZE, bold=True) + 36 for it in tickets}

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -24,11 +24,11 @@ if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
     from raftlab.session.part import Part
 
-_T = TypeVar("_T")
-
 DOTS_PER_MM: Final = 11
 _A4: Final = (210 * DOTS_PER_MM, 297 * DOTS_PER_MM)
 _GAP: Final = 40
+_TOP: Final = 120
+_BOTTOM: Final = _A4[1] - 145
 _ROW_WIDTH: Final = 1960
 _RIGHT: Final = WIDTH - 20  # Texts end here, because a painted text can be a little wider than its measured width.
 _PAPER: Final = replace(LIGHT, ground="#FFFFFF")
@@ -40,7 +40,7 @@ class Tile(NamedTuple):
     frame: Frame
     ground: str = _PAPER.ground
     width: int = _ROW_WIDTH
-    height: int = 710
+    height: int = 610
 
 
 class Page(NamedTuple):
@@ -58,7 +58,8 @@ def storyboard_pages(parts: Sequence[Part], theme: Theme, *, is_one_page: bool) 
     drawing = LectureDrawing(theme)
 
     def rows(views: Sequence[LectureScreen], width: int = (_ROW_WIDTH - _GAP) // 2) -> list[Row]:
-        return _groups([Tile(drawing.frame(it), theme.ground, width, width * 9 // 16) for it in views], 2)
+        tiles = [Tile(drawing.frame(it), theme.ground, width, width * 9 // 16) for it in views]
+        return [tiles[first : first + 2] for first in range(0, len(tiles), 2)]
 
     main, extra = list[Row](), list[Row]()
     if parts[0].lecture:
@@ -73,8 +74,8 @@ def storyboard_pages(parts: Sequence[Part], theme: Theme, *, is_one_page: bool) 
     if is_one_page:
         all_rows = main + summary + extra
         height = _GAP + sum(row[0].height + _GAP for row in all_rows)
-        return [Page((_ROW_WIDTH + 2 * _GAP, height), _placed(all_rows, _GAP, _GAP))]
-    return _a4_pages([main, summary, extra], rows_per_page=5)
+        return [Page((_ROW_WIDTH + 2 * _GAP, height), _placed(all_rows, _GAP, _GAP, _GAP))]
+    return _a4_pages([main, summary, extra], gap=_GAP)
 
 
 def _steps(part: Part) -> Iterator[LectureScreen]:
@@ -92,17 +93,19 @@ def handout_pages(parts: Sequence[Part], title: str, about: str) -> list[Page]:
     main, extra = [[_introduction(title, about)]], list[Row]()
     for number, part in enumerate(parts, 1):
         (extra if part.is_extra else main).extend([it] for it in _handout_tiles(part, number))
-    return _a4_pages([main, extra], rows_per_page=4)
+    return _a4_pages([main, extra], gap=16)
 
 
 def _introduction(title: str, about: str) -> Tile:
     legend = tr(
-        "In the pictures, each circle is a node. Its small number is its term. A crown marks a leader, and a grey "
-        "crown marks an old leader. A black ring marks a candidate. A cross marks a crashed node. The boxes to the "
-        "right of a node are the entries of its log. A filled entry is committed, and a dashed entry isn't."
+        "Each circle is a node. Its small number is its term, a numbered election period. Colours show terms, too. A "
+        "crown marks a leader, and a grey crown marks an old leader. A black ring marks a candidate. A cross marks a "
+        "crashed node. The boxes to the right of a node are the entries of its log. A filled entry is committed: "
+        "Raft's rules keep it for ever. A dashed entry isn't committed. A bar at the left counts votes or answers. "
+        "Its line marks a majority: more than half of the voters."
     )
-    shapes = [_line(about, 50, 48), _line(title, 170, 104, bold=True), _line(promise_text(), 280, 48, bold=True)]
-    return Tile(Frame([], [*shapes, *_paragraph(legend, 0, 380), _line(paper_text(), 640, 38)]))
+    shapes = [_line(about, 50, 48), _line(title, 170, 104, bold=True), _line(promise_text(), 260, 48, bold=True)]
+    return Tile(Frame([], [*shapes, *_paragraph(legend, 0, 340), _line(paper_text(), 670, 38)]), height=710)
 
 
 def _handout_tiles(part: Part, number: int) -> Iterator[Tile]:
@@ -111,14 +114,15 @@ def _handout_tiles(part: Part, number: int) -> Iterator[Tile]:
     title = tr("Extra: {title}", title=part.title) if part.is_extra else part.title
     heading = [
         Box("line", 1, 0, 0, WIDTH, 3, fill=_PAPER.slot),
-        _line(f"{number}. {title}", 50, 38),
-        _line(part.rule, 112, 52, bold=True),
+        _line(f"{number}. {title}", 46, 38),
+        _line(part.rule, 102, 50, bold=True),
     ]
     for at, text in part.handout or [(len(show.beats) - 1, "")]:
         scene = show.scene(at, show.result_ms(at))
         nodes = Drawing(_PAPER).nodes(scene)
-        picture = moved([*nodes.still, *nodes.moving, *draw_tickets(scene.after, _PAPER)], -20, 8, 0.66)
-        yield Tile(Frame(picture, [*heading, *_paragraph(text or scene.reason, 1260, 196)]))
+        top = 120 if heading else 0
+        picture = moved([*nodes.still, *nodes.moving, *draw_tickets(scene.after, _PAPER)], -20, top - 130, 0.6)
+        yield Tile(Frame(picture, [*heading, *_paragraph(text or scene.reason, 1140, top + 54)]), height=top + 490)
         heading = []
 
 
@@ -127,28 +131,33 @@ def _line(text: str, y: float, size: float, *, bold: bool = False) -> Shape:
 
 
 def _paragraph(text: str, x: float, y: float) -> list[Shape]:
-    """Draw a text in type of 10.5 points. If it needs more than 10 lines, the type gets smaller."""
-    size = next((it for it in range(40, 10, -1) if len(wrapped(text, it, _RIGHT - x)) * it <= 400), 10)
+    """Draw a text in type of 10.5 points. If it needs more than 9 lines, the type gets smaller."""
+    size = next((it for it in range(40, 10, -1) if len(wrapped(text, it, _RIGHT - x)) * it <= 360), 10)
     lines = wrapped(text, size, _RIGHT - x)
     return [Text("text", 1, x, y + 1.25 * size * at, line, size, _PAPER.ink) for at, line in enumerate(lines)]
 
 
-def _a4_pages(sections: Sequence[list[Row]], rows_per_page: int) -> list[Page]:
+def _a4_pages(sections: Sequence[list[Row]], gap: int) -> list[Page]:
     """Return numbered pages. Each section begins a new page."""
     left, pages = (_A4[0] - _ROW_WIDTH) // 2, []
-    for number, rows in enumerate((it for section in sections for it in _groups(section, rows_per_page)), 1):
+    for number, rows in enumerate((it for section in sections for it in _rows_by_page(section, gap)), 1):
         label = Tile(Frame([], [Text("page", 1, WIDTH, 40, str(number), 40, _PAPER.ink, "end")]), height=50)
-        pages.append(Page(_A4, [(label, (left, _A4[1] - 170)), *_placed(rows, left, 130)]))
+        pages.append(Page(_A4, [(label, (left, _BOTTOM)), *_placed(rows, left, _TOP, gap)]))
     return pages
 
 
-def _placed(rows: Sequence[Row], left: int, top: int) -> list[tuple[Tile, tuple[int, int]]]:
+def _rows_by_page(rows: list[Row], gap: int) -> list[list[Row]]:
+    pages = list[list[Row]]()
+    for row in rows:
+        if not pages or _TOP + sum(it[0].height + gap for it in pages[-1]) + row[0].height > _BOTTOM:
+            pages.append([])
+        pages[-1].append(row)
+    return pages
+
+
+def _placed(rows: Sequence[Row], left: int, top: int, gap: int) -> list[tuple[Tile, tuple[int, int]]]:
     tiles = []
     for row in rows:
         tiles += [(tile, (left + column * (tile.width + _GAP), top)) for column, tile in enumerate(row)]
-        top += row[0].height + _GAP
+        top += row[0].height + gap
     return tiles
-
-
-def _groups(items: list[_T], size: int) -> list[list[_T]]:
-    return [items[first : first + size] for first in range(0, len(items), size)]

@@ -147,10 +147,10 @@ def test_notes_are_refused_for_a_scenario_and_with_an_export(arguments: str) -> 
     assert (result.exit_code, result.stdout) == (2, "")
 
 
-def test_the_handout_of_the_short_lecture_has_three_pages(tmp_path: Path) -> None:
+def test_the_handout_of_the_short_lecture_has_two_pages(tmp_path: Path) -> None:
     raftlab("show", "lecture", "--short", "--handout", str(tmp_path / "a.pdf"))
 
-    assert (tmp_path / "a.pdf").read_bytes().count(b"/Type /Page\n") == 3
+    assert (tmp_path / "a.pdf").read_bytes().count(b"/Type /Page\n") == 2
 
 
 @pytest.mark.parametrize(

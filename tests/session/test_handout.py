@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
+import pytest
 from msgspec.structs import replace
 
 from raftlab.content import data_path
-from raftlab.scene.shapes import Text
-from raftlab.session.handout import Page, handout_pages
+from raftlab.scene.shapes import Path, Text
+from raftlab.session.handout import DOTS_PER_MM, Page, handout_pages
 from raftlab.session.parts import lecture_parts
 
 LECTURE = data_path("lessons", "lecture", "lecture.yaml")
@@ -17,13 +20,16 @@ def words(page: Page) -> str:
     return " ".join(it.text for it in shapes if isinstance(it, Text))
 
 
-def test_the_lecture_has_three_readable_pages_and_one_for_the_extra_scenes() -> None:
+@pytest.fixture(scope="module")
+def pages() -> list[Page]:
+    return handout_pages(lecture_parts(LECTURE), "Title", "About")
+
+
+def test_the_lecture_has_three_readable_pages_and_one_for_the_extra_scenes(pages: list[Page]) -> None:
     parts = lecture_parts(LECTURE)
 
-    pages = handout_pages(parts, "Title", "About")
-
     rules = [[number for number, it in enumerate(parts, 1) if it.rule in words(page)] for page in pages]
-    assert rules == [[1, 2], [3, 4, 5], [6, 7, 8, 9], [10, 11, 12, 13]]
+    assert rules == [[1, 2], [3, 4, 5, 6], [7, 8, 9], [10, 11, 12, 13]]
     assert "n2 is in both groups." in words(pages[1])  # Only the chosen picture of scene 4 has this label.
     texts = [it for page in pages for tile, _ in page.tiles for it in tile.frame.moving if isinstance(it, Text)]
     assert min(it.size for it in texts) >= 38  # These are 10 points.
@@ -35,3 +41,32 @@ def test_a_scene_without_a_chosen_picture_shows_its_last_step() -> None:
     (page,) = handout_pages([part], "Title", "About")
 
     assert "So a term has at most one leader." in words(page)
+
+
+def test_nothing_is_covered_or_cut_off(pages: list[Page]) -> None:
+    for page in pages:
+        spans = sorted((top, top + tile.height) for tile, (_, top) in page.tiles)
+        assert all(upper[1] <= lower[0] for upper, lower in pairwise(spans))
+        assert spans[-1][1] <= page.size[1] - 8 * DOTS_PER_MM
+        for tile, _ in page.tiles:
+            assert all(0 < it.y < tile.height for it in (*tile.frame.still, *tile.frame.moving) if isinstance(it, Text))
+
+
+def test_the_pictures_have_a_legend_and_their_own_texts(pages: list[Page]) -> None:
+    assert "Each circle is a node." in words(pages[0])
+    assert "This is Figure 8" in words(pages[2])
+    assert words(pages[2]).count("8. An entry from an older term") == 1
+    assert words(pages[1]).count("Sold tickets:") == 4  # The fifth picture has only example logs.
+
+
+def test_no_crown_touches_a_partition_line(pages: list[Page]) -> None:
+    for tile, _ in pages[3].tiles[2:4]:
+        ys = {it.key: it.points[1::2] for it in tile.frame.still if isinstance(it, Path)}
+        assert min(ys["n3 crown"]) > ys["cut 2"][0] + 3
+
+
+def test_the_lists_of_voters_keep_away_from_the_lowest_bar(pages: list[Page]) -> None:
+    texts = {it.text: it for it in pages[3].tiles[3][0].frame.still if isinstance(it, Text)}
+
+    label, voters = texts["3 of 3 new voters confirmed"], texts["old list: n1 n2 n3"]
+    assert voters.y - label.y > 1.3 * voters.size

@@ -145,7 +145,7 @@ class Layout:
             return inf
         is_below_line = self.picture.rows.index(row) in self.picture.cuts
         radius = self._neighbour_radius()
-        room = (self.row_height + GAP) / 2 - 6 if is_below_line else self.row_height - radius - 14
+        room = (self.row_height + GAP) / 2 - 13 if is_below_line else self.row_height - radius - 14
         return (room - radius - 10) * 62 / 42  # `_CROWN` is 42 high, and suits a node with the radius 62.
 
     def bar_y(self, bar: Bar) -> float:

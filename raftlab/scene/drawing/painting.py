@@ -88,7 +88,7 @@ def _partition_lines(layout: Layout) -> list[Shape]:
 
 def _voter_lists(layout: Layout) -> list[Shape]:
     """Write the old and the new list of voters at the lower left, beside the sold tickets."""
-    x, y = layout.places.margin, 990
+    x, y = layout.places.margin, 1002
     return [
         Text(f"voters {at}", 1, x + 325 * at, y, text, size_to_fit(text, 34, 305), layout.theme.ink)  # not translated
         for at, text in enumerate(layout.picture.voter_lists if layout.groups else ())
