@@ -48,7 +48,7 @@ async def test_an_answered_question_stays_with_the_chosen_option() -> None:
         rows = [row.strip() for row in words_in(app, "#text").splitlines()]
         at = next(place for place, row in enumerate(rows) if row.startswith("Right."))
         assert rows[at - 2].endswith("?")
-        assert rows[at - 1] == "2  Alice and Bob"
+        assert rows[at - 1] == "2  ✓ Alice and Bob"
 
 
 @pytest.mark.parametrize(
@@ -288,7 +288,7 @@ async def test_the_picture_fits_the_text(lesson: str, step: int, keys: str, expe
 
 
 async def test_a_text_with_the_whole_screen_keeps_its_empty_lines() -> None:
-    async with showing(lambda: screen_at("uses", 10), SMALL) as (app, _):
+    async with showing(lambda: screen_at("partition-recovery", 8), SMALL) as (app, _):
         rows = [row.strip() for row in words_in(app, "#text").strip().splitlines()]
 
         assert rows[-1] == "Press tab to see the picture."

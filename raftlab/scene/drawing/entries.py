@@ -11,7 +11,7 @@ from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on
 from raftlab.scene.drawing.layout import ENTRY_GAP, WITH_STRIPE, Layout
 from raftlab.scene.drawing.parts import draw_label, draw_snapshot_lines, inner_edges
 from raftlab.scene.measure import baseline, size_to_fit, width_of
-from raftlab.scene.picture import JOINT, snapshot_text
+from raftlab.scene.picture import JOINT, LEARNER, snapshot_text
 from raftlab.scene.shapes import DASHED, SOLID, Box, Path, Shape, Text
 
 if TYPE_CHECKING:
@@ -42,8 +42,8 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
         return [box, draw_label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
     found: list[Shape] = [box]
     notch, inset = 0.0, 0 if cell.state == "committed" else 4
-    has_room = height >= WITH_STRIPE and (cell.text != JOINT or size_to_fit(JOINT, 36, width - 26, mono=True) >= 30)
-    if has_room and layout.picture.names_terms:
+    needs_two_lines = _two_lines(cell.text) and size_to_fit(cell.text, 36, width - 26, mono=True) < 30
+    if height >= WITH_STRIPE and not needs_two_lines and layout.picture.names_terms:
         found += _draw_stripe(layout, key, term, x, top, height, inset, ink)
         return [*found, *_cell_text(layout, key, cell, x, y + _stripe_height(layout, height) / 2 - 2, width, ink)]
     is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
@@ -100,6 +100,14 @@ def _draw_stripe(
     ]
 
 
+def _two_lines(label: str) -> list[str]:
+    """Split a long label of a membership entry into two lines. For any other label, return []."""
+    if label == JOINT:
+        return label.replace("+", " +").split()
+    name, _, role = label.partition(" ")
+    return [name, role] if label == LEARNER.format(node=name) else []
+
+
 def _cell_text(
     layout: Layout, key: str, cell: Cell, x: float, y: float, room: float, colour: str, most: float = _TEXT_SIZE
 ) -> list[Shape]:
@@ -107,11 +115,11 @@ def _cell_text(
     borders = 26 if room == layout.entry_width else 14  # Beside a term, the text has only one border.
     size = size_to_fit(cell.text, most, room - borders, mono=True)
     has_full_size = most == _TEXT_SIZE and layout.cell_height >= 70
-    if cell.text == JOINT and size < 30 and has_full_size:  # In two lines, the letters can be larger.
-        size, (old, new) = size_to_fit("+new", 34, room - 14, mono=True), JOINT.split("+")
+    if (lines := _two_lines(cell.text)) and size < 30 and has_full_size:  # In two lines, the letters can be larger.
+        size = min(size_to_fit(it, 34, room - 14, mono=True) for it in lines)
         return [
             Text(f"{key} text {line}", 1, x + room / 2, y + down * size, line, size, colour, "middle", mono=True)
-            for line, down in ((old, -0.08), (f"+{new}", 0.76))
+            for line, down in zip(lines, (-0.08, 0.76), strict=True)
         ]
     return [Text(f"{key} text", 1, x + room / 2, baseline(y, size), cell.text, size, colour, "middle", mono=True)]
 
