@@ -31,6 +31,11 @@ _TOP: Final = 120
 _BOTTOM: Final = _A4[1] - 145
 _ROW_WIDTH: Final = 1960
 _RIGHT: Final = WIDTH - 20  # Texts end here, because a painted text can be a little wider than its measured width.
+_PICTURE_SCALE: Final = 0.6
+_PICTURE_HEIGHT: Final = 490
+_CAPTION_HEIGHT: Final = 130
+"""A handout's picture has no caption above it, so the picture moves up by this height."""
+_TEXT_X: Final = 1140
 _PAPER: Final = replace(LIGHT, ground="#FFFFFF")
 
 
@@ -100,8 +105,8 @@ def _introduction(title: str, about: str) -> Tile:
     legend = tr(
         "Each circle is a node. Its small number is its term, a numbered election period. Colours show terms, too. A "
         "crown marks a leader, and a grey crown marks an old leader. A black ring marks a candidate. A cross marks a "
-        "crashed node. The boxes to the right of a node are the entries of its log. A filled entry is committed: "
-        "Raft's rules keep it for ever. A dashed entry isn't committed. A bar at the left counts votes or answers. "
+        "crashed node. The boxes to the right of a node are the entries of its log. With Raft, a filled entry is "
+        "committed: it stays for ever. A dashed entry isn't committed. A bar at the left counts votes or answers. "
         "Its line marks a majority: more than half of the voters."
     )
     shapes = [_line(about, 50, 48), _line(title, 170, 104, bold=True), _line(promise_text(), 260, 48, bold=True)]
@@ -121,8 +126,11 @@ def _handout_tiles(part: Part, number: int) -> Iterator[Tile]:
         scene = show.scene(at, show.result_ms(at))
         nodes = Drawing(_PAPER).nodes(scene)
         top = 120 if heading else 0
-        picture = moved([*nodes.still, *nodes.moving, *draw_tickets(scene.after, _PAPER)], -20, top - 130, 0.6)
-        yield Tile(Frame(picture, [*heading, *_paragraph(text or scene.reason, 1140, top + 54)]), height=top + 490)
+        shapes = [*nodes.still, *nodes.moving, *draw_tickets(scene.after, _PAPER)]
+        picture = moved(shapes, -20, top - _CAPTION_HEIGHT, _PICTURE_SCALE)
+        caption = scene.reason if scene.sentence == part.rule else f"{scene.sentence} {scene.reason}"
+        explanation = _paragraph(text or caption, _TEXT_X, top + 54)
+        yield Tile(Frame(picture, [*heading, *explanation]), height=top + _PICTURE_HEIGHT)
         heading = []
 
 

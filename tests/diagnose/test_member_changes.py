@@ -46,7 +46,7 @@ FOLDER = OUTAGES.parent / "member-changes"
         ("moved/n3.log.gz", "first: n3 has the new peer URL", "first: Compare"),
         ("rollback", "with etcd 3.5", "older than 3.4"),
         ("stale", "lists no removed node", "old ID"),
-        ("stale", "If n4 still can't start", "if its data is good"),
+        ("stale", "If n4 still can't start", "unless you know that its data is damaged"),
         ("stale/n3.log.gz", "Somebody removed n3 from the cluster", "no trouble"),
     ],
 )

@@ -1393,7 +1393,7 @@ def test_the_caption_of_a_transaction_says_whether_its_check_succeeds() -> None:
     show.do(Propose("if lock missing then lock=bob"))
 
     reasons = [it.reason for it in show.players[0].show.beats]
-    assert "But this check fails: `if lock missing then lock=bob`" in reasons
+    assert "But this condition is false: `if lock missing then lock=bob`" in reasons
 
 
 def test_a_slow_disk_gets_a_label_until_it_has_the_entry() -> None:

@@ -41,7 +41,7 @@ def _rest_of(action: Action, main: Finding) -> Action | None:
         return None
     if action.purpose not in ("start", "start-if-down") or started.isdisjoint(action.starts):
         return action
-    text = tr("Start {to_restart}, if <to_restart:its|their> data is good.")
+    text = tr("Start {to_restart}, unless you know that <to_restart:its|their> data is damaged.")
     nodes = sorted({*action.starts} - started)
     start = filled(Advice(text, purpose="start", starts=("to_restart",)), {"to_restart": nodes})
     return replace(start, reason=action.reason) if nodes else None

@@ -889,7 +889,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The cluster got a leader again at {back.time}. Next time, use `--learner` when you add a node."
     - text: "{?!back}{?only_stopped}Start {also_silent} with <also_silent:its|their> old data."
       starts: [also_silent]
-    - text: "Start {to_restart}, if <to_restart:its|their> data is good."
+    - text: "Start {to_restart}, unless you know that <to_restart:its|their> data is damaged."
       starts: [to_restart]
     - text: "{?!back}Somebody also added {also_silent}, and the files show no answer from it. Start it at `{also_url}` with `--initial-cluster-state=existing`."
     - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also_silent} <also_silent:is|are> running. If a node is down, start it with its old data."

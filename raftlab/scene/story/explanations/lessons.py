@@ -52,7 +52,7 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
         entry = timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
         text, outcome = entry.text if entry else "", outcomes.get(beat.index)
         if outcome == "else":
-            beat.reason = tr("But this check fails: `{text}`", text=text)
+            beat.reason = tr("But this condition is false: `{text}`", text=text)
         elif outcome == "ok" and text.startswith("if "):
             beat.reason = tr("This check succeeds: `{text}`", text=text)
         elif outcome == "ok" and text.startswith("lease revoke"):  # not translated
