@@ -43,6 +43,14 @@ def test_a_scene_without_a_chosen_picture_shows_its_last_step() -> None:
     assert "So a term has at most one leader." in words(page)
 
 
+def test_a_scene_without_a_rule_keeps_its_last_sentence() -> None:
+    part = lecture_parts(LECTURE)[1]
+
+    (page,) = handout_pages([replace(part, handout=(), rule="")], "Title", "About")
+
+    assert part.rule in words(page)
+
+
 def test_nothing_is_covered_or_cut_off(pages: list[Page]) -> None:
     for page in pages:
         spans = sorted((top, top + tile.height) for tile, (_, top) in page.tiles)

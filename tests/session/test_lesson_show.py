@@ -804,7 +804,7 @@ def test_a_commit_counts_even_if_the_only_node_that_knew_it_crashes_twice() -> N
     ("step", "result"),
     [
         ("take-the-lock", "succeeds: `if lock missing then lock=bob`"),
-        ("token", "fails: `if token==1 then file=alice`"),
+        ("token", "is false: `if token==1 then file=alice`"),
         ("queue", "succeeds: `if job2==free then job2=you`"),
     ],
 )
