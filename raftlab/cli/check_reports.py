@@ -102,8 +102,8 @@ def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
         run = min((it for it in runs if it.first or it.has_possible_bug or it.advice), key=Run.rank, default=None)
         if run and run is not explained and run.answer and not run.first:
             text = tr("To see a possible bug: {command}") if run.has_possible_bug else tr("To see advice: {command}")
-            hints = " ".join(it.text for it in run.answer.hints) or run.advice
-            kind = re.sub("|".join([*map(re.escape, run.answer.nodes), r"\d"]), "", hints)
+            advice = re.sub("|".join([*map(re.escape, run.answer.nodes), r"\d"]), "", run.advice)
+            kind = " ".join(it.kind for it in run.answer.hints) or advice
             similar.setdefault((text, kind), []).append(shlex.join(["raftlab", "check", *run.answer.files]))
     for (for_one, _), commands in similar.items():
         text = tr("To see one of {count} similar hints: {command}") if len(commands) > 1 else for_one

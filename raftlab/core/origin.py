@@ -1,4 +1,4 @@
-"""The place in a log file that an imported event comes from, and a hint about such a place."""
+"""The place in a log file that an imported event comes from, and a possible bug at such a place."""
 
 from __future__ import annotations
 
@@ -20,13 +20,18 @@ class Origin(Struct, frozen=True, gc=False):
     stamp: str = ""
 
 
-class Hint(Struct, frozen=True):
+class PossibleBug(Struct, frozen=True):
     """A line of a recording that shows a possible bug, but breaks no rule. `shown` translates the texts."""
 
     text: str
     advice: tuple[str, ...]
     place: str  # such as "run.jsonl:7"
     event: int  # the position of the event that best shows the line
+    kind: str = ""  # such as "kept-vote"
+    # Only a bug that needs several lines as evidence has the next fields. A proof is a position and a sentence.
+    effect: str = ""
+    example: str = ""
+    proofs: tuple[tuple[int, str], ...] = ()
 
 
 FOUND_RUN = "shortest run"  # not translated

@@ -138,7 +138,6 @@ class Stops(Struct):
     ended_without_reason: list[str] = []  # The files don't show why these voters have stopped.
     blocked: list[str] = []  # At the end, these voters wait for their locked database files.
     to_restart: list[str] = []  # These other voters stay down. They are not removed, and did not fail to join.
-    still_down: list[str] = []  # The nodes of `to_restart` that aren't in `ended_with_error`.
     learners: list[str] = []  # The learners at the time when the majority was lost.
     begins_later: bool = False  # The node's log file begins after its crash.
     starts: int = 0  # The number of failed starts, if there are several.
@@ -149,6 +148,11 @@ class Stops(Struct):
     unchanged: list[str] = []  # These running voters still have the old version.
     new_flags: list[str] = []  # A rolling restart has changed these flags.
     flags_to_undo: list[str] = []  # These are the `new_flags` without a raised quota.
+
+    @property
+    def still_down(self) -> list[str]:
+        """The nodes of `to_restart` that aren't in `ended_with_error`."""
+        return [it for it in self.to_restart if it not in self.ended_with_error]
 
 
 class Slowness(Struct):

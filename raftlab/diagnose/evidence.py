@@ -120,7 +120,10 @@ class Evidence:
         return nodes - self.unused_voters().keys()
 
     def without_old_id(self, start_us: int) -> set[str]:
-        """Return the nodes whose IDs etcd has dropped since this time. One that still tries to join is not `gone`."""
+        """Return the nodes whose IDs etcd has dropped since this time.
+
+        Unlike `history.gone`, this includes nodes that try to join again.
+        """
         history = self.history
         if not (history.is_etcd and self.voters) or self.ending.is_split:
             return set()

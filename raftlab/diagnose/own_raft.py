@@ -10,7 +10,6 @@ from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft import timers
 from raftlab.own_raft.facts import facts
 from raftlab.own_raft.rules import RULES, texts_for
 from raftlab.trace import Timeline
@@ -53,14 +52,15 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
     findings = []
     for it in timeline.header.hints:
-        if 0 <= it.event < len(timeline):  # The end of a trace can be missing.
-            advice, proofs = sentences(*map(shown, it.advice)), [(it.event, describe(timeline.event(it.event)))]
-            findings.append(found("possible-bug", shown(it.text), advice, proofs, it.event))
-    if timeline.header.has_real_times and (unrest := timers.find_unrest(list(timeline.events(0, len(timeline))))):
-        action = Action(timers.LOOK_AT, reason=timers.ADVICE)
-        win, election, new_term = unrest.steps
-        steps = unrest.entry or win, election, new_term
-        findings.append(found("timer-not-reset", timers.HEADLINE, unrest.effect, steps, election.position, action))
+        if not all(0 <= at < len(timeline) for at in (it.event, *dict(it.proofs))):
+            continue  # The end of a trace can be missing.
+        texts = [shown(text) for text in it.advice]
+        if it.proofs:
+            action = Action(sentences(*texts[:1]), reason=sentences(*texts[1:]))
+            findings.append(found(it.kind, shown(it.text), shown(it.effect), it.proofs, it.event, action))
+        else:
+            proofs = [(it.event, describe(timeline.event(it.event)))]
+            findings.append(found("possible-bug", shown(it.text), sentences(*texts), proofs, it.event))
     if findings:
         return _report(*findings)
     if not timeline.postings("BecameLeader"):

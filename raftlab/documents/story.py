@@ -23,7 +23,9 @@ from raftlab.documents.kinds import write_duration, write_list, write_mapping, w
 from raftlab.documents.yaml_reader import Reader
 from raftlab.language import tr
 
-_KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right", "because", "check", "skip", "mark")
+_KEYS: Final = (
+    "see", "at", "message", "say", "why", "ask", "options", "right", "because", "check", "skip", "mark", "timers",
+)  # fmt: skip
 _LECTURE_KEYS: Final = ("bars", "frames", "on_its_way", "diagram", "handout")
 
 
@@ -34,7 +36,7 @@ def read_story(reader: Reader, *, is_lecture: bool = False, clusters: tuple[str,
 
 def read_line(item: Reader, *, is_lecture: bool, clusters: tuple[str, ...] = ()) -> StoryLine:
     """Return one item of a `beats` list. In a lesson, the key `in` can name one of the step's `clusters`."""
-    keys = (*_KEYS, "timers", *(_LECTURE_KEYS if is_lecture else ()))
+    keys = (*_KEYS, *(_LECTURE_KEYS if is_lecture else ()))
     if not item.is_mapping:
         return StoryLine(see=item.text())
     fields = item.fields((), (*keys, "in") if clusters else keys)

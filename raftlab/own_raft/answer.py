@@ -11,17 +11,15 @@ from msgspec import Struct
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.model import LEADER
-from raftlab.core.origin import Hint
+from raftlab.core.origin import PossibleBug
 from raftlab.core.times import has_date
 from raftlab.importers.imported import without_collector
 from raftlab.importers.own_raft.events import trace_of
-from raftlab.importers.own_raft.hints import file_and_line
 from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft import timers
 from raftlab.own_raft.facts import conflict, facts, missing_commit
-from raftlab.own_raft.notes import false_assumption, late_step_down, notes_on
+from raftlab.own_raft.notes import false_assumption, notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
 
@@ -55,8 +53,9 @@ class Finding(Struct, frozen=True):
 
 
 class Answer(Struct, frozen=True):
-    """The result for one cluster. `broken` lists each broken rule once, earliest first. `notes` has all other texts.
+    """The result for one cluster. `broken` lists each broken rule once, earliest first.
 
+    `notes` says what raftlab couldn't check, and which other problems and causes are possible.
     If no rule is broken, `facts` says how far the cluster got, and `advice` says what to check if that is too little.
     Correct code gets such advice, too, if its recording ends early.
     If no rule is broken, `hints` lists the lines with a possible bug. `notes` has their texts, too.
@@ -72,12 +71,13 @@ class Answer(Struct, frozen=True):
     clusters: int = 1
     facts: str = ""
     advice: str = ""
-    hints: tuple[Hint, ...] = ()
+    hints: tuple[PossibleBug, ...] = ()
     missing_commit: str = ""  # This advice is only for a run whose test is known to have failed.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
     has_only_starts: bool = False  # The lines show one cluster with no mistake, and only starts and crashes.
+    only_lacks_leader: bool = False  # No node becomes the leader, and no broken rule or possible bug can explain this.
 
     @property
     def file(self) -> str:
@@ -115,13 +115,9 @@ def check(*paths: Path | str) -> Answer:
     recording = read_recording([Source(it) for it in paths])
     trace = trace_of(recording)
     broken = tuple(_findings(recording, trace))
-    unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
     states, start_us = recording.states, recording.states[0].at_us
-    has_only_starts, hints = recording.has_only_starts(), [] if broken else list(trace.hints)
-    if unrest and (origin := trace.origins[event := unrest.steps.election.position]):
-        place = file_and_line(origin.file, origin.line, recording.texts)
-        hints.append(Hint(timers.HEADLINE, (timers.LOOK_AT, timers.ADVICE), place, event))
-    notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace, unrest))
+    has_only_starts, hints = recording.has_only_starts(), () if broken else trace.hints
+    notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace))
     logs = {it.node: it.log for it in states}
     advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
     if recording.clusters > 1 and not broken:
@@ -139,11 +135,12 @@ def check(*paths: Path | str) -> Answer:
         facts=summary,
         advice=advice,
         missing_commit="" if broken or advice or hints else missing_commit(trace.events, logs),
-        hints=tuple(hints),
+        hints=hints,
         is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
         has_only_starts=has_only_starts,
+        only_lacks_leader=only_lacks_leader(recording, trace),
     )
 
 
@@ -185,11 +182,8 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
         rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, all_broken=all_broken)
-        if cause := late_step_down(state, recording.states):
-            rule = rule.after(tr("First look at the code that handles a higher term."), cause)
-        yield Finding(
-            event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, bool(cause)
-        )
+        has_cause = bool(event.late_step_down)
+        yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, has_cause)
 
 
 def _voters_by_candidate(violation: Violation, states: Sequence[State]) -> dict[str, tuple[str, ...]]:

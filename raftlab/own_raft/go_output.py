@@ -109,7 +109,7 @@ class Panic(NamedTuple):
 
 
 def go_panic(output: Path) -> tuple[str, Panic | None]:
-    """Return the first lines of a Go panic or "", and its facts."""
+    """Return the first lines of a Go panic or "", and its facts. Go's own timeout has no facts."""
     text = last_lines(output, count=10_000, most_bytes=_MEGABYTE)
     found = re.search(r"(?m)^(panic: .*\n)(?:(?!panic: ).*\n)+?goroutine .*\n((?:.+\n?)+)", text)
     if not found:
@@ -118,10 +118,5 @@ def go_panic(output: Path) -> tuple[str, Panic | None]:
     place = f"{own[0].file}:{own[0].line}" if own else ""
     calls = _without_go_calls(found[2])
     start = "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS])
-    return start, panic_in(start, place)
-
-
-def panic_in(text: str, place: str = "") -> Panic | None:
-    """Return the panic at the start of `text`, or None. Go's own timeout doesn't count."""
-    is_in_recorder = bool(re.match(r"(?s)panic: runtime error: index out of range.*/raftlab\.go:", text))
-    return Panic(place, is_in_recorder) if re.match(r"panic: (?!test timed out)", text) else None
+    is_in_recorder = bool(re.match(r"(?s)panic: runtime error: index out of range.*/raftlab\.go:", start))
+    return start, Panic(place, is_in_recorder) if re.match(r"panic: (?!test timed out)", start) else None

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from itertools import takewhile
-from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import FOLLOWER, LEADER
-from raftlab.importers.own_raft.hints import file_and_line, snapshot_hints
+from raftlab.importers.own_raft.hints import can_show_elections, file_and_line, termless_snapshot
 from raftlab.language import listed, sentences, shown, tr
-from raftlab.own_raft import timers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -64,7 +61,7 @@ _UNCHECKED: Final = {
 """The note for each false assumption. The most important one comes first."""
 
 
-def notes_on(recording: Recording, trace: Imported, unrest: timers.Unrest | None) -> Iterator[str]:
+def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
     """Yield the notes for a recording, in reading order."""
     back_at_zero = {it.node for it in recording.states if it.term == 0 and it.previous.term > 0 and not it.dead}
     if 2 * len(back_at_zero) > len(recording.nodes):
@@ -85,15 +82,24 @@ def notes_on(recording: Recording, trace: Imported, unrest: timers.Unrest | None
             yield _later_rules(later)
     if recording.clusters > 1:
         yield _several_clusters(recording)
-    elif len(recording.nodes) > 1 and not (violations or trace.hints or LEADER in (it.role for it in recording.states)):
+    if only_lacks_leader(recording, trace):
         yield NO_LEADER
     # If the code never sets `before`, the snapshot gets a note, but doesn't count as a possible bug.
-    for hint in (*trace.hints, *(() if recording.sets_before else snapshot_hints(recording, trace))):
-        yield sentences(shown(hint.text), *map(shown, hint.advice), tr("See {places}.", places=hint.place))
-    if unrest:
-        yield from _timer_hints(unrest, trace)
+    snapshot = None if recording.sets_before else termless_snapshot(recording, trace)
+    for bug in sorted(filter(None, (*trace.hints, snapshot)), key=lambda it: bool(it.example)):
+        text, advice = sentences(shown(bug.text), shown(bug.effect)), sentences(*map(shown, bug.advice))
+        if bug.example:
+            yield from (text, shown(bug.example), advice)
+        else:
+            yield sentences(text, advice, tr("See {places}.", places=bug.place))
     if not recording.verdict.violations:
-        yield from _saving_hints(recording)
+        yield from _saving_notes(recording)
+
+
+def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
+    """Return whether no node becomes the leader, and no broken rule or possible bug can explain this."""
+    has_leader = any(it.role is LEADER for it in recording.states)
+    return can_show_elections(recording) and not (has_leader or recording.verdict.violations or trace.hints)
 
 
 def false_assumption(recording: Recording) -> Assumption | None:
@@ -120,7 +126,7 @@ def _several_clusters(recording: Recording) -> str:
     )
 
 
-def _saving_hints(recording: Recording) -> Iterator[str]:
+def _saving_notes(recording: Recording) -> Iterator[str]:
     if recording.verdict.forgiven:
         yield tr(
             "{node} changes its term, vote or log, and crashes less than {ms} ms later. After the restart, this "
@@ -136,34 +142,16 @@ def _saving_hints(recording: Recording) -> Iterator[str]:
         )
 
 
-def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
-    won, asked = unrest.steps.win.position, unrest.steps.election.position
-    origin = trace.origins[asked]
-    assert origin is not None
-    example = tr(
-        "For example, at {file}:{line}, {node} starts an election while {leader} is the leader.",
-        file=Path(origin.file).name,
-        line=origin.line,
-        node=trace.events[asked].node,
-        leader=trace.events[won].node,
-    )
-    if unrest.entry and (entry := trace.origins[unrest.entry.position]):
-        stores, starts = (file_and_line(it.file, it.line) for it in (entry, origin))
-        example = tr("The entry is at {entry}, and the election is at {election}.", entry=stores, election=starts)
-    return sentences(timers.HEADLINE, unrest.effect), example, sentences(timers.LOOK_AT, timers.ADVICE)
-
-
 def _later_rules(later: Sequence[Violation]) -> str:
     """Name the rules that break after the first one, and quote the worst. The first rule alone can look harmless."""
     worst = next((it for it in later if it.invariant in _LOST_DATA), later[0])
-    text = tr("This run also breaks {rules}. See {file}:{line}: {quotation}")
+    text = tr("This run also breaks {rules}. See {place}: {quotation}")
     if len(later) > 1:
-        text = tr("This run also breaks {rules}. For {rule}, see {file}:{line}: {quotation}")
+        text = tr("This run also breaks {rules}. For {rule}, see {place}: {quotation}")
     return text.format(
         rule=shown(worst.invariant),
         rules=listed(shown(it.invariant) for it in later),
-        file=Path(worst.state.file).name,
-        line=worst.state.line,
+        place=file_and_line(worst.state.file, worst.state.line),
         quotation=shown(worst.text),
     )
 
@@ -203,27 +191,6 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
             "docs/own-raft.md explains how.",
             node=state.node,
         )
-
-
-def late_step_down(state: State, states: Sequence[State]) -> str:
-    """Return advice if `state` replaces an entry with one from a leader that has stepped down late. Or return ""."""
-    entry = state.log.entry(state.deleted.index) if state.deleted else None
-    if entry is None or state.restarted:
-        return ""
-    earlier = (it for it in takewhile(lambda it: it is not state, states) if it.term == state.term)
-    senders = [it for it in earlier if it.node != state.node and it.log.term_at(entry.index) == entry.term]
-    if any(it.role is LEADER for it in senders):
-        return ""  # The entry can come from the current leader.
-    if leader := next((it for it in senders if it.steps_down), None):
-        return tr(
-            "At {place}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
-            "entries before it steps down, followers can delete correct entries. But that line of the recording "
-            "doesn't prove a bug. Correct code can record the new term first, and the new role later.",
-            place=file_and_line(leader.file, leader.line),
-            node=leader.node,
-            term=leader.term,
-        )
-    return ""
 
 
 def _forgets_only_term(restart: State) -> bool:

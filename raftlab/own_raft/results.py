@@ -15,7 +15,6 @@ from raftlab.files import JSON_ERRORS, read_saved_file, whole_file
 from raftlab.files.walking import paths_below
 from raftlab.language import sentences, tr
 from raftlab.own_raft.answer import Answer
-from raftlab.own_raft.go_output import panic_in
 from raftlab.own_raft.runs import RECORDING, RESULTS, RUNNING, Run
 
 _UNREADABLE: Final = tr("raftlab can't read {path}. Run the tests again.")
@@ -75,8 +74,6 @@ def _read_results(path: Path) -> list[Run]:
             raise ValueError
     except (OSError, ValueError, *JSON_ERRORS):
         listed = [Run(str(path), error=_UNREADABLE.format(path=path))]
-    for run in listed:
-        run.panic = run.panic or panic_in(run.output)  # An older file has only the output.
     return listed
 
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.language import sentences, tr
+from raftlab.language import sentences, shown, tr
 
 if TYPE_CHECKING:
     from raftlab.core.events import InvariantBroken
@@ -289,12 +289,18 @@ RULES: Final = {
         ),
     ),
 }
+_ABOUT_STORING: Final = frozenset(
+    ("Same Index", "Leader Append-Only", "Current Leader", "Needless Truncation", "Commit Is Final", "Log Matching")
+)
 
 
 def texts_for(
     broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, all_broken: set[str]
 ) -> RuleTexts:
     """Return the texts for a rule that a node breaks in this term. `all_broken` has all broken rules of the run."""
+    if broken.late_step_down:
+        usual = texts_for(replace(broken, late_step_down=""), term, is_leader=is_leader, log=log, all_broken=all_broken)
+        return usual.after(RULES["Step Down"].look_at, shown(broken.late_step_down))
     invariant = broken.invariant
     if is_leader and invariant == "Commit Within Log":
         advice = tr(
@@ -320,7 +326,7 @@ def texts_for(
             "If the log has the snapshot's last entry with the same term, keep all entries after it."
         )
         return replace(RULES[invariant], look_at=look_at, advice=sentences(advice, RULES[invariant].advice))
-    if broken.has_new_snapshot and RULES[invariant].look_at == _APPEND_ENTRIES:
+    if broken.has_new_snapshot and invariant in _ABOUT_STORING:
         advice = tr(
             "The node records a new snapshot in the line that breaks the rule. "
             "When the node shortens its log, each remaining entry must keep its index. "

@@ -19,7 +19,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import KINDS, Event
-from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, Hint, Origin
+from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, Origin, PossibleBug
 from raftlab.files import JSON_ERRORS
 from raftlab.language import tr
 
@@ -78,7 +78,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This is True if the log files show client URLs of etcd, and none of these URLs uses TLS."""
     cluster_tokens: dict[str, str] = {}
     """This field has the `--initial-cluster-token` with which a node of etcd started as part of a new cluster."""
-    hints: tuple[Hint, ...] = ()
+    hints: tuple[PossibleBug, ...] = ()
     """A recording of a user's own Raft shows these possible bugs. The events alone don't show all of them."""
 
     @property

@@ -14,6 +14,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.core.errors import RaftlabError
 from raftlab.own_raft.folders import on_all_cores
+from raftlab.own_raft.go_output import Panic
 from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import Run, _finish
 from raftlab.own_raft.suites import find_tests, why_not_together
@@ -765,7 +766,7 @@ def test_other_files_hide_no_advice() -> None:
 
 def test_a_saved_panic_is_not_blamed_on_a_follower_that_stays_behind() -> None:
     Path("a.jsonl").write_text(recording(f"{STORED}; a commit=1; c term=1"))
-    write_results([Run("A", result="failed", output="panic: oops", stem="a")], Path())
+    write_results([Run("A", result="failed", output="panic: oops", stem="a", panic=Panic("", False))], Path())
 
     assert "nextIndex" not in raftlab("check a.jsonl").stdout
 

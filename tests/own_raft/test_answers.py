@@ -1253,3 +1253,18 @@ def test_own_term_does_not_claim_that_this_entry_is_in_danger(path):
     path.write_text(recording(f"{SECOND}; b commit=1"))
 
     assert check(path).first.rule.effect.startswith("In some runs")
+
+
+def test_check_and_diagnose_both_begin_with_a_late_step_down_even_after_an_import(path):
+    path.write_text(recording(f"{SECOND}; a log=11; b log=12; c log=12; a term=2 vote=none; a role=follower; c log=11"))
+    run("import", path, "-o", trace := path.with_suffix(".trace"))
+
+    for command in (("check", path), ("diagnose", path), ("diagnose", trace)):
+        text = " ".join(run(*command).stdout.split())
+        assert re.search(r"handles a higher term.*a is still the leader.*answers AppendEntries", text), command
+
+
+def test_a_trace_has_the_timer_hint_too(path):
+    path.write_text(recording(UNREST))
+
+    assert open_traces([str(path)]).timeline.header.hints == check(path).hints != ()

@@ -87,6 +87,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     `voters_from_older_terms` has the nodes whose votes in the proofs are from a lower term than the violation.
     For Same Index, `original_index` is the index at which the first proof has the command.
     `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
+    `late_step_down` has advice if the wrong entry can come from an old leader that has stepped down late.
     """
 
     weight = ALARM
@@ -101,3 +102,4 @@ class InvariantBroken(Event, frozen=True, gc=False):
     voters_from_older_terms: tuple[str, ...] = ()
     original_index: int = 0
     has_new_snapshot: bool = False
+    late_step_down: str = ""

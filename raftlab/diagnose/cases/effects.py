@@ -19,7 +19,7 @@ _RECOVERY_TIME: Final = 5 * SECOND
 
 
 def without_effects(found: list[Case]) -> list[Case]:
-    """Drop each case that another case explains. A dropped case can't explain a case in a later filter."""
+    """Drop or merge each case that another case explains. A dropped case can't explain a case in a later filter."""
     # If a new node fails before it uses its ID, it is no news that nobody reaches this ID.
     unused_until_us = {it.membership.unused_id: it.end_us + SAME_TROUBLE for it in found if it.membership.unused_id}
     silent = ("unreachable", "learner-missing")
@@ -32,11 +32,7 @@ def without_effects(found: list[Case]) -> list[Case]:
     answers = [it for it in found if it.kind in kinds_with("still-answers")]
     found = [it for it in found if not (_is_only_silent(it) and _answers_soon(it, answers))]
     found = [it for it in found if not _ends_for_a_restore(it)]
-    for outage in [it for it in found if it.kind == "new-voter-missing"]:
-        later = [it for it in found if _majority_was_already_lost(it, outage)]
-        down = {node for it in later for node in it.stops.still_down}  # The advice must still start these nodes.
-        outage.stops.to_restart = sorted(down.difference(outage.membership.also_silent))
-        found = [it for it in found if it not in later]
+    found = _merge_later_outages(found)
     # This filter comes last, because a dropped case must not add its effect to a pause or a slow disk.
     stalls = [it for it in found if it.kind in (*kinds_with("pause"), "slow-disk")]
     kept = []
@@ -47,6 +43,16 @@ def without_effects(found: list[Case]) -> list[Case]:
         if not causes:
             kept.append(case)
     return kept
+
+
+def _merge_later_outages(found: list[Case]) -> list[Case]:
+    """If a missing new voter has cost the majority, drop later outages, and add their nodes to its `to_restart`."""
+    for outage in [it for it in found if it.kind == "new-voter-missing"]:
+        later = [it for it in found if _majority_was_already_lost(it, outage)]
+        down = {node for it in later for node in it.stops.still_down}  # The advice must still start these nodes.
+        outage.stops.to_restart = sorted(down.difference(outage.membership.also_silent))
+        found = [it for it in found if it not in later]
+    return found
 
 
 def _is_only_silent(case: Case) -> bool:

@@ -151,7 +151,6 @@ def add_reasons_of_the_stops(case: Case) -> None:
     case.stops.to_restart = sorted(away.difference(case.stops.blocked, never_joined))
     if (back := case.marks.get("back")) and _waits_for_a_lock(history, back.node, back.at_us):
         case.mark("unblocked", back)
-    case.stops.still_down = [it for it in case.stops.to_restart if it not in case.stops.ended_with_error]
 
 
 def _waits_for_a_lock(history: ClusterHistory, node: str, at_us: int) -> bool:

@@ -64,6 +64,11 @@ class RepairFacts:
         return found or (name if self._history.is_etcd and is_etcd_id(name) else "")
 
     @property
+    def still_down(self) -> list[str]:
+        """The voters that need a restart, and have logged no fatal error."""
+        return self._case.stops.still_down
+
+    @property
     def id(self) -> str:
         """The node's ID."""
         return self._known_id or "ID"

@@ -12,7 +12,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import Imported
-from raftlab.importers.own_raft.hints import find_hints
+from raftlab.importers.own_raft.hints import find_hints, late_step_down
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ def trace_of(recording: Recording) -> Imported:
     imported = Imported(
         events, origins, knows, recording.nodes, unit, recording.files, cut_short=recording.cut_short, checked=True
     )
-    imported.hints = tuple(find_hints(recording, imported))
+    imported.hints = find_hints(recording, imported)
     return imported
 
 
@@ -53,7 +53,7 @@ class _Trace:
     """Collects the events, and remembers the positions of the events that can cause later events."""
 
     def __init__(self, recording: Recording) -> None:
-        self._has_clock = recording.has_clock
+        self._has_clock, self._states = recording.has_clock, recording.states
         self._now_us = recording.states[0].at_us if recording.has_clock else 0
         self.events: list[e.Event] = [e.ClusterCreated(self._now_us, None, None, None)]
         self._config = Config(recording.nodes) if Assumption.VOTERS in recording.verdict.assumptions else UNKNOWN
@@ -130,6 +130,7 @@ class _Trace:
                 index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, voters_from_older_terms=old,
                 original_index=violation.proofs[0].index if violation.invariant == "Same Index" else 0,
                 has_new_snapshot=state.log.snapshot_index > state.previous.log.snapshot_index,
+                late_step_down=late_step_down(state, self._states),
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 
@@ -187,7 +188,7 @@ class _Trace:
         elif state.deleted is not None or log.snapshot_index < old.snapshot_index:
             last = added[0].index - 1 if added else log.last_index
             self.emit(e.NodeObserved, None, last_index=last, last_term=log.term_at(last) or (UNKNOWN if last else 0))
-        if state.has_new_snapshot and not is_snapshot_first:
+        if state.changes_snapshot and not is_snapshot_first:
             commit = self._add_snapshot(state, commit, keeps_entries=last_kept > 0)
         if added:
             last_added, position = added[-1], len(self.events)

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from raftlab.core.events import NodeObserved
 from raftlab.core.model import CANDIDATE, LEADER
-from raftlab.core.origin import Hint
+from raftlab.core.origin import Origin, PossibleBug
+from raftlab.importers.own_raft.timers import find_unrest
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Sequence
 
     from raftlab.core.invariants.recorded import State
     from raftlab.importers.imported import Imported
@@ -22,24 +26,17 @@ _ZERO_AS_NO_VOTE: Final = stored(
 )
 
 
-def find_hints(recording: Recording, trace: Imported) -> Iterator[Hint]:
-    """Yield the hints, the most important one first."""
-    if recording.clusters == 1 and len(recording.nodes) > 1 and not recording.has_only_starts():
-        for state, texts in _election_hints(recording):
-            yield _hint(trace, state.file, state.line, *texts)
-    if recording.sets_before:
-        yield from snapshot_hints(recording, trace)
+def find_hints(recording: Recording, trace: Imported) -> tuple[PossibleBug, ...]:
+    """Return the possible bugs, the most important one first."""
+    in_elections = _no_own_vote, _kept_vote, _late_vote, _unsaved_term, _reset_vote, _candidate_stores
+    found = [find(recording, trace) for find in in_elections] if can_show_elections(recording) else []
+    snapshot = termless_snapshot(recording, trace) if recording.sets_before else None
+    return tuple(it for it in (*found, snapshot, _timer_not_reset(recording, trace)) if it)
 
 
-def snapshot_hints(recording: Recording, trace: Imported) -> Iterator[Hint]:
-    """Yield a hint for the first snapshot that has no term."""
-    if snapshot := recording.termless_snapshot:
-        text = stored("A node has a snapshot, but `before` is {term}.", term=snapshot.line.before)
-        advice = stored(
-            "`before` must be the term of the snapshot's last entry, so at least 1. Check that you record this term. "
-            "Also check that your code keeps it after InstallSnapshot and after a restart."
-        )
-        yield _hint(trace, snapshot.file, snapshot.number, text, advice)
+def can_show_elections(recording: Recording) -> bool:
+    """Return whether the recording has one cluster of several nodes, and more than starts and crashes."""
+    return recording.clusters == 1 and len(recording.nodes) > 1 and not recording.has_only_starts()
 
 
 def file_and_line(file: str, line: int, among: Iterable[str] = ()) -> str:
@@ -48,81 +45,141 @@ def file_and_line(file: str, line: int, among: Iterable[str] = ()) -> str:
     return f"{file if any(it != file and Path(it).name == name for it in among) else name}:{line}"
 
 
-def _hint(trace: Imported, file: str, line: int, text: str, *advice: str) -> Hint:
-    """Return a hint with the event that best shows a line. If the line has no event, take one from an earlier line."""
+def _bug(kind: str, trace: Imported, where: State | Origin, text: str, *advice: str) -> PossibleBug:
+    """Return a bug with the event that best shows a line. If the line has no event, take one from an earlier line."""
+    file, line = where.file, where.line
     lines = {at: it.line for at, it in enumerate(trace.origins) if it and it.file == file and it.line <= line}
     event = max(lines, key=lambda at: (lines[at], type(trace.events[at]) is NodeObserved, at), default=0)
-    return Hint(text, advice, file_and_line(file, line, (it.file for it in trace.files)), event)
+    return PossibleBug(text, advice, file_and_line(file, line, (it.file for it in trace.files)), event, kind)
 
 
-def _election_hints(recording: Recording) -> Iterator[tuple[State, list[str]]]:
-    """Yield each state that shows a problem. Its first text says what happens, and the other texts are advice."""
-    states, kept, late = recording.states, list(recording.kept_votes()), recording.verdict.late_votes
-    zero = [_ZERO_AS_NO_VOTE] if all(it.vote == "S0" for it in kept + late) else []
-    in_broken_term = [it for first in recording.verdict.violations[:1] for it in states if it.term == first.state.term]
-    if state := _candidate_without_own_vote(in_broken_term) or _candidate_without_own_vote(states):
-        text = stored("{node} is a candidate in term {term}, but the recording doesn't show its vote for itself.")
-        advice = stored("Check that a node votes for itself when it starts an election.")
-        reason = stored("Otherwise it can also vote for another candidate.")
-        yield state, [text.format(node=state.node, term=state.term), advice, reason]
-    elif kept:
-        yield kept[0], _kept_vote(kept[0]) + zero
-        zero = []
-    for state in late[:1]:
-        text = stored(
-            "{node} votes for {vote} in term {term}, but the recording doesn't show {vote} as a candidate in this term."
-        )
-        advice = stored(
-            "Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower terms."
-        )
-        yield state, [text.format(node=state.node, term=state.term, vote=state.vote), advice, *zero]
-    unsaved = (it for it in states if it.unsaved and not (it.previous.unsaved or it.dead or it.restarted))
-    if state := next((it for it in unsaved if it.has_only_new_term), None):
-        text = stored("{node} moves to term {term}, but doesn't save this term at once.")
-        advice = stored("This is a bug if {node} tells others about the change before it saves.", node=state.node)
-        yield state, [text.format(node=state.node, term=state.term), advice]
-    broken = {it.invariant for it in recording.verdict.violations}
-    if "Vote Once" not in broken and (state := _first_reset_of_vote(states)):
-        text = stored("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term)
-        advice = stored("So the node can vote twice in this term. Reset the vote only when a new term begins.")
-        yield state, [text, advice]
-    if "Leader Creates Entries" in broken:
-        return  # The candidate may have created its entry itself.
-    leaders = {it.term: it.node for it in states if it.role is LEADER}
-    if state := _candidate_that_stores(states, leaders):
-        text = stored("In term {term}, {node} is still a candidate when it stores an entry from leader {leader}.")
-        why = stored("This alone loses no data. But Figure 2 says that {node} must become a follower.", node=state.node)
-        advice = stored("Check that your code changes the role there, and records the new role.")
-        yield state, [text.format(node=state.node, term=state.term, leader=leaders[state.term]), why, advice]
-
-
-def _kept_vote(state: State) -> list[str]:
-    text = stored("{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}.")
-    if state.vote == state.node:
-        text = stored("{node} votes for itself in term {old_term}, and keeps this vote in term {term}.")
-    why = stored("But the recording doesn't show {vote} as a candidate in term {term}.")
-    return [
-        text.format(node=state.node, vote=state.vote, old_term=state.previous.term, term=state.term),
-        why.format(vote=state.vote, term=state.term),
-        stored("Check that a node resets its vote when it sees a higher term."),
-    ]
-
-
-def _candidate_without_own_vote(states: Sequence[State]) -> State | None:
-    """Return a candidate that gets a vote in its term, but never votes for itself."""
+def _no_own_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
+    states = recording.states
     # Only a node that gets a vote has certainly started an election in this term.
     voted_for = {(it.term, it.vote) for it in states} - {(it.term, it.vote) for it in states if it.vote == it.node}
-    return next((it for it in states if it.role is CANDIDATE and (it.term, it.node) in voted_for), None)
+    found = [it for it in states if it.role is CANDIDATE and (it.term, it.node) in voted_for]
+    if not found:
+        return None
+    in_broken_term = (it for first in recording.verdict.violations[:1] for it in found if it.term == first.state.term)
+    state = next(in_broken_term, found[0])
+    text = stored("{node} is a candidate in term {term}, but the recording doesn't show its vote for itself.")
+    advice = stored("Check that a node votes for itself when it starts an election.")
+    reason = stored("Otherwise it can also vote for another candidate.")
+    return _bug("no-own-vote", trace, state, text.format(node=state.node, term=state.term), advice, reason)
 
 
-def _first_reset_of_vote(states: Sequence[State]) -> State | None:
-    """Return the first state in which a running node deletes its vote, although its term stays the same."""
-    resets = (it for it in states if it.vote is None and it.previous.vote and it.term == it.previous.term)
-    return next((it for it in resets if not (it.restarted or it.dead)), None)
+def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
+    # A candidate that doesn't vote for itself can keep its old vote. Then this advice would point to correct code.
+    if not (state := next(recording.kept_votes(), None)) or _no_own_vote(recording, trace):
+        return None
+    kind, text = "kept-vote", stored("{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}.")
+    if state.vote == state.node:
+        kind = "kept-own-vote"
+        text = stored("{node} votes for itself in term {old_term}, and keeps this vote in term {term}.")
+    text = text.format(node=state.node, vote=state.vote, old_term=state.previous.term, term=state.term)
+    why = stored("But the recording doesn't show {vote} as a candidate in term {term}.")
+    advice = stored("Check that a node resets its vote when it sees a higher term.")
+    return _bug(kind, trace, state, text, why.format(vote=state.vote, term=state.term), advice, *_about_zero(recording))
 
 
-def _candidate_that_stores(states: Sequence[State], leaders: dict[int, str]) -> State | None:
-    """Return a running candidate that stores an entry from its term, although another node leads this term."""
-    storing = (it for it in states if it.role is CANDIDATE and it.added and it.added[-1].term == it.term)
-    losers = (it for it in storing if it.term in leaders and leaders[it.term] != it.node)
-    return next((it for it in losers if not (it.restarted or it.dead)), None)
+def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
+    if not (state := next(iter(recording.verdict.late_votes), None)):
+        return None
+    text = stored(
+        "{node} votes for {vote} in term {term}, but the recording doesn't show {vote} as a candidate in this term."
+    ).format(node=state.node, term=state.term, vote=state.vote)
+    advice = stored("Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower terms.")
+    zero = [] if _kept_vote(recording, trace) else _about_zero(recording)  # We ask this question only once.
+    return _bug("late-vote", trace, state, text, advice, *zero)
+
+
+def _about_zero(recording: Recording) -> list[str]:
+    votes = {it.vote for it in (*recording.kept_votes(), *recording.verdict.late_votes)}
+    return [_ZERO_AS_NO_VOTE] if votes == {"S0"} else []
+
+
+def _unsaved_term(recording: Recording, trace: Imported) -> PossibleBug | None:
+    unsaved = (it for it in recording.states if it.unsaved and not it.previous.unsaved and it.has_only_new_term)
+    if not (state := _first_running(unsaved)):
+        return None
+    text = stored("{node} moves to term {term}, but doesn't save this term at once.", node=state.node, term=state.term)
+    advice = stored("This is a bug if {node} tells others about the change before it saves.", node=state.node)
+    return _bug("unsaved-term", trace, state, text, advice)
+
+
+def _reset_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
+    resets = (it for it in recording.states if it.vote is None and it.previous.vote and it.term == it.previous.term)
+    if not (state := _first_running(resets)) or any(it.invariant == "Vote Once" for it in recording.verdict.violations):
+        return None
+    text = stored("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term)
+    advice = stored("So the node can vote twice in this term. Reset the vote only when a new term begins.")
+    return _bug("reset-vote", trace, state, text, advice)
+
+
+def _candidate_stores(recording: Recording, trace: Imported) -> PossibleBug | None:
+    leaders = {it.term: it.node for it in recording.states if it.role is LEADER}
+    storing = (it for it in recording.states if it.role is CANDIDATE and it.added and it.added[-1].term == it.term)
+    state = _first_running(it for it in storing if it.term in leaders and leaders[it.term] != it.node)
+    if not state or any(it.invariant == "Leader Creates Entries" for it in recording.verdict.violations):
+        return None  # If this rule is broken, the candidate may have created its entry itself.
+    text = stored("In term {term}, {node} is still a candidate when it stores an entry from leader {leader}.")
+    text = text.format(node=state.node, term=state.term, leader=leaders[state.term])
+    why = stored("This alone loses no data. But Figure 2 says that {node} must become a follower.", node=state.node)
+    advice = stored("Check that your code changes the role there, and records the new role.")
+    return _bug("candidate-stores", trace, state, text, why, advice)
+
+
+def _first_running(states: Iterable[State]) -> State | None:
+    return next((it for it in states if not (it.restarted or it.dead)), None)
+
+
+def termless_snapshot(recording: Recording, trace: Imported) -> PossibleBug | None:
+    """Return a possible bug for the first snapshot that has no term, or None."""
+    if not (snapshot := recording.termless_snapshot):
+        return None
+    text = stored("A node has a snapshot, but `before` is {term}.", term=snapshot.line.before)
+    advice = stored(
+        "`before` must be the term of the snapshot's last entry, so at least 1. Check that you record this term. "
+        "Also check that your code keeps it after InstallSnapshot and after a restart."
+    )
+    return _bug("termless-snapshot", trace, Origin(snapshot.file, snapshot.number), text, advice)
+
+
+def _timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None:
+    unrest = find_unrest(trace.events) if recording.has_clock and not recording.verdict.violations else None
+    if not unrest or not (origin := trace.origins[unrest.steps.election.position]):
+        return None
+    (win, election, new_term), place = unrest.steps, file_and_line(origin.file, origin.line)
+    example = stored("For example, at {place}, {node} starts an election while {leader} is the leader.").format(
+        place=place, node=trace.events[election.position].node, leader=trace.events[win.position].node
+    )
+    if unrest.entry and (entry := trace.origins[unrest.entry.position]):
+        stores = file_and_line(entry.file, entry.line)
+        example = stored("The entry is at {entry}, and the election is at {election}.", entry=stores, election=place)
+    text = stored("Again and again, a node starts an election although the cluster has a leader.")
+    look_at = stored("Check that a follower resets its election timer after each AppendEntries from its leader.")
+    advice = stored("Also check that the time between two heartbeats is much shorter than the election timeout.")
+    bug = _bug("timer-not-reset", trace, origin, text, look_at, advice)
+    proofs = unrest.entry or win, election, new_term
+    return replace(bug, event=election.position, effect=unrest.effect, example=example, proofs=proofs)
+
+
+def late_step_down(state: State, states: Sequence[State]) -> str:
+    """Return advice if `state` replaces an entry with one from a leader that has stepped down late. Or return ""."""
+    entry = state.log.entry(state.deleted.index) if state.deleted else None
+    if entry is None or state.restarted:
+        return ""
+    earlier = (it for it in takewhile(lambda it: it is not state, states) if it.term == state.term)
+    senders = [it for it in earlier if it.node != state.node and it.log.term_at(entry.index) == entry.term]
+    if any(it.role is LEADER for it in senders):
+        return ""  # The entry can come from the current leader.
+    if leader := next((it for it in senders if it.steps_down), None):
+        return stored(
+            "At {place}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
+            "entries before it steps down, followers can delete correct entries. But that line of the recording "
+            "doesn't prove a bug. Correct code can record the new term first, and the new role later.",
+            place=file_and_line(leader.file, leader.line),
+            node=leader.node,
+            term=leader.term,
+        )
+    return ""

@@ -149,7 +149,10 @@ def with_history(trace: Imported | None, source: Source) -> Imported:
         events=[_moved(it, moved) for _, it in merged],
         origins=[history.origin if old < 0 else trace.origins[old] for old, _ in merged],
         files=[*trace.files, FileReport(source.name, OWN_RAFT, 1, 1, len(added))],
-        hints=tuple(replace(it, event=moved[it.event]) for it in trace.hints),
+        hints=tuple(
+            replace(it, event=moved[it.event], proofs=tuple((moved[at], text) for at, text in it.proofs))
+            for it in trace.hints
+        ),
     )
 
 

@@ -57,7 +57,7 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
         if state.log is not old.log:
             if state.deleted is not None:
                 logs.check_deleted(state, state.deleted)
-            if state.has_new_snapshot:
+            if state.changes_snapshot:
                 commits.check_snapshot(state)
                 commits.check_after_snapshot(state)
                 logs.check_older_snapshot(state)

@@ -41,7 +41,7 @@ class Disks:
         if state.has_only_new_term or (old.unsaved and _saved(state) == _saved(old)):
             self._unsaved_terms[node] = state  # It is safe to save a new term just before the next message.
             return
-        if state.has_new_snapshot or state.restarted or not state.term:
+        if state.changes_snapshot or state.restarted or not state.term:
             return  # Many implementations save snapshots in code that doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader is allowed to send unsaved entries (dissertation 10.2.1). See `check_commit`.

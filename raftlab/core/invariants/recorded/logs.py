@@ -82,7 +82,7 @@ class Logs:
             self._deletions[node, gone.index, gone.term] = state
         if state.restarted:
             return
-        is_really_gone = not state.has_new_snapshot and state.log.term_at(index) != entry.term
+        is_really_gone = not state.changes_snapshot and state.log.term_at(index) != entry.term
         if state.stays_leader and state.term == old.term:
             text = stored("Leader {node} deletes its entry {index}.", node=node, index=index)
             self._found.add("Leader Append-Only", text, _has(old, entry), _deletes(state, entry), index=index)

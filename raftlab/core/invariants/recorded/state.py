@@ -58,8 +58,8 @@ class State(Struct, gc=False):
         return self.term > old.term and self.role is FOLLOWER and self.vote is None and self.log is old.log
 
     @property
-    def has_new_snapshot(self) -> bool:
-        """Whether the node's snapshot index has changed since its previous state."""
+    def changes_snapshot(self) -> bool:
+        """Whether the node's snapshot index has risen or fallen since its previous state."""
         return self.log.snapshot_index != self.previous.log.snapshot_index
 
     def since_vote(self) -> State:

@@ -10,14 +10,10 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
-from raftlab.language import tr
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
-
-HEADLINE: Final = tr("Again and again, a node starts an election although the cluster has a leader.")
-LOOK_AT: Final = tr("Check that a follower resets its election timer after each AppendEntries from its leader.")
-ADVICE: Final = tr("Also check that the time between two heartbeats is much shorter than the election timeout.")
 
 _FEWEST_IN_A_ROW, _ENOUGH_IN_A_ROW, _PART_OF_ALL_LEADERS = 3, 10, 0.6
 """Partitions can disturb leaders by chance. So short series count only if they include 60% of all leaders."""
@@ -61,7 +57,7 @@ def find_unrest(events: Sequence[e.Event]) -> Unrest | None:
     is_usual = sum(len(it) for it in rows if len(it) >= _FEWEST_IN_A_ROW) >= _PART_OF_ALL_LEADERS * len(disturbed)
     if len(longest) < (_FEWEST_IN_A_ROW if is_usual else _ENOUGH_IN_A_ROW):
         return None
-    effect = tr(
+    effect = stored(
         "This happens {count} times in a row. If your test cuts off nodes or loses messages, this can be normal. "
         "Otherwise the cause can be a wrong timer.",
         count=len(longest),
@@ -85,13 +81,13 @@ def _election_after_entry(events: Sequence[e.Event], series: list[Disturbance]) 
                 break
             if event.node == election.node and any(it.term == win.term for it in appended_by(event)):
                 values = {"node": event.node, "leader": win.node, "time": round(gap_us / 1000)}
-                effect = tr(
+                effect = stored(
                     "In one case, {node} starts an election only {time} ms after it stored an entry from leader "
                     "{leader}. If your election timeout is longer, lost messages can't explain this.",
                     **values,
                 )
-                text = tr("{time:,} ms later, {node} starts an election.", time=values["time"], node=event.node)
-                entry = tr("{node} stores an entry from leader {leader}.", node=event.node, leader=win.node)
+                text = stored("{time:,} ms later, {node} starts an election.", time=values["time"], node=event.node)
+                entry = stored("{node} stores an entry from leader {leader}.", node=event.node, leader=win.node)
                 return Unrest(
                     effect, steps._replace(election=Proof(steps.election.position, text)), Proof(position, entry)
                 )
@@ -124,10 +120,10 @@ def _disturbance_by_term(events: Iterable[e.Event]) -> dict[int, Disturbance | N
             # With simulated time, all lines are close together. So the limit can depend on how long the leader led.
             soon_us = min(_SOON_US, led_us / 10) if rival.term in disturbed else _SOON_US
             if event.at_us - rival.at_us <= soon_us and rival.term == leader.term + 1 and asked > max(won, last_commit):
-                election = tr("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)
+                election = stored("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)
                 disturbed[leader.term] = Disturbance(
-                    Proof(won, tr("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
+                    Proof(won, stored("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
                     Proof(asked, election),
-                    Proof(position, tr("{node} moves to term {term}.", node=leader.node, term=rival.term)),
+                    Proof(position, stored("{node} moves to term {term}.", node=leader.node, term=rival.term)),
                 )
     return disturbed
