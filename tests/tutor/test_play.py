@@ -9,6 +9,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tutor import Progress
+from raftlab.tutor.progress import StepRecord
 from tests.tutor.small import STRUCTURE, play, run, small
 
 
@@ -372,6 +373,18 @@ def test_progress_is_kept_after_every_step_and_taken_up_again() -> None:
     again.back()
     later = play(progress)
     assert (later.step.id, later.reached) == ("leader", 3)
+
+
+@pytest.mark.parametrize(("saved_at", "opens_at"), [("deleted-step", "crash-one"), ("hello", "hello")])
+def test_finished_steps_stay_open_after_the_author_has_changed_the_lesson(saved_at: str, opens_at: str) -> None:
+    progress = Progress()
+    for step in ("hello", "quorum"):  # The step between them is new.
+        progress.finish_step("small", step, StepRecord(1, 0, False, 3))
+    progress.move_to("small", saved_at)
+
+    it = play(progress)
+
+    assert (it.step.id, it.reached) == (opens_at, 3)
 
 
 def test_a_lesson_done_is_begun_anew() -> None:

@@ -47,10 +47,15 @@ class LessonRecorder:
         if self.is_on and not self.record.done:
             self._progress.finish_lesson(self._lesson.name)
 
-    def first_unsolved(self) -> int:
-        """Return the number of the first step that the learner has never finished, or else of the last step."""
+    def last_open(self) -> int:
+        """Return the number of the step after the last finished one. An unanswered exam question comes first."""
         steps = self._lesson.steps
-        return next((place for place, it in enumerate(steps) if it.id not in self.record.steps), len(steps) - 1)
+        following = [place + 1 for place, it in enumerate(steps) if it.id in self.record.steps]
+        return min(max(following, default=0), len(steps) - 1, *self._unanswered())
+
+    def _unanswered(self) -> list[int]:
+        # The teacher may have added an exam question. raftlab must not solve it for the learner.
+        return [place for place, it in enumerate(self._lesson.steps) if it.taught_in and it.id not in self.record.steps]
 
     def place_to_resume(self, wanted: str | None) -> int | None:
         """Return the number of the step with the id `wanted`, or else of the learner's last step.
@@ -59,11 +64,9 @@ class LessonRecorder:
         """
         record, steps = self.record, self._lesson.steps
         ids = [step.id for step in steps]
-        at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
+        at = next((ids.index(it) for it in (wanted, record.at) if it in ids), self.last_open())
         if wanted is not None:
             return at
         if record.done and at == len(steps) - 1:
             return None
-        # The teacher may have added an exam question. raftlab must not solve it for the learner.
-        unanswered = [place for place, it in enumerate(steps) if it.taught_in and it.id not in record.steps]
-        return min([at, *unanswered]) if record.steps else at
+        return min([at, *self._unanswered()]) if record.steps else at
