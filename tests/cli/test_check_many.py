@@ -682,11 +682,13 @@ def test_goroutines_are_shown_although_their_paths_lack_this_folder(folder, show
         "SIGQUIT: quit\n\ngoroutine 6 [semacquire]:\nsync.(*Mutex).Lock(...)\n\tsync/mutex.go:90\n"
         f"6.5840/raft.Start(0x0?)\n\t{folder}/a.go:4 +0x72\n\n" + "rax 0x0\n" * 21
     )
+    # A real timeout could come before the command has printed anything.
+    monkeypatch.setattr("raftlab.own_raft.runs._finish", lambda run, _: _finish(run, "timeout"))
 
-    text = raftlab("check --timeout 1 -- tail -n 99 -f stacks").stdout
+    ran = raftlab("check -- cat stacks")
 
-    assert shown in text
-    assert ("`Unlock`" in text) == ("[Lock]" in shown)
+    assert shown in ran.stdout, ran.stderr
+    assert ("`Unlock`" in ran.stdout) == ("[Lock]" in shown)
 
 
 def test_a_hint_comes_before_the_numbers_and_the_output_of_a_failed_test() -> None:

@@ -147,6 +147,17 @@ def test_notes_are_refused_for_a_scenario_and_with_an_export(arguments: str) -> 
     assert (result.exit_code, result.stdout) == (2, "")
 
 
+def test_an_edited_handout_is_kept_as_a_copy(tmp_path: Path) -> None:
+    lecture, pdf = tmp_path / "lecture.yaml", tmp_path / "a.pdf"
+    lecture.write_text("title: A\nscenes: [{title: B, scenario: healthy-cluster, beats: [elect.win]}]")
+    raftlab("show", str(lecture), "--handout", str(pdf))
+    pdf.write_bytes(edited := pdf.read_bytes() + b"% my note")
+
+    raftlab("show", str(lecture), "--handout", str(pdf))
+
+    assert edited in [it.read_bytes() for it in tmp_path.glob("a*") if it != pdf]
+
+
 def test_the_handout_of_the_short_lecture_has_two_pages(tmp_path: Path) -> None:
     raftlab("show", "lecture", "--short", "--handout", str(tmp_path / "a.pdf"))
 
@@ -159,6 +170,7 @@ def test_the_handout_of_the_short_lecture_has_two_pages(tmp_path: Path) -> None:
         ("leader-crash --handout a.pdf", "only a lecture"),
         ("lecture --handout a.png", "must end in .pdf"),
         ("lecture --handout a.pdf --storyboard a.pdf", "Use two commands"),
+        ("lecture --handout a.pdf --notes", "Use two commands"),
         ("lecture --handout thesis.pdf", "doesn't replace it"),
     ],
 )

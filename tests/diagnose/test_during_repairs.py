@@ -5,6 +5,9 @@ Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a
 
 from __future__ import annotations
 
+import gzip
+from pathlib import Path
+
 import pytest
 
 from raftlab.diagnose import as_text
@@ -40,3 +43,12 @@ def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong:
 
     assert right in text
     assert wrong not in text
+
+
+def test_less_than_a_second_without_refusals_does_not_show_a_repair(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "key-usage-repaired").iterdir():
+        with gzip.open(file, "rt") as lines:
+            early = [it for it in lines if it.partition('"ts":"')[2] < "2027-01-02T12:09:53"]
+        (tmp_path / file.stem).write_text("".join(early))
+
+    assert "Check the certificates" in as_text(diagnosed(*sorted(tmp_path.glob("*.log"))), 900)

@@ -57,11 +57,21 @@ def test_the_answer_fits_the_last_membership(files: str, right: str, wrong: str)
     assert wrong not in text
 
 
-@pytest.mark.parametrize(("later", "removed"), [("", 1), ("; 60 abc has-learner 13", 0)])
-def test_a_voter_that_is_back_as_a_learner_does_not_count_as_removed(later: str, removed: int, tmp_path: Path) -> None:
+@pytest.mark.parametrize(("later", "removed"), [("", 1), ("; 60 abc has-learner 13", 0), ("; 40.1 abc starts 2", 0)])
+def test_a_voter_is_not_removed_if_it_is_back_as_a_learner_or_a_start_repeats_old_lists(
+    later: str, removed: int, tmp_path: Path
+) -> None:
     write_logs(f"healthy; 20 abc voters 10 11 12 13; 40 abc voters 10 11 12{later}", tmp_path / "logs")
     timeline, system = open_traces([str(tmp_path / "logs")]).timeline, system_of("etcd-log")
     history = infer_history(timeline, read_signs(timeline, system, ()), simulated=False)
     added = next(it for it in history.all("voters") if len(it.voters) == 4)
 
     assert len(Evidence(timeline, "trace", history, system, {}).without_old_id(added.at_us)) == removed
+
+
+def test_stops_are_a_second_outage_if_a_node_has_won_since_the_new_voter_was_missing(tmp_path: Path) -> None:
+    first = "healthy; 20 a voters 10 11 12 13; 21 c stops; 22 a gives-up 2; 24 a asks 3; 24 a hears-no b 3; 26 a asks 4"
+    repair = "30 c starts 2; 31 a leads 5; 31 bc follows a 5"
+    write_logs(f"{first}; {repair}; 200 bc stops; 202 a gives-up 5; 210 a asks 6; 230 a asks 7", tmp_path / "logs")
+
+    assert {it.kind for it in diagnosed(tmp_path / "logs").findings} >= {"new-voter-missing", "majority-lost"}

@@ -1222,6 +1222,50 @@ def test_the_debugger_has_the_same_hints_as_check_even_after_an_import(path, mor
         assert [(it.headline, it.main) for it in findings] == [(it.text, it.event) for it in check(path).hints]
 
 
+def test_diagnose_gives_the_advice_of_a_hint(path):
+    path.write_text(recording(f"{ELECTED}; b vote=none"))
+
+    assert "Reset the vote only when a new term begins." in " ".join(run("diagnose", path).stdout.split())
+
+
+def test_diagnose_leaves_out_a_hint_if_the_trace_ends_before_its_event(path):
+    path.write_text(recording(f"{ELECTED}; b vote=none"))
+    run("import", path, "-o", trace := path.with_suffix(".trace"))
+    trace.write_text("".join(trace.read_text().splitlines(keepends=True)[: 1 + check(path).hints[0].event]))
+
+    assert "finds no broken rule" in run("diagnose", trace).stdout
+
+
+def test_a_longer_recording_with_a_new_hint_replaces_its_trace_without_a_copy(path):
+    for changes in (ELECTED, f"{ELECTED}; b vote=none"):
+        path.write_text(recording(changes))
+        assert run("import", path, "-o", path.with_suffix(".trace")).exit_code == 0
+
+    assert {it.name for it in path.parent.glob("run*")} == {"run.jsonl", "run.trace"}
+
+
+def test_a_hint_about_a_line_without_an_event_points_to_the_line_before(path):
+    path.write_text(recording(f"{STORED}; a commit=1; a first=2 before=1; a before=0; b commit=1"))
+
+    (hint,) = check(path).hints
+
+    assert (hint.place, open_traces([str(path)]).timeline.origin(hint.event).line) == ("run.jsonl:11", 10)
+
+
+@pytest.mark.parametrize("changes", [f"{ELECTED}; b vote=none", UNREST], ids=["one line", "with proofs"])
+def test_a_hint_keeps_its_lines_when_porcupine_adds_events(path, changes):
+    def origins(*files):
+        timeline = open_traces(list(map(str, files))).timeline
+        (hint,) = timeline.header.hints
+        return [timeline.origin(at) for at in (hint.event, *dict(hint.proofs))]
+
+    path.write_text(recording(changes))
+    data = json.dumps([{"History": [{"Start": 1, "End": 2, "Description": "get"}]}])
+    (page := path.with_suffix(".html")).write_text(f"<title>Porcupine</title>\nconst data = {data}\n")
+
+    assert origins(path, page) == origins(path)
+
+
 def test_a_timer_hint_names_its_line_once(path):
     assert said(path, UNREST).count(check(path).hints[0].place) == 1
 

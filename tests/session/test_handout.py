@@ -51,6 +51,17 @@ def test_a_scene_without_a_rule_keeps_its_last_sentence() -> None:
     assert part.rule in words(page)
 
 
+def test_a_line_with_skip_does_not_count_as_a_picture(tmp_path) -> None:
+    beats = "[{skip: elect.votes}, {see: elect.win, handout: Chosen}, {at: 2s, say: Later}]"
+    (path := tmp_path / "a.yaml").write_text(
+        f"title: A\nscenes: [{{title: B, scenario: leader-crash, beats: {beats}}}]"
+    )
+
+    (part,) = lecture_parts(path)
+
+    assert [part.begin().whole_show().beats[at].kind for at, _ in part.handout] == ["elect.win"]
+
+
 def test_nothing_is_covered_or_cut_off(pages: list[Page]) -> None:
     for page in pages:
         spans = sorted((top, top + tile.height) for tile, (_, top) in page.tiles)
