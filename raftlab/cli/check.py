@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import click
+from msgspec.structs import replace
 
 from raftlab.cli.check_history import print_history
 from raftlab.cli.check_reports import (
@@ -143,7 +144,7 @@ def command(
             groups = students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
-            groups = {", ".join(it.files): [with_saved_result(it)] for it in check_all(files)}
+            groups = _check_files(files)
             runs = [it for (it,) in groups.values()]
     except Exception as error:  # Without a results file, Gradescope can't tell the student what went wrong.
         if gradescope:
@@ -153,7 +154,8 @@ def command(
     is_class = _count_folders(files, students or {}) > 0  # A folder with only recordings counts as one student's tests.
     try:
         if gradescope and not stop_code:
-            write_gradescope(gradescope, runs, strict)
+            graded = runs if test_command or students else [replace(it, test=file) for file, (it,) in groups.items()]
+            write_gradescope(gradescope, graded, strict)
         if html and runs:
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
@@ -169,6 +171,14 @@ def command(
     if stop_code:
         sys.exit(stop_code)
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
+
+
+def _check_files(files: tuple[str, ...]) -> dict[str, list[Run]]:
+    """Return the run of each recording. Print a warning if raftlab can't use a saved test result."""
+    found = {", ".join(it.files): with_saved_result(it) for it in check_all(files)}
+    for warning in dict.fromkeys(it for _, it in found.values() if it):
+        say(*wrapped(warning), err=True)
+    return {name: [run] for name, (run, _) in found.items()}
 
 
 def _check_students(files: tuple[str, ...], jobs: int, *, only_one: bool) -> dict[str, list[Run]]:

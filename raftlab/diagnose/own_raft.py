@@ -17,7 +17,7 @@ from raftlab.view.describe import describe
 
 
 def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
-    """Report the first broken rule. If no rule is broken, report the same hints as `raftlab check`."""
+    """Report the first broken rule. If no rule is broken, report the hints that name a line."""
 
     def found(
         kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, *actions: Action
@@ -50,6 +50,9 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             return _report(found("broken-rule", headline, effect, proofs, position, action))
     if not timeline.header.nodes:
         return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
+    if timeline.header.hints is None:
+        text = tr("This trace shows no broken rule, but it comes from an older version of raftlab.")
+        return Diagnosis(None, sentences(text, tr("To look for possible bugs, import the recording again.")))
     findings = []
     for it in timeline.header.hints:
         if not all(0 <= at < len(timeline) for at in (it.event, *dict(it.proofs))):

@@ -118,5 +118,10 @@ def go_panic(output: Path) -> tuple[str, Panic | None]:
     place = f"{own[0].file}:{own[0].line}" if own else ""
     calls = _without_go_calls(found[2])
     start = "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS])
+    return start, panic_facts(start, place)
+
+
+def panic_facts(start: str, place: str) -> Panic | None:
+    """Return the facts about the panic that begins with `start`. Return None for other output."""
     is_in_recorder = bool(re.match(r"(?s)panic: runtime error: index out of range.*/raftlab\.go:", start))
-    return start, Panic(place, is_in_recorder) if re.match(r"panic: (?!test timed out)", start) else None
+    return Panic(place, is_in_recorder) if re.match(r"panic: (?!test timed out)", start) else None

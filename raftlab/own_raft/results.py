@@ -7,23 +7,34 @@ import os
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
+from zlib import crc32
 
 import msgspec
 from msgspec.structs import replace
 
+from raftlab.core.errors import TraceError
 from raftlab.files import JSON_ERRORS, read_saved_file, whole_file
 from raftlab.files.walking import paths_below
+from raftlab.importers.source import Source
 from raftlab.language import sentences, tr
 from raftlab.own_raft.answer import Answer
+from raftlab.own_raft.go_output import panic_facts
 from raftlab.own_raft.runs import RECORDING, RESULTS, RUNNING, Run
 
 _UNREADABLE: Final = tr("raftlab can't read {path}. Run the tests again.")
 
 
+class _SavedRun(Run):
+    panic_place: str | None = None  # Older versions saved this instead of `panic`.
+
+
 def write_results(runs: list[Run], folder: Path, *, was_stopped: bool = False) -> None:
     """Write the list of runs. If a run's recording is kept, leave out its answer, which can be computed again."""
     listed = [
-        replace(it, answer=None, stem=Path(it.stem).name) if it.went_wrong else replace(it, stem="") for it in runs
+        replace(it, answer=None, stem=Path(it.stem).name, checksum=_checksum(it.stem + RECORDING))
+        if it.went_wrong
+        else replace(it, stem="")
+        for it in runs
     ]
     if was_stopped:
         listed.append(Run(RUNNING, error=tr("This check was stopped early. Run the tests again.")))
@@ -44,6 +55,8 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
             names = _recording_names(run)
             if kept := [others.pop(it) for it in names if it in others]:
                 run.answer, run.error = kept[0].answer, kept[0].error
+                if run.answer and (warning := _change_warning(run, run.answer.file)):
+                    run.answer, run.error = None, warning
             elif run.stem and not run.failed:  # raftlab kept this run only because of its recording.
                 run.error = _UNREADABLE.format(path=names[0])
         runs += listed
@@ -51,15 +64,36 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
     return [*runs, *others.values(), *unfinished]
 
 
-def with_saved_result(answer: Answer) -> Run:
-    """Return the run of a recording. If a result file in the same folder lists this run, add the test's result."""
-    path = Path(answer.file)
-    for run in _read_results(path.with_name(RESULTS)) if len(answer.files) == 1 else ():
+def with_saved_result(answer: Answer) -> tuple[Run, str]:
+    """Return the run of a recording, and a warning or "". A result file in the same folder adds the test's result."""
+    path, alone = Path(answer.file), Run(", ".join(answer.files), answer)
+    results = path.with_name(RESULTS)
+    for run in _read_results(results) if len(answer.files) == 1 and os.path.lexists(results) else ():
+        if run.test == str(results):
+            return alone, run.error
         if path.name in _recording_names(run):
+            if warning := _change_warning(run, answer.file):
+                return alone, warning
             found = replace(run, answer=answer, error="", stem=str(path.parent / run.stem))
             if found.went_wrong:
-                return found
-    return Run(", ".join(answer.files), answer)
+                return found, ""
+    return alone, ""
+
+
+def _checksum(file: str) -> int:
+    """Return a checksum of the unpacked lines. It is 0 for a missing or empty file."""
+    checksum = 0
+    with suppress(OSError, TraceError):
+        for _, line in Source(file).lines() if os.path.isfile(file) else ():
+            checksum = crc32(line.rstrip(), checksum)
+    return checksum
+
+
+def _change_warning(run: Run, file: str) -> str:
+    """Return a warning if `file` is no longer the recording of this run, or ""."""
+    if run.checksum is None or run.checksum == _checksum(file):
+        return ""
+    return tr("{path} has changed since raftlab saved the test's result. Run the tests again.", path=file)
 
 
 def _recording_names(run: Run) -> list[str]:
@@ -69,12 +103,14 @@ def _recording_names(run: Run) -> list[str]:
 def _read_results(path: Path) -> list[Run]:
     """Return the runs in a result file. If raftlab can't read the file, return one placeholder."""
     try:
-        listed = msgspec.json.decode(read_saved_file(path), type=list[Run])
+        listed = msgspec.json.decode(read_saved_file(path), type=list[_SavedRun])
         if any(it.result not in ("passed", "failed", "timeout", "skipped") and not it.is_placeholder for it in listed):
             raise ValueError
     except (OSError, ValueError, *JSON_ERRORS):
-        listed = [Run(str(path), error=_UNREADABLE.format(path=path))]
-    return listed
+        return [Run(str(path), error=_UNREADABLE.format(path=path))]
+    return [
+        it if it.panic_place is None else replace(it, panic=panic_facts(it.output, it.panic_place)) for it in listed
+    ]
 
 
 def _unfinished(mark: Path) -> str:

@@ -39,6 +39,7 @@ class Run(Struct):
     waits_for_lock: bool = False  # whether a goroutine in the user's code waited for a lock at the timeout
     mistake: str = ""  # `error` without its file and line, if it names a line
     panic: Panic | None = None
+    checksum: int | None = None  # In a result file, this identifies the recording. Older versions saved none.
 
     @property
     def first(self) -> Finding | None:
@@ -196,7 +197,8 @@ def recorded_only_starts(runs: list[Run]) -> bool:
 
 def unbroken_words(runs: list[Run]) -> str:
     """Return the result in a few words, for runs without a broken rule."""
-    if any(it.error and not it.is_placeholder for it in runs):
+    runs = [it for it in runs if not it.is_placeholder]
+    if any(it.error for it in runs):
         return tr("can't read the recording")
     if recorded_only_starts(runs):
         return tr("no change recorded")

@@ -13,6 +13,7 @@ from msgspec import Struct
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
 from raftlab.core.events import InvariantBroken
+from raftlab.core.origin import OWN_RAFT
 from raftlab.files import check_readable, is_notes, problem_text, read_text_file
 from raftlab.language import sentences, tr
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
@@ -140,7 +141,7 @@ def _import_logs(
         cluster_tokens=imported.cluster_tokens,
         times_contradict=imported.times_contradict,
         group=imported.group,
-        hints=imported.hints,
+        hints=imported.hints if OWN_RAFT in kinds else None,
     )
     timeline = Timeline(header)
     timeline.cut_short = imported.cut_short

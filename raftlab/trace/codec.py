@@ -78,8 +78,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This is True if the log files show client URLs of etcd, and none of these URLs uses TLS."""
     cluster_tokens: dict[str, str] = {}
     """This field has the `--initial-cluster-token` with which a node of etcd started as part of a new cluster."""
-    hints: tuple[PossibleBug, ...] = ()
-    """A recording of a user's own Raft shows these possible bugs. The events alone don't show all of them."""
+    hints: tuple[PossibleBug, ...] | None = None
+    """A recording of a user's own Raft shows these possible bugs. Older versions didn't save them."""
 
     @property
     def is_simulation(self) -> bool:

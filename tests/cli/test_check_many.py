@@ -1,5 +1,6 @@
 """`raftlab check` with a command, a class, reports, and pages of Porcupine."""
 
+import gzip
 import json
 import os
 import shutil
@@ -791,3 +792,63 @@ def test_hints_that_differ_only_in_nodes_and_numbers_share_a_command() -> None:
         "To see one of 2 similar hints: raftlab check one",
         "To see a possible bug: raftlab check other",
     ]
+
+
+def save_failed_run(folder: str) -> None:
+    Path("in").write_text(recording(STORED))
+    raftlab(f"check -o {folder} --test A -- sh -c", 'cp in "$RAFTLAB"; false {}')
+
+
+def test_a_saved_result_holds_for_a_packed_recording_but_not_for_a_replaced_one() -> None:
+    save_failed_run("out")
+    Path("out/A.1.jsonl.gz").write_bytes(gzip.compress(Path("in").read_bytes()))
+    Path("out/A.1.jsonl").write_text(recording(f"{STORED}; a commit=1"))
+
+    assert [raftlab(f"check out/A.1.jsonl{it}").exit_code for it in ("", ".gz")] == [0, 1]
+    for place in ("out", "out/A.1.jsonl"):
+        assert "out/A.1.jsonl has changed" in raftlab("check", place).stderr
+
+
+def test_damaged_results_get_one_warning_and_do_not_count_as_a_run() -> None:
+    Path("a.jsonl").write_text(recording(STORED))
+    Path("b.jsonl").write_text(recording(UNREST))
+    assert not raftlab("check a.jsonl").stderr
+    Path("raftlab-results.json").write_text("[")
+
+    assert raftlab("check a.jsonl b.jsonl").stderr.count("can't read raftlab-results.json") == 1
+    assert "a possible bug in 1 of 2 runs" in raftlab("check .").stdout
+
+
+def test_gradescope_gets_one_test_for_each_named_recording() -> None:
+    save_failed_run("x")
+    save_failed_run("y")
+
+    raftlab("check x/A.1.jsonl y/A.1.jsonl --gradescope g.json")
+
+    tests = json.loads(Path("g.json").read_text())["tests"]
+    assert [(it["name"], it["score"]) for it in tests] == [("x/A.1.jsonl", 0), ("y/A.1.jsonl", 0)]
+
+
+@pytest.mark.parametrize("place", ["raft.go:12", ""])
+def test_the_results_of_an_older_version_keep_their_panic(place: str) -> None:
+    Path("a.jsonl").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+    output = "panic: runtime error: index out of range\n  /raftlab.go:7"
+    saved = {"test": "A", "result": "failed", "output": output, "stem": "a", "panic_place": place}
+    Path("raftlab-results.json").write_text(json.dumps([saved]))
+
+    text = raftlab("check .").stdout
+
+    assert ("The test panics at raft.go:12." in text) == bool(place)
+    assert "while the recorder reads" in text
+    assert "nextIndex" not in text
+
+
+@pytest.mark.parametrize("changes", [STORED, UNREST, f"{STORED}; b vote=none"])
+def test_only_the_trace_of_an_older_version_needs_a_new_import(changes: str) -> None:
+    Path("in").write_text(recording(changes))
+    raftlab("import in -o new.trace")
+    header, events = Path("new.trace").read_text().split("\n", 1)
+    old = {key: value for key, value in json.loads(header).items() if key != "hints"}
+    Path("old.trace").write_text(f"{json.dumps(old)}\n{events}")
+
+    assert ["older" in raftlab(f"diagnose {it}.trace").stdout for it in ("old", "new")] == [True, False]
