@@ -41,7 +41,11 @@ def test_another_finding_advises_only_what_is_left_to_do(name: str, stays: str, 
     [
         ("healthy; 10 b stops; 20 ac stops; 27 b lacks-entries 0", "Start b, if", 0),
         (LOCKED, "Start c", 1),
-        ("healthy; 10 c stops; 20 b fails boom; 22 a gives-up 2", "Start b, unless you know that its data is damaged", 1),
+        (
+            "healthy; 10 c stops; 20 b fails boom; 22 a gives-up 2",
+            "Start b, unless you know that its data is damaged",
+            1,
+        ),
         (f"healthy; 10 abc {DENIED}", "another request", 0),
         ("healthy; 5 a is-late 1ms; 6 a is-late 200ms; 20 c fails boom", "02:00:06: a sends a heartbeat with a", 1),
         ("healthy; 10 b fails write w: read-only file system", "file system was read-only", 1),
