@@ -158,6 +158,7 @@ class Stops(Struct):
 class Slowness(Struct):
     """The node pauses, or is slow."""
 
+    only_small_delays: bool = False  # Each heartbeat is less than 100 ms late, and we see no new leader as a result.
     took_us: int = 0  # The longest delay or slow operation of the case.
     request_us: int = 0  # The duration of a slow request just before the node's election.
     reads_wait: bool = False  # Several reads wait until a majority confirms the leader.

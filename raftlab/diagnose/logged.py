@@ -66,6 +66,7 @@ class Logged(Struct, frozen=True):
     is_range: str = ""  # This key is the start of a range of keys. Without a key, the range has all keys.
     kilobytes: str = ""  # The size of the value for this key, if it is at least 100 kB.
     full: str = ""  # The disk is full.
+    write_fails: str = ""  # A write to the Raft log ends with an I/O error.
     read_only: str = ""  # The file system is read-only.
     size_limit: str = ""  # A file has reached the size limit of the process.
     ran_out: str = ""  # The process can't open more files.

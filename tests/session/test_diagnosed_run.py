@@ -8,8 +8,10 @@ from msgspec.structs import replace
 
 from raftlab.session import open_traces
 from raftlab.session.debug.diagnosed_run import DiagnosedRun
+from raftlab.session.debug.view import words_of_event
 from tests.cli.test_contract import raftlab
 from tests.diagnose.test_outages import OUTAGES, recorded
+from tests.diagnose.test_short_outages import write_logs
 
 
 def crashing() -> DiagnosedRun:
@@ -36,3 +38,12 @@ def test_a_simulation_gets_no_advice_for_real_machines(tmp_path: Path) -> None:
 
     assert run.diagnosis.findings[0].do_first
     assert not run.shown_findings[0].do_first
+
+
+def test_a_late_refusal_says_that_the_candidate_has_already_won(tmp_path: Path) -> None:
+    write_logs("healthy; 2 c refuses a 2; 3 c refuses b 2; 5 a asks 3; 6 c refuses a 3", tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+
+    said = [words_of_event(timeline, it, ()) for it in timeline.postings("VoteRefused")]
+
+    assert ["already won" in it for it in said] == [True, False, False]

@@ -30,7 +30,8 @@ def find_delay_that_matters(case: Case) -> bool:
         case.marks.pop("election", None)
     goes_on = len(case.signs) >= OFTEN and case.last.at_us - case.first.at_us > MOMENT
     is_small = case.logged.took and case.slowness.took_us < _SMALL_DELAY
-    return goes_on or not is_small or case.has("new_leader")
+    case.slowness.only_small_delays = bool(is_small) and not case.has("new_leader")
+    return goes_on or not case.slowness.only_small_delays
 
 
 def add_earlier_delay(case: Case) -> None:

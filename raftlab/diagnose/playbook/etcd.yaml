@@ -50,7 +50,7 @@ signs:
     - '(?P<from_leader>tocommit)\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
   already-bootstrapped: ['has already been bootstrapped']
-  disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|(?P<read_only>read-only file system)|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
+  disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', '(?P<write_fails>failed to save Raft hard state)…input/output error', 'no space left on device|(?P<read_only>read-only file system)|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']
   no-memory: ['cannot allocate memory|out of memory']
   memory-fault: ['^fatal: fatal error: fault']
@@ -762,6 +762,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?no_other_url}Check that {new_url} is {node}'s address for other nodes, not its address for clients. If the address is wrong, correct it."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: "To find the right port, search {node}'s log file for `listening for peers` or `listen-peer-urls`. `etcdctl member update` needs a majority. Don't delete any data."
+    - text: "{?!corrected}Check {node}'s address in the column `PEER ADDRS`."
+      command: etcdctl member list -w table
+      reason: "A test of writes can succeed even if this address is wrong."
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down
       starts: [also_down]
@@ -913,7 +916,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The elections have ended, so perhaps the network is fast again. A test shows only the current delay."
     - text: Measure the network delay between the nodes.
       command: ping -c 20 OTHER_NODE
-      reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes."
+      reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes. Its default value is 1000 ms."
     - {text: "If the network is fast, look for a busy disk or CPU on each node.", command: iostat -x 1 5}
     - text: "{?!back}If you can't remove the delay, restart each node with a longer `--election-timeout`."
       reason: Use the same value on all nodes. The value is in milliseconds, and etcd allows at most 50000.
@@ -949,6 +952,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: iostat -x 1 5
     - text: Check whether clients wrote much more than usual at this time.
   overloaded: &load
+    - text: "{?only_small_delays}If clients get errors, send a test request to each node."
+      command: etcdctl --endpoints=EACH_NODE endpoint status -w table
+      reason: "A node doesn't log every pause or every failed request."
     - text: "Check whether {node} gets enough CPU time."
       command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat
       reason: If the column `id` is near 0, or `st` is above 0, programs must wait for the CPU. In a container, run the command twice. If `nr_throttled` grows, the container has reached its CPU limit.

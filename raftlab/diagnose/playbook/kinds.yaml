@@ -268,7 +268,7 @@ no-space:
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
   traits: [stops-again]
-  headline: ["{?full}{node}'s disk was full.", "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader.", "{?read_only}{node}'s file system was read-only.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
+  headline: ["{?full}{node}'s disk was full.", "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader.", "{?read_only}{node}'s file system was read-only.", "{?write_fails}Leader {node} could not write to its disk, and {new_leader} replaced it.", "{?write_fails}{node} could not write to its disk.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
   together: ["{?full}The disks of {nodes} were full.", "{nodes} could not write or read files."]
   effect: &can-be-fatal
     - *untimed-and-back
@@ -1054,6 +1054,7 @@ killed:
   effect:
     - "{?ignoring}After the last heartbeat, a follower ignores vote requests for one election timeout."
     - &replaced "{?added_again}Later, somebody removed {node} and added it again. It started as a new node at {back.time}."
+    - "{?unseen}{?back}{?!observer}{node} ended between {alive.time} and its next start at {time}."
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
     - "{?unseen}{node} restarts at {back.time}. raftlab can't tell when it ended."
@@ -1220,7 +1221,7 @@ late-answers:
   steps:
     late:
       - "{?!is_ignored}{late} gets {late.peer}'s answer at least {wait} after the request."
-      - "{late} ignores {late.peer}'s answer: {late} is already in a higher term. The answer came at least {wait} after the request."
+      - "{late} ignores {late.peer}'s answer: {late} is already in a higher term. The answer came at least {wait} after the request. A candidate waits only until its election timeout ends."
       - "{late} ignores {late.peer}'s answer: {late} is already in a higher term."
     brief_leader: "{brief_leader} has just become the leader, but steps down: no majority answers in time."
     lasting_leader: "{lasting_leader} is now the leader."
@@ -1526,7 +1527,9 @@ overloaded:
   when: [find_delay_that_matters]
   unless: [node, slow-disk]
   headline: "{node} sent heartbeats too late. Perhaps its CPU or its disk was overloaded."
-  effect: "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
+  effect:
+    - "{?only_small_delays}The files show late heartbeats from {first.time} to {end}. These delays were small. If clients got errors, also look for another cause."
+    - "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
   steps: &late-steps {worst: ["{node} sends a heartbeat with a delay of {took}.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
   traits: [needs-only-a-start, spares-the-node]

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.events import MessageDropped, NodeCrashed, NodeObserved
+from raftlab.core.events import MessageDropped, NodeCrashed, NodeObserved, VoteRefused
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import UP
-from raftlab.language import tr
+from raftlab.core.model import UP, Role
+from raftlab.language import sentences, tr
 from raftlab.view.describe import describe
 from raftlab.view.message_words import message_name
 
@@ -129,6 +129,12 @@ def words_of_event(timeline: Timeline, position: int, corrections: Corrections) 
         message = message_name(getattr(timeline.event(event.cause), "message", None))
         text = tr("No log line shows whether {node} got {message} from {sender}.")
         return text.format(node=event.node, message=message, sender=event.sender)
+    if isinstance(event, VoteRefused) and timeline.origin(position):
+        nodes = timeline.state(position).nodes
+        winner, voter = nodes.get(event.candidate), nodes.get(event.node or "")
+        if winner and voter and winner.role is Role.LEADER and winner.current_term == voter.current_term is not UNKNOWN:
+            won = tr("{node} has already won term {term}.", node=event.candidate, term=winner.current_term)
+            return sentences(won, words_of(event))
     return words_of(event)
 
 
