@@ -175,7 +175,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "The cluster no longer has {node}'s old ID. If {node} is down and you need it, look for its peer URL with the command below."
       wipes: true
       command: etcdctl member list -w table
-      reason: "If the list lacks this URL, run `etcdctl member add`. In `--initial-cluster`, list each node's real name and peer URL. Then get the list again. If it shows this URL as `unstarted`, start {node} with an empty data directory and `--initial-cluster-state=existing`. If it shows `started`, a node with this URL has already joined. Start that node with its own data."
+      reason: "If the list lacks this URL, run `etcdctl member add`. In the new node's setting `--initial-cluster`, write each node's real name and peer URL. Then run `etcdctl member list` again. If it shows this URL as `unstarted`, start {node} with an empty data directory and `--initial-cluster-state=existing`. If it shows `started`, a node with this URL has already joined. Start that node with its own data."
   added-again:
     - text: "Somebody added a voter with {node}'s peer URL. If this voter has never run, start it with an empty data directory and `--initial-cluster-state=existing`."
       wipes: true
