@@ -119,8 +119,8 @@ def _save_runs(runs: list[Run], folder: Path | None, scratch: str, cleanup: Exit
                     scratch=scratch,
                 )
             ) from None
-        if folder and (runs or not was_stopped):  # After a stop without runs, the folder can be used again.
-            write_results(runs, folder, was_stopped=was_stopped)
+        if target.is_dir() and (runs or not was_stopped):  # After a stop without runs, the folder can be used again.
+            write_results(runs, target, was_stopped=was_stopped)
 
 
 def print_failure(run: Run) -> None:

@@ -98,7 +98,7 @@ class Node(Struct, gc=False):  # With `gc=False`, events can set the fields fast
     - `config` is the configuration in use, and `first_config` is the configuration at the start.
     - `config_index` is the log index of `config`. It is 0 if `config` is the first one or comes from a snapshot.
     - `votes` has the answers that a candidate has counted, including its own vote.
-    - `committed_at_crash` is the commit index just before the last crash. Only pictures use it.
+    - `committed_at_crash` is the commit index just before the last crash. Only pictures and texts use it.
     - `highest_at_crash` is the highest commit index just before any crash. Only queries use it.
 
     Clients:

@@ -34,6 +34,14 @@ class PossibleBug(Struct, frozen=True):
     proofs: tuple[tuple[int, str], ...] = ()
 
 
+class Doubt(Struct, frozen=True):
+    """A node seems to break a rule at `place`, but the recording can't prove it."""
+
+    node: str
+    rule: str
+    place: str
+
+
 FOUND_RUN = "shortest run"  # not translated
 """The scenario name of a run that `raftlab explore` has found. Such a run follows fixed steps and is not random."""
 RANDOM_RUN = "random run"  # not translated

@@ -119,7 +119,7 @@ class Evidence:
         nodes = self.voters | ({*self.history.files} - self.history.gone()) if self.voters else set()
         return nodes - self.unused_voters().keys()
 
-    def without_old_id(self, start_us: int) -> set[str]:
+    def ids_removed_since(self, start_us: int) -> set[str]:
         """Return the nodes whose IDs etcd has dropped since this time.
 
         Unlike `history.gone`, this includes nodes that try to join again.

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from raftlab.core.events import InvariantBroken
-from raftlab.core.model import LEADER, UNKNOWN
+from raftlab.core.model import CRASHED, LEADER, UNKNOWN
 from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.facts import facts
+from raftlab.own_raft.notes import perhaps_broken
 from raftlab.own_raft.rules import RULES, texts_for
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
@@ -66,10 +67,16 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             findings.append(found("possible-bug", shown(it.text), sentences(*texts), proofs, it.event))
     if findings:
         return _report(*findings)
+    if doubt := timeline.header.doubt:
+        advice = tr("To see why raftlab isn't sure, run `raftlab check` on the recording.")
+        return Diagnosis(None, sentences(perhaps_broken(doubt), advice))
     if not timeline.postings("BecameLeader"):
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
-    logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}
-    advice, numbers = facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
+    nodes = timeline.state(len(timeline) - 1).nodes
+    logs = {name: it.log for name, it in nodes.items()}
+    last = {name: it.committed_at_crash if it.status is CRASHED else it.commit_index for name, it in nodes.items()}
+    commits = {name: it for name, it in last.items() if it is not UNKNOWN}
+    advice, numbers = facts(list(timeline.events(0, len(timeline))), logs, commits, timeline.header.has_real_times)
     verdict = tr("raftlab finds no broken rule in this recording.")
     return Diagnosis(True, sentences(verdict, advice, numbers), hint=advice)
 

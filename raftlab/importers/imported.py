@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import ClusterCreated, Event, MessageDropped, MessageReceived, MessageSent
-from raftlab.core.origin import Origin, PossibleBug
+from raftlab.core.origin import Doubt, Origin, PossibleBug
 from raftlab.importers.printable import printable
 from raftlab.importers.stamps import LAST_S
 from raftlab.language import shown, tr_count
@@ -100,6 +100,7 @@ class Imported(Struct):
     plain_clients: bool = False
     cluster_tokens: dict[str, str] = {}
     hints: tuple[PossibleBug, ...] = ()
+    doubt: Doubt | None = None
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

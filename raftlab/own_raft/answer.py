@@ -19,7 +19,7 @@ from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.facts import conflict, facts, missing_commit
-from raftlab.own_raft.notes import false_assumption, notes_on, only_lacks_leader
+from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
 
@@ -119,7 +119,8 @@ def check(*paths: Path | str) -> Answer:
     has_only_starts, hints = recording.has_only_starts(), () if broken else trace.hints
     notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace))
     logs = {it.node: it.log for it in states}
-    advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
+    commits = {it.node: it.commit for it in states if not it.dead}
+    advice, summary = ("", "") if broken else facts(trace.events, logs, commits, recording.has_clock)
     if recording.clusters > 1 and not broken:
         scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.")
         summary = sentences(scope, summary)
@@ -136,7 +137,7 @@ def check(*paths: Path | str) -> Answer:
         advice=advice,
         missing_commit="" if broken or advice or hints else missing_commit(trace.events, logs),
         hints=hints,
-        is_undecided=not broken and false_assumption(recording) in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
+        is_undecided=not broken and recording.false_assumption() in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
         has_no_conflict=shows_all_entries and not any(it.deleted for it in states) and not conflict(logs),
         has_only_starts=has_only_starts,

@@ -22,7 +22,9 @@ _IN_A_ROW: Final = 8
 """With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
 
 
-def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> tuple[str, str]:
+def facts(
+    events: Sequence[e.Event], logs: Mapping[str, Log], commits: Mapping[str, int], has_clock: bool
+) -> tuple[str, str]:
     """Return advice or "", and sentences about the leaders, commits and last logs. Without a leader, both are ""."""
     wins = [it for it in events if type(it) is e.BecameLeader]
     if not wins:
@@ -38,11 +40,20 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
         ),
         _last_terms(events, max(it.term for it in wins) + 1, sorted(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
+        _last_commits(commits),
         _log_ends(logs),
         conflict(logs, wins[-1].node),
     )
     advice = _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
     return advice, summary
+
+
+def _last_commits(commits: Mapping[str, int]) -> str:
+    """Return a sentence with each node's last commit index, or "" if all are equal."""
+    if len(set(commits.values())) < 2:
+        return ""
+    each = (tr("{index} on {node}", index=commits[it], node=it) for it in sorted(commits))
+    return tr("The nodes' last commit indexes differ: {indexes}.", indexes=listed(each))
 
 
 def _log_ends(logs: Mapping[str, Log]) -> str:

@@ -7,19 +7,21 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import FOLLOWER, LEADER
-from raftlab.importers.own_raft.hints import can_show_elections, file_and_line, termless_snapshot
+from raftlab.importers.own_raft.hints import can_show_elections, termless_snapshot
 from raftlab.language import listed, sentences, shown, tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from raftlab.core.origin import Doubt
     from raftlab.importers.imported import Imported
     from raftlab.importers.own_raft.recording import Recording
 
 NO_LEADER: Final = tr(
-    "The recording shows no node that becomes the leader. If your test needs a leader, check four things. "
+    "The recording shows no node that becomes the leader. If your test needs a leader, check five things. "
     "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
     "higher term. A candidate must count its own vote. "
+    "When a candidate's timer runs out, it must start an election in a new term. "
     "A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."
 )
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
@@ -58,7 +60,7 @@ _UNCHECKED: Final = {
         "the leader or commits an entry too early. To check this, let all nodes write into one file."
     ),
 }
-"""The note for each false assumption. The most important one comes first."""
+"""The note for each false assumption."""
 
 
 def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
@@ -72,14 +74,13 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
         yield tr(
             "The recording has only one node. If your cluster has more nodes, check the files of all nodes together."
         )
-    elif assumption := false_assumption(recording):
-        doubt = recording.verdict.doubts.get(assumption)
-        yield sentences(_perhaps_broken(*doubt) if doubt else "", _UNCHECKED[assumption])
+    elif assumption := recording.false_assumption():
+        yield sentences(perhaps_broken(trace.doubt) if trace.doubt else "", _UNCHECKED[assumption])
     if violations := recording.verdict.violations:
         first, *later = violations
         yield from _other_causes(first, recording)
         if later:
-            yield _later_rules(later)
+            yield _later_rules(later, recording)
     if recording.clusters > 1:
         yield _several_clusters(recording)
     if only_lacks_leader(recording, trace):
@@ -102,16 +103,10 @@ def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
     return can_show_elections(recording) and not (has_leader or recording.verdict.violations or trace.hints)
 
 
-def false_assumption(recording: Recording) -> Assumption | None:
-    """Return the most important assumption that is false for a recording, or None."""
-    # A doubt about a majority would distract from a rule that is certainly broken.
-    ignored = (Assumption.MAJORITIES, Assumption.ORDER) if recording.verdict.violations else ()
-    return next((it for it in _UNCHECKED if it not in recording.verdict.assumptions and it not in ignored), None)
-
-
-def _perhaps_broken(rule: str, state: State) -> str:
-    place = file_and_line(state.file, state.line)
-    return tr("Perhaps {node} breaks the rule {rule} at {place}.", node=state.node, rule=shown(rule), place=place)
+def perhaps_broken(doubt: Doubt) -> str:
+    """Return the sentence for a doubt."""
+    text = tr("Perhaps {node} breaks the rule {rule} at {place}.")
+    return text.format(node=doubt.node, rule=shown(doubt.rule), place=doubt.place)
 
 
 def _several_clusters(recording: Recording) -> str:
@@ -142,7 +137,7 @@ def _saving_notes(recording: Recording) -> Iterator[str]:
         )
 
 
-def _later_rules(later: Sequence[Violation]) -> str:
+def _later_rules(later: Sequence[Violation], recording: Recording) -> str:
     """Name the rules that break after the first one, and quote the worst. The first rule alone can look harmless."""
     worst = next((it for it in later if it.invariant in _LOST_DATA), later[0])
     text = tr("This run also breaks {rules}. See {place}: {quotation}")
@@ -151,7 +146,7 @@ def _later_rules(later: Sequence[Violation]) -> str:
     return text.format(
         rule=shown(worst.invariant),
         rules=listed(shown(it.invariant) for it in later),
-        place=file_and_line(worst.state.file, worst.state.line),
+        place=recording.place(worst.state),
         quotation=shown(worst.text),
     )
 

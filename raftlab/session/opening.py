@@ -141,6 +141,7 @@ def _import_logs(
         cluster_tokens=imported.cluster_tokens,
         times_contradict=imported.times_contradict,
         group=imported.group,
+        doubt=imported.doubt,
         hints=imported.hints if OWN_RAFT in kinds else None,
     )
     timeline = Timeline(header)

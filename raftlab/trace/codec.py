@@ -19,7 +19,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import KINDS, Event
-from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, Origin, PossibleBug
+from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, Doubt, Origin, PossibleBug
 from raftlab.files import JSON_ERRORS
 from raftlab.language import tr
 
@@ -80,6 +80,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This field has the `--initial-cluster-token` with which a node of etcd started as part of a new cluster."""
     hints: tuple[PossibleBug, ...] | None = None
     """A recording of a user's own Raft shows these possible bugs. Older versions didn't save them."""
+    doubt: Doubt | None = None
 
     @property
     def is_simulation(self) -> bool:

@@ -86,6 +86,8 @@ def needs_backup(path: Path, new: Timeline) -> bool:
         return path.stat().st_size > 0
     if len(old) < (old.header.events or 0):  # The file can have more events after a damaged place.
         return True
-    headers = [replace(it.header, events=None, skipped={}, cut_short="", knows=(), hints=()) for it in (old, new)]
+    headers = [
+        replace(it.header, events=None, skipped={}, cut_short="", knows=(), hints=(), doubt=None) for it in (old, new)
+    ]
     is_continued = headers[0] == headers[1] and len(old) <= len(new) and all(map(eq, old, new))
     return len(old) > 0 and not is_continued

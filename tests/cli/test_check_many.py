@@ -852,3 +852,12 @@ def test_only_the_trace_of_an_older_version_needs_a_new_import(changes: str) -> 
     Path("old.trace").write_text(f"{json.dumps(old)}\n{events}")
 
     assert ["older" in raftlab(f"diagnose {it}.trace").stdout for it in ("old", "new")] == [True, False]
+
+
+def test_a_run_in_the_default_folder_keeps_its_result() -> None:
+    Path("in").write_text(recording(STORED))
+    raftlab("check -- sh -c", 'cp in "$RAFTLAB"; false')
+
+    again = raftlab("check raftlab-runs/1/sh.1.jsonl")
+
+    assert (again.exit_code, "failed" in again.stdout) == (1, True)

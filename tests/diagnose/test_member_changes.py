@@ -66,7 +66,7 @@ def test_a_voter_is_not_removed_if_it_is_back_as_a_learner_or_a_start_repeats_ol
     history = infer_history(timeline, read_signs(timeline, system, ()), simulated=False)
     added = next(it for it in history.all("voters") if len(it.voters) == 4)
 
-    assert len(Evidence(timeline, "trace", history, system, {}).without_old_id(added.at_us)) == removed
+    assert len(Evidence(timeline, "trace", history, system, {}).ids_removed_since(added.at_us)) == removed
 
 
 def test_stops_are_a_second_outage_if_a_node_has_won_since_the_new_voter_was_missing(tmp_path: Path) -> None:

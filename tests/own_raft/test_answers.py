@@ -414,7 +414,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
         (f"{ELECTED}; c term=3 role=candidate vote=c", ["the start of an election", "Start the recorder"], "Look at"),
         (f"{ELECTED}; c term=1 vote=a unsaved=true", ["marks this state of c as not saved"], "AppendEntries|yet"),
         (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", ["Without its unsaved copy"], "counts"),
-        (f"{ELECTED}; b log=1; a", ["when a next records its state, its log doesn't have"], "has sent"),
+        (f"{ELECTED}; b log=1; a", ["in the next line from a (line 8), its log doesn't have"], "has sent"),
     ],
 )
 def test_the_answer_says_only_what_the_recording_shows(path, changes, parts, wrong):
@@ -1312,3 +1312,48 @@ def test_a_trace_has_the_timer_hint_too(path):
     path.write_text(recording(UNREST))
 
     assert open_traces([str(path)]).timeline.header.hints == check(path).hints != ()
+
+
+@pytest.mark.parametrize(
+    ("end", "commits"),
+    [
+        ("c", "1 on a, 1 on b and 0 on c"),
+        ("b down=true", "1 on a, 1 on b and 0 on c"),
+        ("b boot=5 commit=0", "1 on a, 0 on b and 0 on c"),
+        ("c term=1 log=1 commit=1", ""),
+    ],
+)
+def test_the_last_commit_indexes_are_named_if_they_differ(path, end, commits):
+    checked = said(path, f"{STORED}; a commit=1; b commit=1; {end}")
+
+    for text in (checked, " ".join(run("diagnose", path).stdout.split())):
+        assert "".join(re.findall(r"commit indexes differ: (.*?)\.", text)) == commits
+
+
+def test_candidates_are_told_to_try_again_in_a_new_term(path):
+    assert "an election in a new term" in said(path, "a term=1 role=candidate vote=a; b term=1 role=candidate vote=b")
+
+
+def test_diagnose_has_the_same_doubt_as_check(path):
+    path.write_text(re.sub(r'"n": \d+, ', "", recording(f"{ELECTED}; a log=1; a commit=1")))
+    run("import", path, "-o", trace := path.with_name("saved.trace"))
+
+    for file in (path, trace):
+        assert json.loads(run("diagnose", file, "--format", "json").stdout)["healthy"] is None
+        assert "Perhaps a breaks the rule Quorum Commit at run.jsonl:8." in run("diagnose", file).stdout
+
+
+def test_a_place_keeps_its_folder_if_the_files_have_the_same_name(tmp_path):
+    files = {it: tmp_path / it / "run.jsonl" for it in "abc"}
+    for node, file in files.items():
+        file.parent.mkdir()
+        file.write_text("".join(it for it in recording(UNREST).splitlines(True) if json.loads(it)["node"] == node))
+
+    assert f"at {files['b']}:3" in " ".join(check(*files.values()).notes)
+
+
+def test_the_error_about_a_placeholder_leaves_its_full_stop_to_the_site(path):
+    path.write_text(recording("a log=0").split("\n", 3)[3])
+
+    with pytest.raises(TraceError, match=r"top of the recorder$"):
+        check(path)

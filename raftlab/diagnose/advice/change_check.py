@@ -29,7 +29,7 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
     if finding.kind == "wrong-flags" and any(f" {it}:" in error for it in new_files):
         return finding  # The logged error names the new file, so there is nothing to ask.
     suspects = [it for it in _suspects(known.history, finding, changes, main_us) if not is_undone(known.history, it)]
-    removed = known.without_old_id(main_us)  # A removal undoes the change that added the node.
+    removed = known.ids_removed_since(main_us)  # A removal undoes the change that added the node.
     suspects = [it for it in suspects if not (it.is_membership and it.node in removed.intersection(it.sign.members))]
     if not suspects:
         return finding

@@ -39,7 +39,7 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         advice = system.advice.get("added-again" if known.unused_new_ids(case.node) else "removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
-    without_id = known.without_old_id(case.first.at_us)
+    without_id = known.ids_removed_since(case.first.at_us)
     if case.node in without_id:
         (instead,) = system.advice["already-removed"]
         advice = tuple(instead if it.removes_node and fill(it.text, values) else it for it in advice)

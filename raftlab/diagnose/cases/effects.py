@@ -46,7 +46,10 @@ def without_effects(found: list[Case]) -> list[Case]:
 
 
 def _merge_later_outages(found: list[Case]) -> list[Case]:
-    """If a missing new voter has cost the majority, drop later outages, and add their nodes to its `to_restart`."""
+    """If a missing new voter has cost the majority, drop later outages.
+
+    Set its `to_restart` to their nodes that are still down, except the nodes in its `also_silent`.
+    """
     for outage in [it for it in found if it.kind == "new-voter-missing"]:
         later = [it for it in found if _majority_was_already_lost(it, outage)]
         down = {node for it in later for node in it.stops.still_down}  # The advice must still start these nodes.

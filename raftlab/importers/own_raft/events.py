@@ -45,7 +45,7 @@ def trace_of(recording: Recording) -> Imported:
     imported = Imported(
         events, origins, knows, recording.nodes, unit, recording.files, cut_short=recording.cut_short, checked=True
     )
-    imported.hints = find_hints(recording, imported)
+    imported.hints, imported.doubt = find_hints(recording, imported), recording.doubt()
     return imported
 
 
@@ -53,7 +53,7 @@ class _Trace:
     """Collects the events, and remembers the positions of the events that can cause later events."""
 
     def __init__(self, recording: Recording) -> None:
-        self._has_clock, self._states = recording.has_clock, recording.states
+        self._has_clock, self._recording = recording.has_clock, recording
         self._now_us = recording.states[0].at_us if recording.has_clock else 0
         self.events: list[e.Event] = [e.ClusterCreated(self._now_us, None, None, None)]
         self._config = Config(recording.nodes) if Assumption.VOTERS in recording.verdict.assumptions else UNKNOWN
@@ -130,7 +130,7 @@ class _Trace:
                 index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, voters_from_older_terms=old,
                 original_index=violation.proofs[0].index if violation.invariant == "Same Index" else 0,
                 has_new_snapshot=state.log.snapshot_index > state.previous.log.snapshot_index,
-                late_step_down=late_step_down(state, self._states),
+                late_step_down=late_step_down(state, self._recording),
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from itertools import takewhile
-from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -15,7 +14,7 @@ from raftlab.importers.own_raft.timers import find_unrest
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable
 
     from raftlab.core.invariants.recorded import State
     from raftlab.importers.imported import Imported
@@ -39,18 +38,14 @@ def can_show_elections(recording: Recording) -> bool:
     return recording.clusters == 1 and len(recording.nodes) > 1 and not recording.has_only_starts()
 
 
-def file_and_line(file: str, line: int, among: Iterable[str] = ()) -> str:
-    """Return a place such as "run.jsonl:7". Keep the folder if another file in `among` has the same name."""
-    name = Path(file).name
-    return f"{file if any(it != file and Path(it).name == name for it in among) else name}:{line}"
-
-
-def _bug(kind: str, trace: Imported, where: State | Origin, text: str, *advice: str) -> PossibleBug:
+def _bug(
+    kind: str, recording: Recording, trace: Imported, where: State | Origin, text: str, *advice: str
+) -> PossibleBug:
     """Return a bug with the event that best shows a line. If the line has no event, take one from an earlier line."""
     file, line = where.file, where.line
     lines = {at: it.line for at, it in enumerate(trace.origins) if it and it.file == file and it.line <= line}
     event = max(lines, key=lambda at: (lines[at], type(trace.events[at]) is NodeObserved, at), default=0)
-    return PossibleBug(text, advice, file_and_line(file, line, (it.file for it in trace.files)), event, kind)
+    return PossibleBug(text, advice, recording.place(where), event, kind)
 
 
 def _no_own_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -65,7 +60,7 @@ def _no_own_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     text = stored("{node} is a candidate in term {term}, but the recording doesn't show its vote for itself.")
     advice = stored("Check that a node votes for itself when it starts an election.")
     reason = stored("Otherwise it can also vote for another candidate.")
-    return _bug("no-own-vote", trace, state, text.format(node=state.node, term=state.term), advice, reason)
+    return _bug("no-own-vote", recording, trace, state, text.format(node=state.node, term=state.term), advice, reason)
 
 
 def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -79,7 +74,16 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     text = text.format(node=state.node, vote=state.vote, old_term=state.previous.term, term=state.term)
     why = stored("But the recording doesn't show {vote} as a candidate in term {term}.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
-    return _bug(kind, trace, state, text, why.format(vote=state.vote, term=state.term), advice, *_about_zero(recording))
+    return _bug(
+        kind,
+        recording,
+        trace,
+        state,
+        text,
+        why.format(vote=state.vote, term=state.term),
+        advice,
+        *_about_zero(recording),
+    )
 
 
 def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -90,7 +94,7 @@ def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     ).format(node=state.node, term=state.term, vote=state.vote)
     advice = stored("Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower terms.")
     zero = [] if _kept_vote(recording, trace) else _about_zero(recording)  # We ask this question only once.
-    return _bug("late-vote", trace, state, text, advice, *zero)
+    return _bug("late-vote", recording, trace, state, text, advice, *zero)
 
 
 def _about_zero(recording: Recording) -> list[str]:
@@ -104,7 +108,7 @@ def _unsaved_term(recording: Recording, trace: Imported) -> PossibleBug | None:
         return None
     text = stored("{node} moves to term {term}, but doesn't save this term at once.", node=state.node, term=state.term)
     advice = stored("This is a bug if {node} tells others about the change before it saves.", node=state.node)
-    return _bug("unsaved-term", trace, state, text, advice)
+    return _bug("unsaved-term", recording, trace, state, text, advice)
 
 
 def _reset_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -113,7 +117,7 @@ def _reset_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
         return None
     text = stored("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term)
     advice = stored("So the node can vote twice in this term. Reset the vote only when a new term begins.")
-    return _bug("reset-vote", trace, state, text, advice)
+    return _bug("reset-vote", recording, trace, state, text, advice)
 
 
 def _candidate_stores(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -126,7 +130,7 @@ def _candidate_stores(recording: Recording, trace: Imported) -> PossibleBug | No
     text = text.format(node=state.node, term=state.term, leader=leaders[state.term])
     why = stored("This alone loses no data. But Figure 2 says that {node} must become a follower.", node=state.node)
     advice = stored("Check that your code changes the role there, and records the new role.")
-    return _bug("candidate-stores", trace, state, text, why, advice)
+    return _bug("candidate-stores", recording, trace, state, text, why, advice)
 
 
 def _first_running(states: Iterable[State]) -> State | None:
@@ -142,34 +146,34 @@ def termless_snapshot(recording: Recording, trace: Imported) -> PossibleBug | No
         "`before` must be the term of the snapshot's last entry, so at least 1. Check that you record this term. "
         "Also check that your code keeps it after InstallSnapshot and after a restart."
     )
-    return _bug("termless-snapshot", trace, Origin(snapshot.file, snapshot.number), text, advice)
+    return _bug("termless-snapshot", recording, trace, Origin(snapshot.file, snapshot.number), text, advice)
 
 
 def _timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None:
     unrest = find_unrest(trace.events) if recording.has_clock and not recording.verdict.violations else None
     if not unrest or not (origin := trace.origins[unrest.steps.election.position]):
         return None
-    (win, election, new_term), place = unrest.steps, file_and_line(origin.file, origin.line)
+    (win, election, new_term), place = unrest.steps, recording.place(origin)
     example = stored("For example, at {place}, {node} starts an election while {leader} is the leader.").format(
         place=place, node=trace.events[election.position].node, leader=trace.events[win.position].node
     )
     if unrest.entry and (entry := trace.origins[unrest.entry.position]):
-        stores = file_and_line(entry.file, entry.line)
+        stores = recording.place(entry)
         example = stored("The entry is at {entry}, and the election is at {election}.", entry=stores, election=place)
     text = stored("Again and again, a node starts an election although the cluster has a leader.")
     look_at = stored("Check that a follower resets its election timer after each AppendEntries from its leader.")
     advice = stored("Also check that the time between two heartbeats is much shorter than the election timeout.")
-    bug = _bug("timer-not-reset", trace, origin, text, look_at, advice)
+    bug = _bug("timer-not-reset", recording, trace, origin, text, look_at, advice)
     proofs = unrest.entry or win, election, new_term
     return replace(bug, event=election.position, effect=unrest.effect, example=example, proofs=proofs)
 
 
-def late_step_down(state: State, states: Sequence[State]) -> str:
+def late_step_down(state: State, recording: Recording) -> str:
     """Return advice if `state` replaces an entry with one from a leader that has stepped down late. Or return ""."""
     entry = state.log.entry(state.deleted.index) if state.deleted else None
     if entry is None or state.restarted:
         return ""
-    earlier = (it for it in takewhile(lambda it: it is not state, states) if it.term == state.term)
+    earlier = (it for it in takewhile(lambda it: it is not state, recording.states) if it.term == state.term)
     senders = [it for it in earlier if it.node != state.node and it.log.term_at(entry.index) == entry.term]
     if any(it.role is LEADER for it in senders):
         return ""  # The entry can come from the current leader.
@@ -178,7 +182,7 @@ def late_step_down(state: State, states: Sequence[State]) -> str:
             "At {place}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
             "entries before it steps down, followers can delete correct entries. But that line of the recording "
             "doesn't prove a bug. Correct code can record the new term first, and the new role later.",
-            place=file_and_line(leader.file, leader.line),
+            place=recording.place(leader),
             node=leader.node,
             term=leader.term,
         )

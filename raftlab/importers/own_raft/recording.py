@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from heapq import merge
 from operator import attrgetter
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -11,7 +12,7 @@ from msgspec import Struct
 from raftlab.core.errors import TraceError
 from raftlab.core.invariants.recorded import Assumption, State, Verdict, check_states
 from raftlab.core.model import FOLLOWER, LEADER
-from raftlab.core.origin import OWN_RAFT
+from raftlab.core.origin import OWN_RAFT, Doubt, Origin
 from raftlab.importers.imported import FileReport
 from raftlab.importers.own_raft.clusters import split
 from raftlab.importers.own_raft.lines import FileLine, decode_lines
@@ -27,6 +28,10 @@ if TYPE_CHECKING:
     Lines = list[FileLine]
 
 MOST_NODES: Final = 100
+_MOST_IMPORTANT_FIRST: Final = (
+    Assumption.ENTRIES, Assumption.EVERY_CHANGE, Assumption.VOTERS, Assumption.NO_LEARNERS, Assumption.MAJORITIES,
+    Assumption.VOTES, Assumption.ORDER,
+)  # fmt: skip
 
 
 class Recording(Struct, kw_only=True):
@@ -42,6 +47,25 @@ class Recording(Struct, kw_only=True):
     clusters: int  # the number of clusters in the files
     termless_snapshot: FileLine | None  # the first line that has a snapshot, and a `before` of 0 or less
     sets_before: bool  # Some snapshot has a `before` other than 0, which is the default value in Go and Java.
+
+    def place(self, where: State | Origin) -> str:
+        """Return a place such as "run.jsonl:7". Keep the folder if another file has the same name."""
+        name = Path(where.file).name
+        is_shared = any(it != where.file and Path(it).name == name for it in self.texts)
+        return f"{where.file if is_shared else name}:{where.line}"
+
+    def false_assumption(self) -> Assumption | None:
+        """Return the most important assumption that is false, or None."""
+        # A doubt about a majority would distract from a rule that is certainly broken.
+        ignored = (Assumption.MAJORITIES, Assumption.ORDER) if self.verdict.violations else ()
+        return next((it for it in _MOST_IMPORTANT_FIRST if it not in (*self.verdict.assumptions, *ignored)), None)
+
+    def doubt(self) -> Doubt | None:
+        """Return the line that lacks a majority but can't prove a broken rule, or None."""
+        if not (assumption := self.false_assumption()) or assumption not in self.verdict.doubts:
+            return None
+        rule, state = self.verdict.doubts[assumption]
+        return Doubt(state.node, rule, self.place(state))
 
     def has_only_starts(self) -> bool:
         """Return whether the lines show one cluster with no mistake, and only starts and crashes."""

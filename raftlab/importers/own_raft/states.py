@@ -99,7 +99,7 @@ def _check_first_line(file_line: FileLine) -> None:
         if entry.index == 1 and entry.term < 1:
             text = tr(
                 "entry 1 has term {term}, so it is probably an unused placeholder. Record the log without this entry. "
-                "In Python, write `self.log[1:]`. For other languages, see the comment at the top of the recorder.",
+                "In Python, write `self.log[1:]`. For other languages, see the comment at the top of the recorder",
                 term=entry.term,
             )
             raise file_line.error(text)

@@ -50,7 +50,7 @@ class Unrest(Struct, frozen=True):
 
 
 def find_unrest(events: Sequence[e.Event]) -> Unrest | None:
-    """Return the longest series of elections that disturb a leader, or None if the series is too short."""
+    """Return an example from the longest series of elections that disturb a leader, or None if it is too short."""
     disturbed = _disturbance_by_term(events)
     rows = [[it for it in row if it] for _, row in groupby(disturbed.values(), bool)]
     longest = max(rows, key=len, default=[])

@@ -405,7 +405,7 @@ class LessonPlay:
         at = self._recorder.place_to_resume(wanted)
         if at is None:
             return
-        self._solve_up_to(max(at, self._recorder.last_open()))  # Finished steps after `at` must be open, too.
+        self._solve_up_to(max(at, self._recorder.next_to_solve()))  # Finished steps after `at` must be open, too.
         if at <= self.reached:
             self.go(at)
 

@@ -47,7 +47,7 @@ class LessonRecorder:
         if self.is_on and not self.record.done:
             self._progress.finish_lesson(self._lesson.name)
 
-    def last_open(self) -> int:
+    def next_to_solve(self) -> int:
         """Return the number of the step after the last finished one. An unanswered exam question comes first."""
         steps = self._lesson.steps
         following = [place + 1 for place, it in enumerate(steps) if it.id in self.record.steps]
@@ -64,7 +64,7 @@ class LessonRecorder:
         """
         record, steps = self.record, self._lesson.steps
         ids = [step.id for step in steps]
-        at = next((ids.index(it) for it in (wanted, record.at) if it in ids), self.last_open())
+        at = next((ids.index(it) for it in (wanted, record.at) if it in ids), self.next_to_solve())
         if wanted is not None:
             return at
         if record.done and at == len(steps) - 1:

@@ -38,6 +38,8 @@ if TYPE_CHECKING:
 
 _AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
+_SAME_MOMENT_US: Final = 1000
+"""Beats of two clusters count as one moment if they are closer than this."""
 
 
 class LessonShow:
@@ -376,7 +378,8 @@ class LessonShow:
         if self.shows_both and playlist.coming and (other := playlist.coming[0]).cluster != self.front:
             # Show the author's beats for one moment together, so that the clocks of both clusters agree.
             beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]
-            is_same_moment = abs(beat.at_us - twin.at_us) < 1000 or beat.sentence == twin.sentence
+            # One beat of the author can match in both clusters at different times. Show its sentence only once.
+            is_same_moment = abs(beat.at_us - twin.at_us) < _SAME_MOMENT_US or beat.sentence == twin.sentence
             if beat.kind == twin.kind == "custom" and is_same_moment:
                 self.players[other.cluster].go(playlist.take_next().beat)
 

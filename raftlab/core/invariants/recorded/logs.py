@@ -254,14 +254,17 @@ class Logs:
             return
         text = stored(
             "{node} stores entry {index} from term {term}. Only {winner}, the winner of this term, can create such an "
-            "entry. But when {winner} next records its state, its log doesn't have this entry at index {index}."
+            "entry. But in the next line from {winner} (line {line}), its log doesn't have this entry at index "
+            "{index}."
         )
         if copy and copy.term != term:
             text = stored(
                 "{node} stores entry {index} from term {term}. Only {winner}, the winner of this term, can create such "
-                "an entry. But when {winner} next records its state, its entry {index} is from term {other}."
+                "an entry. But in the next line from {winner} (line {line}), its entry {index} is from term {other}."
             )
-        text = text.format(winner=winner, node=node, index=index, term=term, other=later.log.term_at(index))
+        text = text.format(
+            winner=winner, node=node, index=index, term=term, other=later.log.term_at(index), line=later.line
+        )
         proof, needs = Proof(state, "log", text), (Assumption.EVERY_CHANGE, Assumption.VOTERS)
         if original.entry.index == index:
             self._found.add("Leader Creates Entries", creates, in_term(old), proof, needs=needs, index=index)
