@@ -144,7 +144,7 @@ def command(
             groups = students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
-            groups = _check_files(files)
+            groups = _check_files(files, is_graded=bool(gradescope))
             runs = [it for (it,) in groups.values()]
     except Exception as error:  # Without a results file, Gradescope can't tell the student what went wrong.
         if gradescope:
@@ -173,10 +173,12 @@ def command(
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
 
 
-def _check_files(files: tuple[str, ...]) -> dict[str, list[Run]]:
-    """Return the run of each recording. Print a warning if raftlab can't use a saved test result."""
+def _check_files(files: tuple[str, ...], *, is_graded: bool) -> dict[str, list[Run]]:
+    """Return the run of each recording. An unusable test result is a warning, or an error if `is_graded`."""
     found = {", ".join(it.files): with_saved_result(it) for it in check_all(files)}
     for warning in dict.fromkeys(it for _, it in found.values() if it):
+        if is_graded:
+            raise RaftlabError(warning)
         say(*wrapped(warning), err=True)
     return {name: [run] for name, (run, _) in found.items()}
 

@@ -199,7 +199,7 @@ def unbroken_words(runs: list[Run]) -> str:
     """Return the result in a few words, for runs without a broken rule."""
     runs = [it for it in runs if not it.is_placeholder]
     if any(it.error for it in runs):
-        return tr("can't read the recording")
+        return tr("can't use the recording")
     if recorded_only_starts(runs):
         return tr("no change recorded")
     if any(it.restarts_empty for it in runs):

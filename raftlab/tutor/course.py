@@ -34,9 +34,9 @@ class Entry(Struct, frozen=True):
         """Return a learner's progress: "done", "step 4 of 10", or "" before the first step is done."""
         if record.done:
             return tr_as("lesson", "done")
-        if not record.steps or record.at not in self.steps:
+        if not record.steps or not self.steps:
             return ""
-        return tr("step {at} of {count}", at=self.steps.index(record.at) + 1, count=len(self.steps))
+        return tr("step {at} of {count}", at=record.place(self.steps) + 1, count=len(self.steps))
 
 
 class Group(Struct, frozen=True):

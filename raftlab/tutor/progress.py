@@ -7,7 +7,7 @@ raftlab never overwrites a damaged file: it renames the file, and says so in `no
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from itertools import count
 from pathlib import Path
@@ -65,6 +65,18 @@ class LessonRecord(Struct):
     first_tries: dict[str, FirstTry] = {}
     hinted: set[str] = set()
     was_reset: bool = False
+
+    def first_unfinished(self, ids: Sequence[str], start: int = 0) -> int:
+        """Return the number of the first unfinished step from `start` on, or else of the last step."""
+        return next((place for place in range(start, len(ids)) if ids[place] not in self.steps), len(ids) - 1)
+
+    def place(self, ids: Sequence[str]) -> int:
+        """Return the number of the step at which the learner goes on. The author may have changed the steps."""
+        unfinished = self.first_unfinished(ids)
+        if self.at not in ids:
+            return unfinished
+        plays_in_order = ids[0] in self.steps and not self.done
+        return min(ids.index(self.at), unfinished) if plays_in_order else ids.index(self.at)
 
     @property
     def credit(self) -> int:

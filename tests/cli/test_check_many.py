@@ -809,6 +809,19 @@ def test_a_saved_result_holds_for_a_packed_recording_but_not_for_a_replaced_one(
         assert "out/A.1.jsonl has changed" in raftlab("check", place).stderr
 
 
+def test_a_changed_recording_of_a_failed_test_earns_no_point() -> None:
+    save_failed_run("out")
+    path = Path("out/A.1.jsonl")
+    path.write_text(path.read_text().replace("{", "{ ", 1))
+
+    raftlab("check out/A.1.jsonl --gradescope g.json")
+
+    points = json.loads(Path("g.json").read_text())
+    assert points["score"] == 0
+    assert "has changed" in points["output"]
+    assert "can't use the recording" in raftlab("check out").stdout
+
+
 def test_damaged_results_get_one_warning_and_do_not_count_as_a_run() -> None:
     Path("a.jsonl").write_text(recording(STORED))
     Path("b.jsonl").write_text(recording(UNREST))

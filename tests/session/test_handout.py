@@ -62,6 +62,14 @@ def test_a_line_with_skip_does_not_count_as_a_picture(tmp_path) -> None:
     assert [part.begin().whole_show().beats[at].kind for at, _ in part.handout] == ["elect.win"]
 
 
+def test_a_long_text_gets_smaller_type_and_stays_beside_its_picture() -> None:
+    part = replace(lecture_parts(LECTURE)[1], handout=((0, "word " * 200),))
+
+    tile, _ = handout_pages([part], "Title", "About")[0].tiles[-1]
+
+    assert max(it.y for it in tile.frame.moving if isinstance(it, Text)) < tile.height
+
+
 def test_nothing_is_covered_or_cut_off(pages: list[Page]) -> None:
     for page in pages:
         spans = sorted((top, top + tile.height) for tile, (_, top) in page.tiles)

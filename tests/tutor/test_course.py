@@ -18,6 +18,6 @@ def test_a_lesson_says_how_far_the_learner_is() -> None:
 
     assert lesson.progress(LessonRecord()) == ""
     assert lesson.progress(LessonRecord({}, first)) == ""
-    assert lesson.progress(LessonRecord({first: StepRecord()}, "renamed")) == ""
+    assert lesson.progress(LessonRecord({first: StepRecord()}, "renamed")).startswith("step 2 of")
     assert lesson.progress(LessonRecord({first: StepRecord()}, second)) == f"step 2 of {len(lesson.steps)}"
     assert lesson.progress(LessonRecord({first: StepRecord()}, second, done=True)) == "done"

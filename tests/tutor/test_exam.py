@@ -188,3 +188,19 @@ def test_a_question_that_the_teacher_has_added_is_not_solved_for_the_learner() -
 async def test_the_code_saves_before_it_answers_and_fits_a_small_screen(step: str, line: str) -> None:
     async with showing(lambda: LearnScreen(final_exam(step)), SMALL) as (app, _):
         assert line in words_on(app)
+
+
+@pytest.mark.parametrize("saved_at", [0, -1])
+def test_you_can_not_skip_a_new_question_of_a_finished_exam(saved_at: int) -> None:
+    lesson, words = opened("final-exam")
+    progress = Progress()
+    new = next(place for place, it in enumerate(lesson.steps) if it.taught_in)
+    for step in (*lesson.steps[:new], *lesson.steps[new + 1 :]):
+        progress.finish_step(lesson.name, step.id, StepRecord(1, 0, False, 3))
+    progress.move_to(lesson.name, lesson.steps[saved_at].id)
+    progress.finish_lesson(lesson.name)
+
+    it = LessonPlay(lesson, words, progress)
+    it.go(it.last_open)
+
+    assert (it.index, it.passed) == (new, False)

@@ -375,8 +375,8 @@ def test_progress_is_kept_after_every_step_and_taken_up_again() -> None:
     assert (later.step.id, later.reached) == ("leader", 3)
 
 
-@pytest.mark.parametrize(("saved_at", "opens_at"), [("deleted-step", "crash-one"), ("hello", "hello")])
-def test_finished_steps_stay_open_after_the_author_has_changed_the_lesson(saved_at: str, opens_at: str) -> None:
+@pytest.mark.parametrize("saved_at", ["deleted-step", "crash-one"])
+def test_you_play_a_new_step_yourself_and_can_then_skip_your_finished_steps(saved_at: str) -> None:
     progress = Progress()
     for step in ("hello", "quorum"):  # The step between them is new.
         progress.finish_step("small", step, StepRecord(1, 0, False, 3))
@@ -384,7 +384,10 @@ def test_finished_steps_stay_open_after_the_author_has_changed_the_lesson(saved_
 
     it = play(progress)
 
-    assert (it.step.id, it.reached) == (opens_at, 3)
+    assert (it.step.id, it.passed, it.last_open) == ("leader", False, 1)
+    it.next()
+    it.next()
+    assert (it.step.id, it.last_open) == ("quorum", 3)
 
 
 def test_a_lesson_done_is_begun_anew() -> None:

@@ -240,7 +240,7 @@ class LessonControls:
         elif self.play.passed or self.play.index < self.play.reached:
             self.message = ""
             self._next_step()
-        elif self.play.index < self.play.last_open:  # The learner has finished this lesson before.
+        elif self.play.index < self.play.last_open:  # The learner has finished this step before.
             self.go(self.play.index + 1)
         elif self.play.step.plays_by_itself:
             self.show.watch()

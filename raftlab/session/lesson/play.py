@@ -274,8 +274,9 @@ class LessonPlay:
 
     @property
     def last_open(self) -> int:
-        """Return the highest step number that the learner can go to. In a finished lesson, this is the last step."""
-        return self.steps - 1 if self.is_repeated else self.reached
+        """Return the highest step number that the learner can go to. The learner can skip steps from an earlier visit."""
+        is_solved = self._played[-1].passed
+        return self.reached if is_solved and not self.is_repeated else self._recorder.skip_limit(self.reached)
 
     @property
     def start(self) -> StepStart:
@@ -405,7 +406,7 @@ class LessonPlay:
         at = self._recorder.place_to_resume(wanted)
         if at is None:
             return
-        self._solve_up_to(max(at, self._recorder.next_to_solve()))  # Finished steps after `at` must be open, too.
+        self._solve_up_to(max(at, self._recorder.first_unsolved()))  # Finished steps after `at` must be open, too.
         if at <= self.reached:
             self.go(at)
 

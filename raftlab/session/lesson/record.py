@@ -17,6 +17,7 @@ class LessonRecorder:
 
     def __init__(self, lesson: Lesson, progress: Progress) -> None:
         self._lesson, self._progress = lesson, progress
+        self._ids = [step.id for step in lesson.steps]
         self.is_on = False
 
     @property
@@ -47,26 +48,31 @@ class LessonRecorder:
         if self.is_on and not self.record.done:
             self._progress.finish_lesson(self._lesson.name)
 
-    def next_to_solve(self) -> int:
-        """Return the number of the step after the last finished one. An unanswered exam question comes first."""
-        steps = self._lesson.steps
-        following = [place + 1 for place, it in enumerate(steps) if it.id in self.record.steps]
-        return min(max(following, default=0), len(steps) - 1, *self._unanswered())
+    def first_unsolved(self) -> int:
+        """Return the number of the first step that the learner has never finished, or else of the last step."""
+        return self.record.first_unfinished(self._ids)
 
-    def _unanswered(self) -> list[int]:
-        # The teacher may have added an exam question. raftlab must not solve it for the learner.
-        return [place for place, it in enumerate(self._lesson.steps) if it.taught_in and it.id not in self.record.steps]
+    def skip_limit(self, start: int) -> int:
+        """Return the number of the furthest step to which the learner can skip from the step `start`."""
+        if self.record.done:
+            return max(start, self._exam_limit())
+        return self.record.first_unfinished(self._ids, start)
+
+    def _exam_limit(self) -> int:
+        """Return the number of the first unanswered exam question, or else of the last step."""
+        # The teacher may have added this question. raftlab must not solve it for the learner.
+        steps, finished = self._lesson.steps, self.record.steps
+        return next((place for place, it in enumerate(steps) if it.taught_in and it.id not in finished), len(steps) - 1)
 
     def place_to_resume(self, wanted: str | None) -> int | None:
         """Return the number of the step with the id `wanted`, or else of the learner's last step.
 
         Return None if the learner has left a finished lesson at its end. Then the lesson starts again.
         """
-        record, steps = self.record, self._lesson.steps
-        ids = [step.id for step in steps]
-        at = next((ids.index(it) for it in (wanted, record.at) if it in ids), self.next_to_solve())
-        if wanted is not None:
-            return at
-        if record.done and at == len(steps) - 1:
-            return None
-        return min([at, *self._unanswered()]) if record.steps else at
+        if wanted is not None and wanted in self._ids:
+            return self._ids.index(wanted)
+        record = self.record
+        at = record.place(self._ids)
+        if record.steps:
+            at = min(at, self._exam_limit())
+        return None if record.done and at == len(self._ids) - 1 else at
