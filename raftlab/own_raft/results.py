@@ -43,7 +43,13 @@ def write_results(runs: list[Run], folder: Path, *, was_stopped: bool = False) -
 
 
 def with_results(place: Path, recorded: list[Run]) -> list[Run]:
-    """Return the runs from all result files in a folder. Then add each run in `recorded` that these files lack."""
+    """Return the runs from all result files in a folder. Then add each run in `recorded` that these files lack.
+
+    `place` can also be one recording.
+    """
+    if place.is_file() and (answer := recorded[0].answer):
+        run, warning = with_saved_result(answer)
+        return [Run(run.test, error=warning) if warning else run]
     others, runs = {it.test: it for it in recorded}, list[Run]()
     paths = sorted(paths_below(place))
     for path in (it for it in paths if it.name == RESULTS):

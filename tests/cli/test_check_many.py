@@ -822,6 +822,14 @@ def test_a_changed_recording_of_a_failed_test_earns_no_point() -> None:
     assert "can't use the recording" in raftlab("check out").stdout
 
 
+def test_a_file_keeps_its_saved_result_if_you_also_name_a_folder() -> None:
+    save_failed_run("out")
+    Path("other").mkdir()
+    Path("other/a.jsonl").write_text(recording(STORED))
+
+    assert raftlab("check out/A.1.jsonl other").exit_code == 1
+
+
 def test_damaged_results_get_one_warning_and_do_not_count_as_a_run() -> None:
     Path("a.jsonl").write_text(recording(STORED))
     Path("b.jsonl").write_text(recording(UNREST))

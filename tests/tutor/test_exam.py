@@ -204,3 +204,20 @@ def test_you_can_not_skip_a_new_question_of_a_finished_exam(saved_at: int) -> No
     it.go(it.last_open)
 
     assert (it.index, it.passed) == (new, False)
+
+
+def test_skipping_to_the_summary_finishes_a_changed_lesson() -> None:
+    lesson, words = opened("figure-8")
+    progress = Progress()
+    for step in (lesson.steps[0], *lesson.steps[2:-1]):
+        progress.finish_step(lesson.name, step.id, StepRecord(1, 0, False, 3))
+    it = LessonPlay(lesson, words, progress)
+    assert it.fills_a_gap
+
+    it.follow(it.step.solution)
+    it.conclude()
+    it.next()
+    it.go(it.last_open)
+
+    assert progress.lesson(lesson.name).done
+    assert not it.fills_a_gap

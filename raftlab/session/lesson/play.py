@@ -261,6 +261,7 @@ class LessonPlay:
         """Go to the step with this number, but not past `last_open`. Skipped steps earn no points."""
         if self.reached < index <= self.last_open:
             self._solve_up_to(index)
+            self._note_progress()
         self._current.save_view(self.session)
         self._pass_on_solution()
         self._index = max(0, min(index, self.reached))
@@ -271,6 +272,12 @@ class LessonPlay:
     def is_repeated(self) -> bool:
         """Return whether the learner has finished this lesson before, and plays it again."""
         return not self.done and self._recorder.record.done
+
+    @property
+    def fills_a_gap(self) -> bool:
+        """Return whether the learner has never finished this step, but has finished a later one."""
+        finished = self._recorder.record.steps
+        return self.step.id not in finished and any(it.id in finished for it in self.lesson.steps[self._index :])
 
     @property
     def last_open(self) -> int:
