@@ -69,7 +69,7 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
     async with showing(lambda: screen_at("joint-consensus", 7), SMALL) as (app, _):
         assert "needs n2 or n3" in words_on(app)
-        assert "Can the old list" in words_on(app)
+        assert "Can the old voters" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
