@@ -297,11 +297,11 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
     page = visit("#/learn/log-replication", 390, 844)
     for step in (
         "see what n5 asks",
-        "They must match, too",
         "compare the logs",
         "n4 check first",
         "It refuses the message",
         "I check entry 3",
+        "They must match, too",
     ):
         page.get_by_text(step).click()
         page.click("#enter")
