@@ -71,7 +71,7 @@ class LessonRecord(Struct):
         return next((place for place in range(start, len(ids)) if ids[place] not in self.steps), len(ids) - 1)
 
     def place(self, ids: Sequence[str]) -> int:
-        """Return the number of the step at which the learner goes on. The author may have changed the steps."""
+        """Return the number of the step at which the learner goes on. This also works if the steps have changed."""
         unfinished = self.first_unfinished(ids)
         if self.at not in ids:
             return unfinished

@@ -281,7 +281,7 @@ class LessonPlay:
 
     @property
     def last_open(self) -> int:
-        """Return the highest step number that the learner can go to, by skipping finished steps."""
+        """Return the highest step number that the learner can go to. The learner can skip finished steps."""
         is_solved = self._played[-1].passed
         return self.reached if is_solved and not self.is_repeated else self._recorder.skip_limit(self.reached)
 
