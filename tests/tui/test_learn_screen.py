@@ -18,6 +18,7 @@ from raftlab.tui.keys import KeyLine
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress
 from raftlab.tutor.library import open_lesson
+from raftlab.tutor.progress import StepRecord
 from tests.tui.screens import SMALL, picture_on, press_at_once, showing, words_in, words_on
 from tests.tutor.small import STRUCTURE, TEXT, play
 
@@ -335,3 +336,10 @@ async def test_a_small_terminal_shows_the_logs_that_a_step_of_lesson_6_compares(
     lesson = LessonPlay(*open_lesson("log-replication"), Progress(), step)
     async with showing(lambda: LearnScreen(lesson), SMALL) as (app, _pilot):
         assert "Press tab" not in words_in(app, "#text")
+
+
+async def test_the_screen_explains_why_it_opens_before_your_finished_steps() -> None:
+    progress = Progress()
+    progress.finish_step(play().lesson.name, "quorum", StepRecord(1, 0, False, 3))
+    async with showing(lambda: learning("leader", progress)) as (app, _pilot):
+        assert "You haven't done this step yet." in words_in(app, "#text")

@@ -8,8 +8,8 @@ import pytest
 from raftlab.core.commands import Crash, Partition, Propose
 from raftlab.scene.picture import Client, Picture
 from raftlab.tutor import course
-from raftlab.tutor.library import lesson_folders
-from raftlab.tutor.progress import FirstTry, LessonRecord, Progress, read_records, write_records
+from raftlab.tutor.library import lesson_folders, open_lesson
+from raftlab.tutor.progress import FirstTry, LessonRecord, Progress, StepRecord, read_records, write_records
 from raftlab.web.description import description
 from raftlab.web.prose import prose
 from tests.web.learner import Learner
@@ -512,3 +512,15 @@ def test_the_legend_of_an_early_lesson_leaves_out_the_signs_of_later_lessons(nam
     legend = next(it for it in Learner(name).view.walk() if it.attributes.get("id") == "legend")
 
     assert [it for it in ("small clock", "dashed ring", "dashed circle", "empty entry") if it in legend.text] == signs
+
+
+def test_the_page_explains_why_it_opens_before_your_finished_steps():
+    steps = open_lesson("odd-node-sizing")[0].steps
+    record = LessonRecord({it.id: StepRecord(1, 0, False, 3) for it in (steps[0], steps[2])}, at=steps[3].id)
+    storage = {"progress odd-node-sizing": write_records({"odd-node-sizing": record}).decode()}
+    learner = Learner("odd-node-sizing", storage=storage)
+    assert "You haven't done this step yet." in learner.view.text
+
+    learner.solve()
+
+    assert "You haven't done this step yet." not in learner.view.text

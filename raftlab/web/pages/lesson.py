@@ -118,6 +118,7 @@ class LessonPage(Page):
             tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
             reply,
             play.index == 0 and play.is_repeated and tag("p.muted", tr("You have finished this lesson before.")),
+            play.fills_a_gap and tag("p.muted", tr("You haven't done this step yet. Your later steps are saved.")),
             storage_warning(self._browser),
             tabindex=-1,
             data_focus=self._jumps or None,
