@@ -20,7 +20,7 @@ from raftlab.language import tr
 def command(lesson: str | None) -> None:
     """Learn Raft on a live cluster. Without LESSON, raftlab lists all lessons and your progress."""
     from raftlab.tui.terminal import has_terminal
-    from raftlab.tutor.course import course
+    from raftlab.tutor.course import lesson_name
     from raftlab.tutor.library import open_lesson
 
     if lesson is None and has_terminal():
@@ -31,9 +31,7 @@ def command(lesson: str | None) -> None:
     if lesson is None:
         _list()
         return
-    if lesson.isdecimal():
-        lesson = {str(it.number): it.name for group in course() for it in group.lessons}.get(lesson.lstrip("0"), lesson)
-    found, _ = open_lesson(lesson)
+    found, _ = open_lesson(lesson_name(lesson))
     if not has_terminal():
         raise RaftlabError(
             tr(

@@ -15,7 +15,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.files import STANDARD_OUTPUT, Mark
 from raftlab.language import tr
 from raftlab.tutor import Progress, open_lesson
-from raftlab.tutor.course import course
+from raftlab.tutor.course import course, lesson_name
 from raftlab.tutor.library import course_option
 from raftlab.tutor.report import write_report
 
@@ -69,7 +69,7 @@ def report(file: Path, name: str) -> None:
         raise RaftlabError(
             tr("the report is a web page. Choose a name that ends with .html, not {file!r}", file=str(file))
         )
-    exams = [open_lesson(lesson.name) for group in course() for lesson in group.lessons if lesson.is_exam]
+    exams = [open_lesson(lesson.name) for group in course() for lesson in group.lessons if lesson.questions]
     Mark.REPORT.check(file)
     with keeping_edits(file):
         write_report(file, _checked(Progress.open()), name, exams)
@@ -85,7 +85,7 @@ def reset(lessons: tuple[str, ...]) -> None:
     raftlab first saves a copy, so you can get your old progress back.
     """
     progress = _checked(Progress.open())
-    names = [open_lesson(name)[0].name for name in lessons] or list(progress.lessons)
+    names = [open_lesson(lesson_name(name))[0].name for name in lessons] or list(progress.lessons)
     if progress.path is None or progress.lessons.keys().isdisjoint(names):
         say(tr("There is no progress to reset."))
         return

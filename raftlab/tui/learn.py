@@ -58,9 +58,7 @@ class LearnScreen(Acting):
     def __init__(self, play: LessonPlay) -> None:
         super().__init__()
         self.controls = LessonControls(play, self._enter_step, self._end)
-        if play.fills_a_gap:
-            self.controls.message = tr("You haven't done this step yet. After it, n skips your finished steps.")
-        elif play.is_repeated:
+        if play.is_repeated and not self.controls.message:
             self.controls.message = tr("You have finished this lesson before. Press n to skip a step.")
         self.text, self.pictures = LessonText(self), LessonPictures(self)
         self._notice = ""  # The learner has already seen this notice about saving.

@@ -28,12 +28,12 @@ class Entry(Struct, frozen=True):
     minutes: int = 0
     steps: tuple[str, ...] = ()
     problem: str = ""
-    is_exam: bool = False
+    questions: tuple[str, ...] = ()  # Only an exam has these step ids.
 
     def progress(self, record: LessonRecord) -> str:
-        """Return a learner's progress: "done", "step 4 of 10", or "" before the first step is done."""
+        """Return a learner's progress, such as "done" or "step 4 of 10". Return "" before the first step is done."""
         if record.done:
-            return tr_as("lesson", "done")
+            return tr("new questions") if self.questions - record.steps.keys() else tr_as("lesson", "done")
         if not record.steps or not self.steps:
             return ""
         return tr("step {at} of {count}", at=record.place(self.steps) + 1, count=len(self.steps))
@@ -94,6 +94,12 @@ def lesson_number(name: str) -> int | None:
     return names.index(name) + 1 if name in names else None
 
 
+def lesson_name(name_or_number: str) -> str:
+    """Return the name of the lesson with this number. Return any other text unchanged."""
+    names = _names() if name_or_number.isdecimal() else ()
+    return {str(number): it for number, it in enumerate(names, 1)}.get(name_or_number.lstrip("0"), name_or_number)
+
+
 def lesson_after(name: str) -> Entry | None:
     """Return the lesson that comes after the lesson `name` in the course, or None."""
     names = _names()
@@ -113,4 +119,5 @@ def _entry(number: int, name: str) -> Entry:
     except LessonError as error:
         return Entry(number, name, name, problem=str(error))
     steps = tuple(step.id for step in lesson.steps)
-    return Entry(number, name, words.title, words.summary, lesson.minutes, steps, is_exam=bool(lesson.exam))
+    questions = tuple(step.id for step in lesson.exam)
+    return Entry(number, name, words.title, words.summary, lesson.minutes, steps, questions=questions)

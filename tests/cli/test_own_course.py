@@ -90,7 +90,7 @@ def test_a_reset_takes_only_the_named_lessons_and_each_reset_has_its_own_copy() 
     for name in ("commit", "reads"):
         Progress.open().finish_lesson(name)
 
-    first = run("progress reset commit").split()[-1]
+    first = run("progress reset 7").split()[-1]
     assert [it.done for it in Progress.open().lessons.values()] == [False, True]
     copy = run("progress reset").split()[-1]
     run(f"progress import {copy}")

@@ -342,4 +342,4 @@ async def test_the_screen_explains_why_it_opens_before_your_finished_steps() -> 
     progress = Progress()
     progress.finish_step(play().lesson.name, "quorum", StepRecord(1, 0, False, 3))
     async with showing(lambda: learning("leader", progress)) as (app, _pilot):
-        assert "You haven't done this step yet." in words_in(app, "#text")
+        assert "no saved result" in words_in(app, "#text")

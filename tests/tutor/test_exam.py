@@ -16,8 +16,9 @@ from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
+from raftlab.tutor.course import Entry
 from raftlab.tutor.exam import questions, result_sheet
-from raftlab.tutor.progress import FirstTry, StepRecord
+from raftlab.tutor.progress import FirstTry, LessonRecord, StepRecord
 from tests.tui.screens import SMALL, showing, words_on
 from tests.tutor.small import STRUCTURE, play, small
 
@@ -221,3 +222,11 @@ def test_skipping_to_the_summary_finishes_a_changed_lesson() -> None:
 
     assert progress.lesson(lesson.name).done
     assert not it.fills_a_gap
+
+
+def test_the_list_does_not_call_an_exam_done_while_it_has_a_new_question() -> None:
+    exam = Entry(1, "exam", "Exam", steps=("old", "new", "summary"), questions=("old", "new"))
+    record = LessonRecord({"old": StepRecord()}, at="summary", done=True)
+    assert exam.progress(record) == "new questions"
+    record.steps["new"] = StepRecord()
+    assert exam.progress(record) == "done"

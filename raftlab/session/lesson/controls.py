@@ -73,7 +73,7 @@ class LessonControls:
         self, play: LessonPlay, on_step: Callable[[], None], on_end: Callable[[], None] = lambda: None
     ) -> None:
         self.play, self.show = play, LessonShow(play)
-        self.typed, self.message, self.choice = "", "", -1
+        self.typed, self.message, self.choice = "", self._progress_note(), -1
         self._on_step, self._on_end = on_step, on_end
         self._rest()
 
@@ -240,7 +240,7 @@ class LessonControls:
         elif self.play.passed or self.play.index < self.play.reached:
             self.message = ""
             self._next_step()
-        elif self.play.index < self.play.last_open:  # The learner has finished this step before.
+        elif self.play.can_skip:
             self.go(self.play.index + 1)
         elif self.play.step.plays_by_itself:
             self.show.watch()
@@ -313,9 +313,17 @@ class LessonControls:
             self._on_end()
 
     def _begin_step(self) -> None:
-        self.typed, self.message, self.choice = "", "", -1
+        self.typed, self.message, self.choice = "", self._progress_note(), -1
         self._rest()
         self._on_step()
+
+    def _progress_note(self) -> str:
+        """Explain why the learner is before some finished steps, or return "". This happens if a lesson has changed."""
+        if self.play.fills_a_gap:
+            return tr("raftlab has no saved result for this step. Your later steps are saved.")
+        if self.play.can_skip and not self.play.is_repeated:
+            return tr("You have finished this step before, so you can skip it (`n`).")
+        return ""
 
     def _rest(self) -> None:
         """Show a still picture. A step's text describes its start, so say if the picture shows a later moment."""

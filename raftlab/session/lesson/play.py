@@ -280,6 +280,11 @@ class LessonPlay:
         return self.step.id not in finished and any(it.id in finished for it in self.lesson.steps[self._index :])
 
     @property
+    def can_skip(self) -> bool:
+        """Return whether this step is unsolved now, but the learner has finished it in an earlier visit."""
+        return not self.passed and self._index < self.last_open
+
+    @property
     def last_open(self) -> int:
         """Return the highest step number that the learner can go to. The learner can skip finished steps."""
         is_solved = self._played[-1].passed

@@ -118,7 +118,6 @@ class LessonPage(Page):
             tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
             reply,
             play.index == 0 and play.is_repeated and tag("p.muted", tr("You have finished this lesson before.")),
-            play.fills_a_gap and tag("p.muted", tr("You haven't done this step yet. Your later steps are saved.")),
             storage_warning(self._browser),
             tabindex=-1,
             data_focus=self._jumps or None,
@@ -214,6 +213,7 @@ class LessonPage(Page):
             ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, is_playing),
             ("h", tr("Hint"), controls.hint, play.hints_left and controls.is_open and not is_playing),
             ("s", tr("Solution"), controls.solve, controls.offers_solution),
+            ("n", tr("Skip this step"), controls.next, play.can_skip and not is_playing),
             ("n", tr("next step"), controls.next, is_second_try and not is_playing),
             (
                 "t",
