@@ -59,6 +59,7 @@ class Cell(Struct, frozen=True):
     starts_term: bool = True
     command: str = ""
     was_committed: bool = False  # Only a broken rule lets a node lose a committed entry.
+    effects: tuple[str, ...] = ()  # If `command` is too long, a terminal tries these ever shorter labels before `text`.
 
     def crossed_out(self) -> Cell:
         """Return the entry with the state "lost"."""

@@ -357,7 +357,7 @@ class LearnScreen(Acting):
     def action_tab(self) -> None:
         """Show the next part that is hidden: the first picture, the second picture, or a long text."""
         session = self.play.session
-        if self.text.with_picture and self.pictures.are_two:
+        if self.text.with_picture and self.pictures.can_turn:
             self.pictures.is_turned = not self.pictures.is_turned
             self.text.wants_picture = True if self.pictures.is_turned else None
             if len(session.lanes) > 1:

@@ -82,7 +82,7 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
         case "hint":
             return play.hints_left > 0 and screen.controls.is_open
         case "tab":
-            return screen.text.is_too_long or (screen.pictures.are_two and not screen.show.is_playing)
+            return screen.text.is_too_long or (screen.pictures.can_turn and not screen.show.is_playing)
         case "game":
             return play.step.game
         case "demo":
@@ -119,13 +119,15 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         labels = [it.label for it in ACTIONS.values() if it.word in words]
         if words == {"members"}:
             return tr_as("key", "voters")
+        if words == {"snapshot"} and is_crowded(screen):
+            return tr_as("key", "snapshot")
         return labels[0] if len(labels) == 1 and not is_crowded(screen) else ""
     if action == "ask_for('set')":
         return set_label(play.step.parameters)
     if action == "do('solve')":
         return "" if screen.controls.offers_solution else None
     if action == "tab":
-        return "" if screen.pictures.are_two and screen.text.with_picture and not screen.beside else None
+        return "" if screen.pictures.can_turn and screen.text.with_picture and not screen.beside else None
     if action.startswith("choice"):
         return "" if screen.controls.asks and play.choices and "down" not in screen.controls.board_keys() else None
     if action == "erase":

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from textual.content import Content
 
 from raftlab.language import tr
-from raftlab.scene.cells.places import roomiest_height
+from raftlab.scene.cells.places import HALF_WIDTH, has_only_nodes, roomiest_height
 from raftlab.scene.sheet import Sheet
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
@@ -34,6 +34,19 @@ class LessonPictures:
     @property
     def are_two(self) -> bool:
         return len(self._names()) > 1
+
+    @property
+    def can_turn(self) -> bool:
+        """Whether `tab` can switch to another picture."""
+        return self.are_two and not self.are_side_by_side
+
+    @property
+    def are_side_by_side(self) -> bool:
+        """Whether a small window shows both clusters of an open question. An animation needs the full width."""
+        screen, players = self._screen, self._screen.show.players
+        has_room = screen.text.with_picture and not screen.beside and screen.size.width >= 2 * HALF_WIDTH
+        compares = len(players) == 2 and screen.controls.asks and not screen.show.is_playing
+        return has_room and compares and all(has_only_nodes(it.scene().after) for it in players)
 
     @property
     def _has_labels(self) -> bool:
@@ -71,6 +84,8 @@ class LessonPictures:
         tables.display, tables.styles.height = below > 0, below
         shows_both = screen.beside and screen.size.height - below >= 2 * LEAST_PICTURE + _AROUND_TWO_PICTURES
         screen.show.shows_both = shows_both
+        screen.query_one("#clusters").set_class(self.are_side_by_side, "halves")
+        shows_both |= self.are_side_by_side
         focus = "board" if screen.controls.on_board else f"cluster{screen.play.session.focus}"
         self._front = self._in_front()
         titles = {name: screen.play.words.clusters[it].replace("`", "") for name, it in self._names().items()}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.cells import CellDrawing
-from raftlab.scene.cells.places import fewest_lines
+from raftlab.scene.cells.places import HALF_WIDTH, LEAST_WIDTH, fewest_lines, has_only_nodes
 from raftlab.tui.cells import Cells
 from raftlab.tui.playing import Clock
 from raftlab.tui.terminal import Size
@@ -15,8 +15,8 @@ if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
     from raftlab.session.player import Player
 
-LEAST: Final = Size(60, 13)
-"""The smallest width and height for any picture. A simple picture can be lower. A smaller widget stays empty."""
+LEAST: Final = Size(LEAST_WIDTH, 13)
+"""The smallest width and height for any picture. A simple picture can do with less. A smaller widget stays empty."""
 
 
 class SceneView(Cells):
@@ -54,6 +54,7 @@ class SceneView(Cells):
             return None
         self._scene = scene
         width, height = self.size
-        if width < LEAST.width or height < min(LEAST.height, fewest_lines(scene.after)):
+        least_width = HALF_WIDTH if has_only_nodes(scene.after) and not scene.flying else LEAST.width
+        if width < least_width or height < min(LEAST.height, fewest_lines(scene.after)):
             return self.blank()
         return CellDrawing(width, height, self.theme_colours, self.colours, ascii=self.ascii).draw(scene)

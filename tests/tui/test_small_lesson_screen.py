@@ -320,3 +320,23 @@ async def test_your_right_answer_gets_a_tick() -> None:
         assert "✓" not in words_on(app)
         await pilot.press("2", "enter", "n")
         assert "✓ No. They must match" in words_on(app)
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "words", "count"),
+    [
+        ("odd-node-sizing", 5, "", "round trip: 160 ms", 3),
+        ("split-votes", 4, "", "There is no leader.", 2),
+        ("split-votes", 4, "", "time left", 2),
+        ("partition-recovery", 9, "", "┆t1 x=7┆", 2),
+        ("uses", 5, "1 enter n", "✓lock,file=bob", 3),
+        ("uses", 11, "", "boss=anna @L1", 3),
+        ("a-real-outage", 9, "", "term 2: lease is not expired", 1),
+    ],
+)
+async def test_the_picture_shows_what_the_text_names(lesson: str, step: int, keys: str, words: str, count: int) -> None:
+    async with showing(lambda: screen_at(lesson, step), SMALL) as (app, pilot):
+        await pilot.press(*keys.split())
+        await pilot.pause()
+
+        assert words_on(app).count(words) == count

@@ -50,7 +50,8 @@ def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette
         ink, term_ink = palette.muted if cell.state == "lost" else palette.ink, palette.lines[term]
         if painting.shows_only_terms and cell.state != "lost":
             ink = term_ink  # A thin frame alone doesn't show where a term ends.
-        left = x if indent else x - 1
+        tag_hides_frame = tag and not (high or painting.picture.has_ballots)
+        left = x - 1 if not indent or (tag_hides_frame and canvas.is_free(x - 1, y, 1)) else x
         right = x + width + 1 if needs_gap else x + width
         canvas.frame(left, y, right - left, term_ink, high=high, dashed=True, lines=len(lines))
         if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
@@ -89,6 +90,7 @@ def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
             return _Labels(heading, tag, [name, role], 0, True)
         short = f"({name})"  # People would read "n4 le…" as "n4 leads".
         return _Labels(heading, "", _wrapped(short, width, 1), 0, True)
+    text = next((it for it in (text, *cell.effects) if not _wrapped(it, room, most)[-1].endswith("…")), text)
     lines = _wrapped(text, room, most)
     if lines[-1].endswith("…") and not text.startswith(cell.text.rstrip("…")):  # A label is better than half a command.
         lines = _wrapped(cell.text, room, most)

@@ -17,6 +17,9 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Picture
 
 MARGIN: Final = 2
+LEAST_WIDTH: Final = 60
+"""A narrower picture has no room for bars and messages."""
+HALF_WIDTH: Final = 40
 BAR: Final = 28
 """A majority bar normally has this width, even with 9 voters. So "more than half" always looks about the same."""
 LEAST_BAR: Final = 19
@@ -90,6 +93,8 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     from_bar, entry_count, entry_width = _share_room(picture, room, is_narrow=is_narrow)
     leader_x -= from_bar
     message_room = min(MOST_MESSAGE_ROOM, room + from_bar - entry_count * entry_width + 1)
+    if width < LEAST_WIDTH and has_only_nodes(picture):
+        leader_x, message_room, flat = MARGIN, 1, True  # Two clusters side by side must have the same shapes.
     follower_x = leader_x + leader_width + 1 + message_room
     high_spacing = None if flat else _high_spacing(picture, height)
     ys, cuts = _row_and_cut_lines(picture, high_spacing or _flat_spacing(picture, height))
@@ -108,6 +113,12 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
         ys=ys,
         cuts=cuts,
     )
+
+
+def has_only_nodes(picture: Picture) -> bool:
+    """Return whether a still picture has nothing but nodes and their labels. It then fits into `HALF_WIDTH`."""
+    has_more = picture.bars or picture.client or picture.cuts or picture.broken or picture.arrows()
+    return not (has_more or any(row.log or row.snapshot or row.last for row in picture.rows))
 
 
 def fewest_lines(picture: Picture) -> int:
@@ -164,7 +175,9 @@ def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int,
     tight_width = 2 + max(4, 1 + picture.longest, *texts)  # This is just enough for the term and the whole text.
     plans = [(max(1, len(picture.columns)), tight_width)]  # The best plan shows all entries.
     if picture.longest >= usual_width:
-        plans.append((2, picture.longest + 1))  # The next plan shows two whole commands.
+        effects = (it.effects[-1] for row in picture.rows for it in row.log if it.effects)
+        widest = max([picture.longest, *map(cells, effects)])
+        plans += [(2, widest + 1), (2, picture.longest + 1)]  # The next plans show two whole commands.
     slot_width = 5 if picture.names_terms else 4  # The first lessons hide terms. There, a whole log matters more.
     least_bar = max(LEAST_BAR, slot_width * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))
     for count, width in plans:

@@ -45,16 +45,21 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def labelled(cell: Cell) -> Cell:
         text, is_committed = re.sub(r"^lease | @\w+$", "", cell.command), cell.state == "committed"  # not translated
+        effects: tuple[str, ...] = ()
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
             earlier_effects, last_effect = found.groups()
             text = ("…" if earlier_effects else "") + last_effect + ("" if is_committed else "?")
+            if earlier_effects and is_committed and outcomes.get(cell.index) == "ok":
+                whole = f"✓{earlier_effects}{last_effect}"
+                effects = whole, re.sub(r"(=\w+); (?=\w+\1$)", ",", whole)  # "x=1; y=1" becomes "x,y=1".
         if is_committed and outcomes.get(cell.index) == "else":
             return replace(cell, text=cut(f"✗{text}", _LONGEST_LABEL), command=f"✗ {cell.command}")
         if " @" in cell.command and not text.endswith("?"):
+            effects = (cell.command.rpartition(" then ")[2],)  # not translated
             text += "…"  # Otherwise the key would seem to have no lease.
         elif is_committed and found and outcomes.get(cell.index) == "ok":
             text = f"✓{text}"
-        return replace(cell, text=cut(text, _LONGEST_LABEL))
+        return replace(cell, text=cut(text, _LONGEST_LABEL), effects=effects)
 
     return _with_labels(act, labelled)
 
