@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from raftlab.documents import Reader
 
-_LOOKS: Final[tuple[Look, ...]] = ("muted", "strong", "bad", "filled", "node")
+_LOOKS: Final[tuple[Look, ...]] = ("muted", "strong", "bad", "filled", "dashed", "node")
 
 
 class WordTable(Board, frozen=True):

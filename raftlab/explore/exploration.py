@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2", "no leader": "leader is None"}  # not translated
 """A user can give one of these names to `--reach`, instead of the condition itself."""
-_LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id", "commit_at_crash"})
+_LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id", "commit_at_crash", "clock_rate"})
 """A search gives no value to these fields of a node, or ignores them when it compares states."""
 
 

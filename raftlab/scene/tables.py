@@ -6,6 +6,7 @@ row must be clear without the heading, because a small screen has no room for he
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from itertools import permutations
 from typing import TYPE_CHECKING, Final
 
@@ -165,12 +166,18 @@ def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
 
 def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     """Yield the age of the first node's read lease, as each node's clock measures it. Then yield the limit."""
+
+    def clock_us(at: int, name: str = table.names[0]) -> int:
+        node = timeline.state(at).nodes.get(name)
+        return node.clock(timeline.time_of(at)) if node else 0
+
     cluster = timeline.state(position)
-    leader = cluster.nodes[table.names[0]]
-    age_us = lease_age_us(leader, cluster)
+    sent_us = clock_us(position) - lease_age_us(cluster.nodes[table.names[0]], cluster)
+    # A clock can change its speed, so look up what each clock showed when the heartbeat was sent.
+    sent = bisect_left(range(position), sent_us, key=clock_us)
     limit_us = cluster.parameters.election_timeout_min_us
-    ages_us = {name: age_us * node.clock_rate_ppm // leader.clock_rate_ppm for name, node in cluster.nodes.items()}
-    full_us = max(limit_us, *ages_us.values())
+    ages_us = {name: clock_us(position, name) - clock_us(sent, name) for name in cluster.nodes}
+    full_us = max(limit_us, *(ages_us.get(name, 0) for name in table.names))
     yield from _times(table, cluster, lambda node: ages_us[node.name], full_us)
     yield (Box(f"{round(limit_us / 1000)} ms", "bar", part=limit_us / full_us),)
 

@@ -142,6 +142,7 @@ _CALCULATED: dict[str, Callable[[Node], Any]] = {
     "disk_index": lambda node: node.durable_index,
     "keys": lambda node: len(node.machine),
     "revision": lambda node: node.machine.revision,
+    "clock_rate": lambda node: node.clock_rate_ppm / 1_000_000,
     "reads": lambda node: len(node.reads),
     "catch_up": lambda node: [] if node.catch_up is None else list(node.catch_up.rounds),
 }

@@ -18,8 +18,8 @@ and commit (each the highest value on any node), quorum (the size of a majority)
 logs_equal and shortest_timeout (of elections, in seconds). Each node is available by its name. A node and its name are
 interchangeable: `leader == n1`, `leader == "n1"` and `leader.term` all work.
 
-A node has name, id, status, role, up, leads, term, vote, leader, commit, commit_at_crash, applied and reads (the
-number of open reads).
+A node has name, id, status, role, up, leads, term, vote, leader, commit, commit_at_crash, applied, clock_rate (1 is
+normal) and reads (the number of open reads).
 - Its log gives last_index, last_term, snapshot_index, disk_index (the last index on disk), log_has(text),
   log_term(index) and entry(index).
 - Its state machine gives value(key), keys (their number) and revision. after(index, command ...) returns a new store

@@ -18,6 +18,7 @@ from raftlab.core.commands import (
     Partition,
     Propose,
     Restart,
+    SetClock,
     SetLink,
     SetTimer,
     TransferLeadership,
@@ -1133,7 +1134,7 @@ def test_joint_consensus_labels_the_voters_of_each_list() -> None:
     assert [labels[it] for it in ("n1", "n3", "n5")] == ["old voter", "in both lists", "new voter"]
 
 
-@pytest.mark.parametrize(("step", "label"), [(9, "lease: 250 ms left"), (10, "lease: 36 ms left")])
+@pytest.mark.parametrize(("step", "label"), [(9, "lease: 250 ms left"), (10, "lease: 290 ms left")])
 def test_a_leader_shows_the_rest_of_its_lease(step: int, label: str) -> None:
     assert [it.remark for it in at("reads", step).players[0].scene().after.rows] == [label, "", ""]
 
@@ -1367,17 +1368,23 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
     assert (picture.lit, picture.bars[0].term) == (3, 4)
 
 
-def test_the_question_about_wrong_clocks_uses_the_numbers_of_the_table() -> None:
-    slow, fast, _ = re.findall(r"\d+ ms", at("reads", 10).tables()[0][1].text)
-    sections = data_path("lessons", "18-reads", "text.en.md").read_text("utf-8").split("\n## ")
+@pytest.mark.parametrize(
+    ("node", "percent", "times", "mistake"),
+    [
+        ("n1", 1, "n1: 14 ms  n2: 400 ms", ""),
+        ("n1", 74, "n1: 299 ms  n2: 400 ms", ""),
+        ("n1", 90, "n1: 361 ms  n2: 400 ms", "too-little"),
+        ("n2", 200, "n1: 400 ms  n2: 790 ms", "same-speed"),
+    ],
+)
+def test_a_lease_lasts_too_long_only_on_a_slow_clock(node: str, percent: int, times: str, mistake: str) -> None:
+    show = at("reads", 10)
 
-    assert [it.split()[0] for it in sections if slow in it and fast in it] == ["exam-drift"]
+    show.do(SetClock(node, percent * 10_000))
+    show.finish()
 
-
-def test_a_lease_lasts_too_long_on_a_slow_clock() -> None:
-    next(results(show := at("reads", 10)))
-
-    assert show.tables()[0][1].text == "n1: 273 ms  n2: 334 ms  limit: 300 ms"
+    assert show.tables()[0][1].text == f"{times}  limit: 300 ms"
+    assert (show.play.verdict.right, show.play.verdict.name) == (not mistake, mistake)
 
 
 def test_a_link_that_is_broken_in_one_direction_has_a_head_at_its_receiver() -> None:
@@ -1588,7 +1595,8 @@ def test_figure_8_has_no_test_of_the_new_entry_if_n5_restarts_first() -> None:
 
 
 def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
-    slow, fast, limit = (box for row in at("reads", 10).tables(headings=True) for box in row if box.look == "bar")
+    list(results(show := at("reads", 10)))
+    slow, fast, limit = (box for row in show.tables(headings=True) for box in row if box.look == "bar")
 
     assert limit.text == "300 ms"
     assert slow.part < limit.part < fast.part

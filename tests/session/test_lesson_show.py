@@ -21,11 +21,13 @@ from raftlab.core.commands import (
     TakeSnapshot,
 )
 from raftlab.core.errors import CommandError
+from raftlab.documents.scenario import read_scenario
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.cells.places import fewest_lines
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.story import status
+from raftlab.session import Lane
 from raftlab.session.changes import parameter_change
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
@@ -861,6 +863,32 @@ def test_the_bars_show_that_a_lease_ends_before_a_node_can_vote() -> None:
     lease, _, voting, *_ = (row[-1] for row in course_step("reads", "lease-rule").board.sheet.rows)
 
     assert lease.start + lease.part < voting.start
+
+
+def test_the_bars_of_a_commit_have_the_times_of_a_simulation() -> None:
+    text = """
+    nodes: 5
+    parameters: {election-timeout: 5s, heartbeat-interval: 2s}
+    link: {latency: 5ms, jitter: 0ms}
+    regions: {near: [n1, n2, n3], far: [n4, n5]}
+    wan: {near-far: {latency: 20ms, jitter: 0ms}}
+    disk: {fsync: 5ms}
+    disks: {n3: {fsync: 20ms}, n5: {fsync: 20ms}}
+    script: [{at: 0s, timer: {node: n1, after: 0s}}, {at: 1s, propose: "x=1"}]
+    """
+    lane = Lane.begin(read_scenario(text, name="bars", file="bars.yaml"))
+    measured_ms: dict[str, int] = {}
+    for ms in range(61):
+        lane.move_to((1000 + ms) * 1000)
+        n1 = lane.state().nodes["n1"]
+        indices = {name: it.match_index for name, it in n1.progress.items()}
+        indices |= {"n1": n1.durable_index, "committed": n1.commit_index}
+        measured_ms = {name: ms for name, index in indices.items() if index} | measured_ms
+
+    bars = {name.text: bar for name, bar in course_step("cost", "summary").board.sheet.rows}
+
+    assert {name: int(it.text.split()[-2]) for name, it in bars.items()} == measured_ms
+    assert {name: round(60 * (it.start or it.part)) for name, it in bars.items()} == measured_ms
 
 
 def test_a_slow_request_waits_for_the_second_command_of_a_task() -> None:

@@ -258,8 +258,8 @@ def test_what_is_no_query_is_refused_with_a_reason(text: str, problem: str) -> N
         ("n9.up", "'n9.up': name 'n9' is not defined"),
         (
             "n1.colour == 1",
-            "a node has no 'colour'. Its fields are after, applied, catch_up, commit, commit_at_crash, config, "
-            "config_index, disk_index, entry, "
+            "a node has no 'colour'. Its fields are after, applied, catch_up, clock_rate, commit, commit_at_crash, "
+            "config, config_index, disk_index, entry, "
             "hears, id, "
             "keys, last_index, last_term, leader, leads, learners, log_has, log_term, match_index, name, next_index, "
             "outgoing, progress, reaches, reads, revision, role, snapshot_index, status, "

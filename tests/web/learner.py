@@ -165,6 +165,9 @@ class Learner(Reader):
             case c.SetDisk(node):
                 self.ask_for("slow a disk", node)
                 self.write(f"{command.fsync_us // 1000}ms")
+            case c.SetClock(node, rate_ppm):
+                self.ask_for("change a clock", node)
+                self.write(f"{rate_ppm // 10_000}%")
             case c.ChangeMembers(voters, learners):
                 self.ask_for("change the membership")
                 self.press(*"a" * len({*voters, *learners} - {*cluster.nodes}))
