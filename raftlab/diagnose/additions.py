@@ -72,6 +72,8 @@ def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, l
     changes = [it for it in changes if not _comes_too_late(known, it, finding)]
     if last.first.name == "down":  # Changes without a node are about authentication, and stop no node.
         changes = [it for it in changes if it.node]
+    if last.first.unseen:  # Only the next start shows this stop, so the settings of that start come after the stop.
+        changes = [it for it in changes if not it.flag or it.sign.at_us < last.first.at_us - MOMENT]
     if finding.kind == "already-running" and not last.has("stop"):  # A second process is no restart.
         changes = [it for it in changes if it.node != last.node]
     if finding.kind in ("overloaded", "heartbeat-late", "killed", "all-ended", "stopped"):

@@ -213,7 +213,8 @@ def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> tuple[
     flags = {f"`--{it.flag}`" for it in changes}
     # The database can already be larger than the old quota.
     raised = {f"`--{it.flag}`" for it in changes if it.flag == "quota-backend-bytes" and it.can_raise_a_limit}
-    return sorted(flags), sorted(flags - raised)
+    in_use = {f"`--{it.flag}`" for it in changes if it.node not in history.gone() and not is_undone(history, it)}
+    return sorted(flags), sorted(in_use - raised)
 
 
 def upgrade(history: ClusterHistory, start_us: int, end_us: int) -> Upgrade | None:

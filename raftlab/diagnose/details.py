@@ -97,6 +97,7 @@ class Addresses(Struct):
     url: str | None = None  # The peer URL that a repair should store. With "", a command gets the placeholder URL.
     new_url: str = ""  # Somebody has set this peer URL with `member update`.
     is_last_update: bool = False  # Nobody has set another URL after `new_url`.
+    also_wrong: str = ""  # This node and the node of the case can't reach each other's new URLs.
     old_url: str = ""  # The peer URL in the node's own log file.
     own_url: str = ""  # The peer URL in the node's flags, if it differs from `new_url`.
     first_url: str = ""  # The node's first known peer URL, if there is no `own_url`.

@@ -90,7 +90,7 @@ def _tidy(text: str) -> str:
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
         for period, moment in _NO_PERIODS.items():
             text = text.replace(period.format(time=time), moment.format(time=time))
-    return _SPACE_IN_CHINESE.sub("", re.sub(r"(^|\. )the(?= node (in|with ID) )", r"\1The", text))
+    return _SPACE_IN_CHINESE.sub("", re.sub(r"(^|\. )the(?= nodes? (in|with ID) )", r"\1The", text))
 
 
 def _only_logged_words(text: str, renamed: Iterable[str]) -> str:
@@ -125,6 +125,8 @@ def node_words(name: str) -> str:
 def _words(value: object) -> str:
     """Return a value or a list of nodes as text."""
     items = value if isinstance(value, list) else [str(value)]
+    if len(items) > 2 and all(it.startswith(UNNAMED) and it not in PICTURE_NAMES.get({}) for it in items):
+        return _shortened(tr("the nodes in {files}", files=listed(it.removeprefix(UNNAMED) for it in items)))
     # Before another name, "the node with ID" could seem to have two IDs.
     text = listed(map(node_words, sorted(items, key=lambda it: bool(re.fullmatch(UUID, it)))))
     return _without_extra_brackets(_shortened(_without_extra_brackets(text)))

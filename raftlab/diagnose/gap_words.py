@@ -13,7 +13,7 @@ from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.periods import Period, has_known_start, periods
 from raftlab.diagnose.playbook import kinds_with
-from raftlab.diagnose.windows import ELECTION_TIME, REPORT_DELAY, SECOND, SLACK
+from raftlab.diagnose.windows import ELECTION_TIME, REPORT_DELAY, SECOND, SLACK, START_TIME
 from raftlab.language import sentences, tr
 
 _ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
@@ -54,12 +54,13 @@ def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
     loss = max(losses, key=lambda it: it.to_us - it.from_us, default=None)
     if not loss or findings[0].leaderless_us or known.ending.cannot_commit:
         return ""
-    text = tr("From about {time} until at least {end}, nobody could write, because too few nodes were running.")
-    return fill(text, {"time": known.time(loss.from_us), "end": known.time(loss.to_us)})
+    text = tr("From about {time} on, nobody could write for at least {length}, because too few nodes were running.")
+    return fill(text, {"time": known.time(loss.from_us), "length": known.span(loss.to_us - loss.from_us)})
 
 
 def _gaps_to_report(history: ClusterHistory, main: Finding, all_periods: list[Period]) -> list[Period]:
     """Return the long times without a leader. In a series, short ones count too, unless they are transfers."""
+    all_periods = [it for it in all_periods if it.to_us >= main.from_us or not _is_a_first_election(history, it)]
     gaps = [it for it in all_periods if it.kind == "gap" and it.to_us - it.from_us >= _LONG_GAP]
     is_series = len(gaps) > 1 or main.kind in kinds_with("series")
     if is_series and not any(it.is_stall for it in gaps):
@@ -72,6 +73,15 @@ def _gaps_to_report(history: ClusterHistory, main: Finding, all_periods: list[Pe
         return any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)
 
     return [it for it in gaps if it.is_stall or not has_leader(it)]
+
+
+def _is_a_first_election(history: ClusterHistory, period: Period) -> bool:
+    """Return whether this is a gap in the first seconds of a new cluster. Such a gap needs no fault."""
+    win = history.first("new-leader")
+    if period.kind != "gap" or not win or period.to_us > win.at_us + START_TIME:
+        return False
+    starts = history.all("started", end_us=period.to_us)
+    return bool(starts) and all(it.has_no_data for it in starts) and not history.first("down", end_us=period.to_us)
 
 
 def _is_in_a_finding(known: Evidence, findings: Sequence[Finding], gap: Period) -> bool:

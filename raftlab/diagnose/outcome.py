@@ -85,8 +85,8 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
 
 def undoing(case: Case) -> tuple[Change, ...]:
     """Return the changes that give the nodes of the case their flags from before the trouble again."""
-    if case.is_minor or case.first.name in ("down", "started", "leads"):
-        return ()  # New flags are normal around a stop or a restore.
+    if case.is_minor or case.first.name in ("down", "started", "leads", "removed"):
+        return ()  # New flags are normal around a stop or a restore, and no flag undoes a removal.
     return undoing_changes(case.history, case.nodes or case.history.files, case.first.at_us, case.last.at_us)
 
 

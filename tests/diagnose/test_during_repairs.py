@@ -35,7 +35,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("slow-network", "The elections seem to have ended. At", "seems to be over"),
         ("all-restarted", "n2 stepped down at 14:38:21", "14:38:39"),
         ("second-stop", "2. Start n2", "From about 14:38:39"),
-        ("wrong-user", "From about 14:38:22 until at least 14:38:35", "14.5 s"),
+        ("wrong-user", "From about 14:38:22 on, nobody could write for at least 13.3 s", "14.5 s"),
     ],
 )
 def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:

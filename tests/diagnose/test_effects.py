@@ -143,7 +143,7 @@ def test_the_summary_names_a_total_outage_that_is_not_the_main_finding(tmp_path:
     found = diagnosed(f"healthy; 9 b stops; 10 c stops; {blocked}; {back}", tmp_path)
 
     assert found.findings[0].kind == "already-running"
-    assert "From about 02:00:10 until at least 02:00:30, nobody could write" in found.remarks
+    assert "From about 02:00:10 on, nobody could write for at least 20 s" in found.remarks
 
 
 def every_two_seconds(steps: str, start_s: int, end_s: int) -> str:

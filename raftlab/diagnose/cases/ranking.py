@@ -13,7 +13,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.playbook import kinds, kinds_with
-from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, REPORT_DELAY, SAME_TROUBLE
+from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, REPORT_DELAY, SAME_TROUBLE, START_TIME
 
 _WELL_BEFORE: Final = 2 * REPORT_DELAY
 """Two cases that are further apart than this can't be late reports of the same trouble."""
@@ -31,8 +31,8 @@ def ranked(cases: list[Case]) -> list[Case]:
 def _urgent_first(cases: list[Case]) -> list[Case]:
     """Sort the cases: move each case behind all cases that it must wait for, and put minor trouble last."""
     serious = [it for it in cases if not it.is_minor and not (it.kind in kinds_with("restart") and it.is_back)]
-    # A long log file has thousands of cases, so compare only with the newest case of each kind.
-    newest = {it.kind: it for it in sorted(serious, key=lambda it: (_lasts(it), it.end_us))}.values()
+    # A long log file has thousands of cases, so compare only with the newest case of each kind on each node.
+    newest = {(it.kind, it.node): it for it in sorted(serious, key=lambda it: (_lasts(it), it.end_us))}.values()
     places = {case: at for at, case in enumerate(cases)}
     slow_kinds = kinds_with("slows-clients")
     long_waits = (it for it in cases if it.kind in slow_kinds and it.slowness.took_us >= ELECTION_TIMEOUT)
@@ -82,6 +82,15 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
     return is_near or _lasts(other) or other.kind == "first-request-fails" or case.node in other.membership.also_silent
 
 
+def _is_a_restart_during(case: Case, other: Case) -> bool:
+    """Return whether nodes stop and restart during older trouble, which keeps nodes without a leader anyway."""
+    is_cause = other.first.name != "down" and not kinds()[other.kind].symptom
+    if not (case.first.name == "down" and case.is_back and is_cause and case.is_during(other, 0)):
+        return False
+    searches = (case.history.period("search", it, case.end_us + START_TIME) for it in other.nodes)
+    return other.kind in kinds_with("stops-writes") or any(searches)
+
+
 def _has_ended_before(case: Case, other: Case) -> bool:
     """Return whether `other` still lasts, and `case` ended well before it. After two fatal errors, any time will do."""
     was_only_slow = bool(case.logged.took)  # etcd logs how long an operation took, after this operation has ended.
@@ -110,6 +119,7 @@ def _is_shorter_than_refusals(case: Case, other: Case) -> bool:
 _REASONS_TO_WAIT: Final = (
     _cannot_end_the_outage,
     _is_only_a_restart,
+    _is_a_restart_during,
     _has_ended_before,
     _is_a_short_silence,
     _is_shorter_than_refusals,

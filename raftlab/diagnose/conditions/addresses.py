@@ -70,6 +70,18 @@ def add_failed_snapshot(case: Case) -> None:
     case.mark("snapshot", case.history.first_about("snapshot-fails", case.node, *period))
 
 
+def add_other_wrong_address(case: Case) -> None:
+    """Add another node if both nodes have new addresses, and each of them still fails to connect to the other."""
+    history = case.history
+
+    def fails(node: str, peer: str) -> bool:
+        updates = history.about("address-updated", peer)
+        errors = history.about("unreachable", peer, history.end_us - REPORT_DELAY, by=node)
+        return bool(updates) and any(updates[-1].logged.address in it.logged.error for it in errors)
+
+    case.addresses.also_wrong = next((it for it in case.others if fails(it, case.node) and fails(case.node, it)), "")
+
+
 def find_unused_port(case: Case) -> bool:
     """Find a port in the node's last new peer URL that no setting in the node's own log file shows.
 

@@ -100,7 +100,8 @@ def add_earlier_trouble(case: Case) -> None:
     history, sign = case.history, case.first
     case.mark("failed", history.first_about("unreachable", case.node, sign.at_us - JUST_BEFORE, sign.at_us, sign.node))
     if asks := case.marks.get("vote_request"):
-        case.mark("nearby_restart", history.last("started", case.node, asks.at_us - ELECTION_TIME, asks.at_us))
+        start = history.last("started", case.node, asks.at_us - ELECTION_TIME, asks.at_us)
+        case.mark("nearby_restart", None if start and start.has_no_data else start)
         # A request that begins later can be slow only because the node has no leader.
         slow = history.all("slow-requests", case.node, asks.at_us - SLACK, sign.at_us)
         case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SLACK)), None))

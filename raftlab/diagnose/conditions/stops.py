@@ -109,7 +109,9 @@ def _until_a_majority_runs(case: Case) -> Sign:
     """
     history, needed, at_us = case.history, case.first, case.start_us
     while True:
-        downs = history.down_at(case.voters, at_us)
+        # A start can be the last line of the files. The other nodes are then still down.
+        downs = history.down_at(case.voters, min(at_us, history.end_us))
+        downs = [it for it in downs if it.end_us >= at_us or not it.is_back]
         if len(case.voters) - len(downs) >= case.majority:
             again = history.first("down", needed.node, at_us + 1, at_us + SLACK)
             if not again or again.how != "fatal":

@@ -116,7 +116,10 @@ def _follows_despite_errors(history: ClusterHistory, node: str) -> bool:
     if has_moved or history.about("address-updated", follows.peer, end_us=follows.at_us):
         # The opposite case: the leader has a wrong address, so only the leader can open connections.
         later = (it for it in own if it.at_us >= follows.at_us and it.name != "connected")
-        if {(it.name, it.node) for it in later} == {("unreachable", node)}:
+        errors = {(it.name, it.node) for it in later}
+        if history.about("address-updated", node, end_us=follows.at_us):  # Both are wrong, but old connections stay.
+            errors.discard(("unreachable", follows.peer))
+        if errors == {("unreachable", node)}:
             return True
     only_errors = all(it.name == "unreachable" and it.peer == node for it in own if it.at_us >= follows.at_us)
     return history.is_etcd and only_errors and any(it.name == "unreachable" and it.at_us < follows.at_us for it in own)

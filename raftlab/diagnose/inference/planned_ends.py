@@ -26,7 +26,8 @@ def without_effects_of_removals(signs: list[Sign]) -> list[Sign]:
     back_us = _returns_us(signs) if removed_us else {}
 
     def is_expected(sign: Sign) -> bool:
-        node_is_gone, peer_is_gone = (sign.at_us >= gone_us.get(it, EVER) for it in (sign.node, sign.peer))
+        node_is_gone = gone_us.get(sign.node, EVER) <= sign.at_us < back_us.get(sign.node, EVER)
+        peer_is_gone = gone_us.get(sign.peer, EVER) <= sign.at_us
         # If the other node restarted before the removal, as with `--force-new-cluster`,
         # this line shows a stop of that node, not an effect of the removal.
         restarts = (it for it in starts if it.node == sign.peer and sign.at_us < it.at_us <= removed_us[sign.node])
@@ -36,7 +37,7 @@ def without_effects_of_removals(signs: list[Sign]) -> list[Sign]:
             return sign.node.startswith(f"{sign.peer}+") and peer_is_gone
         if sign.name in ("connection-broke", "unreachable"):
             return node_is_gone or peer_is_gone
-        return sign.name in ("ended", "fatal", "error") and node_is_gone and sign.at_us < back_us.get(sign.node, EVER)
+        return sign.name in ("ended", "fatal", "error") and node_is_gone
 
     return [it for it in signs if not (removed_us and is_expected(it))]
 

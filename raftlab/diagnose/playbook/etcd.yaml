@@ -198,7 +198,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: start-if-down
     - &health {text: Check that all nodes are healthy., command: etcdctl endpoint health --cluster}
   undone:
-    - text: Somebody has already undone the change. Check that all nodes are healthy. Do the next steps only if the trouble goes on or returns.
+    - text: Somebody has already undone the change of {undone_flags}. Check that all nodes are healthy. Do the next steps only if the trouble goes on or returns.
       command: etcdctl endpoint health --cluster
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
@@ -752,6 +752,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check that {node} has the status `started`."
       command: etcdctl member list -w table
   updated-address: &correct-address
+    - text: "{?cannot_commit}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      purpose: start-if-down
+      starts: [also_down]
     - {text: "{?corrected}Check that all nodes are healthy.", command: etcdctl endpoint health --cluster}
     - text: "{?!corrected}{node}'s log file shows that its own address is {own_url}. If {new_url} was a mistake, correct it with the command below."
       command: "etcdctl member update {id} --peer-urls={url}"
@@ -765,7 +768,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!corrected}Check {node}'s address in the column `PEER ADDRS`."
       command: etcdctl member list -w table
       reason: "A test of writes can succeed even if this address is wrong."
-    - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+    - text: "{?!cannot_commit}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down
       starts: [also_down]
   unused-address: *correct-address

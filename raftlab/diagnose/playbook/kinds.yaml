@@ -268,7 +268,7 @@ no-space:
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
   traits: [stops-again]
-  headline: ["{?full}{node}'s disk was full.", "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader.", "{?read_only}{node}'s file system was read-only.", "{?write_fails}Leader {node} could not write to its disk, and {new_leader} replaced it.", "{?write_fails}{node} could not write to its disk.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
+  headline: ["{?full}{node}'s disk was full.", "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader.", "{?read_only}{node}'s file system was read-only.", "{?write_fails}Leader {node} could not write to its disk, and {new_leader} replaced it.", "{?write_fails}{node} could not write to its disk.", "{?size_limit}Leader {node} could not write to a file that had reached its size limit, and {new_leader} replaced it.", "{?size_limit}{node} could not write to a file that had reached its size limit.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
   together: ["{?full}The disks of {nodes} were full.", "{nodes} could not write or read files."]
   effect: &can-be-fatal
     - *untimed-and-back
@@ -893,7 +893,7 @@ majority-lost:
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
-    - "{?ends_without_majority}{?back}From about {time} on, nobody could write for about {length} or longer."
+    - "{?stays_without_leader}{?back}From about {time} on, nobody could write. Enough nodes ran again {length} later, but the files show no new leader."
     - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
     - "From about {time} on, nobody can write."
   steps:
@@ -905,7 +905,7 @@ majority-lost:
     last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   only_restart: back
-  traits: [stops-writes, removal]
+  traits: [stops-writes, removal, explained]
   sign: removed
   when: [find_step_down_after_removal]
   unless: [majority-lost]
@@ -997,12 +997,13 @@ updated-address:
   sign: unreachable
   about: peer
   when: [find_failed_connection, find_failing_update]
-  add: [add_failed_snapshot]
+  add: [add_failed_snapshot, add_other_wrong_address]
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
     - "At {corrected.time}, somebody corrected the stored address."
     - "{?is_last_update}The address changes at {update.time}. At {snapshot.time}, {node} is behind and needs a snapshot, but the snapshot doesn't reach it. Without this snapshot, {node} can't catch up."
+    - "The address changes at {update.time}. The new address of {also_wrong} fails too, so these two nodes can't open a connection to each other. A restart closes their old connections, and then they can't vote for each other. So don't restart a running node before you correct the addresses."
     - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
   steps:

@@ -9,6 +9,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import is_added_again
 from raftlab.diagnose.evidence import Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
+from raftlab.diagnose.outcome import undoing
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.windows import REPORT_DELAY, SECOND, SLACK
 from raftlab.language import tr, tr_count
@@ -208,9 +209,14 @@ class CaseFacts:
         return self._known.ending.support.has_majority and self._known.is_shut_out(self._case)
 
     @property
-    def ends_without_majority(self) -> bool:
-        """At the end, the cluster can't commit."""
-        return self._known.ending.cannot_commit
+    def stays_without_leader(self) -> bool:
+        """No node finds a leader after the case, and at the end the cluster can't commit."""
+        return self._known.ending.cannot_commit and not self._case.history.first("follows", start_us=self._case.end_us)
+
+    @property
+    def undone_flags(self) -> list[str]:
+        """These flags have their values from before the trouble again."""
+        return sorted({f"`--{it.flag}`" for it in undoing(self._case)})
 
     @property
     def leads_itself(self) -> bool:

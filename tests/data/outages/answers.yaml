@@ -364,7 +364,7 @@ twoports-34:
 - n3 listened at 127.0.0.1:27239, but other nodes looked for it at 127.0.0.1:27233.
 diskthenport-34:
 - 'n1 failed to start at least 3 times: 127.0.0.1:23361 was already in use.'
-- Leader n1 could not write or read a file, and n2 replaced it.
+- Leader n1 could not write to a file that had reached its size limit, and n2 replaced it.
 twodisks-34:
 - n2 and n3 could not write or read files.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
