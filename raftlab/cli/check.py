@@ -25,7 +25,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import RaftlabError, TraceError
-from raftlab.files import Mark, check_readable, problem_text, refuse_input
+from raftlab.files import Mark, check_readable, is_stream, problem_text, refuse_input
 from raftlab.importers.own_raft import porcupine
 from raftlab.importers.source import Source
 from raftlab.jobs import cores
@@ -33,7 +33,7 @@ from raftlab.language import tr
 from raftlab.own_raft.answer import check_all
 from raftlab.own_raft.folders import check_class
 from raftlab.own_raft.results import with_saved_result
-from raftlab.own_raft.runs import PORCUPINE, RECORDING, Run, by_test, recorded_only_starts
+from raftlab.own_raft.runs import PORCUPINE, RECORDING, RESULTS, RUNNING, Run, by_test, recorded_only_starts
 
 _PATH = click.Path(path_type=Path)
 _COUNT = Number(1, 10**6)
@@ -144,8 +144,11 @@ def command(
             groups = students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
-            groups = _check_files(files, is_graded=bool(gradescope))
+            groups = {", ".join(it.files): [with_saved_result(it)] for it in check_all(files)}
             runs = [it for (it,) in groups.values()]
+    except (KeyboardInterrupt, SystemExit):
+        _warn_of_old_points(gradescope)
+        raise
     except Exception as error:  # Without a results file, Gradescope can't tell the student what went wrong.
         if gradescope:
             reason = problem_text(error) if isinstance(error, OSError) else str(error) or repr(error)
@@ -169,18 +172,14 @@ def command(
     else:
         _print(groups, pages, stop_code, is_class=is_class, offers_page=not html)
     if stop_code:
+        _warn_of_old_points(gradescope)
         sys.exit(stop_code)
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
 
 
-def _check_files(files: tuple[str, ...], *, is_graded: bool) -> dict[str, list[Run]]:
-    """Return the run of each recording. An unusable test result is a warning, or an error if `is_graded`."""
-    found = {", ".join(it.files): with_saved_result(it) for it in check_all(files)}
-    for warning in dict.fromkeys(it for _, it in found.values() if it):
-        if is_graded:
-            raise RaftlabError(warning)
-        say(*wrapped(warning), err=True)
-    return {name: [run] for name, (run, _) in found.items()}
+def _warn_of_old_points(gradescope: Path | None) -> None:
+    if gradescope and not is_stream(str(gradescope)) and gradescope.is_file() and gradescope.stat().st_size:
+        say(tr("{path} still has the points of an earlier check.", path=gradescope), err=True)
 
 
 def _check_students(files: tuple[str, ...], jobs: int, *, only_one: bool) -> dict[str, list[Run]]:
@@ -240,6 +239,10 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
             # In `--gradescope *.jsonl`, the first recording becomes the report's name. But the user means an input.
             inputs.append(str(report))
         refuse_input(report, inputs)
+        if report and report.name in (RESULTS, RUNNING):
+            raise RaftlabError(
+                tr("raftlab needs the name {name} for its own file. Choose another name", name=report.name)
+            )
     if gradescope:
         Mark.GRADESCOPE.check(gradescope)
         if html and os.path.realpath(html) == os.path.realpath(gradescope):

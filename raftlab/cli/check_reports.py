@@ -13,7 +13,7 @@ from pathlib import Path
 from shutil import get_terminal_size
 from typing import Any, Final
 
-from raftlab.cli.check_text import RED, rule_text, step_cells
+from raftlab.cli.check_text import RED, rule_text, step_cells, wrapped
 from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
@@ -37,6 +37,8 @@ def _test_words(runs: list[Run]) -> str:
     """Return the result of a test's runs, such as "passed". Return "" for recordings without a test result."""
     if unknown := next((it.test for it in runs if it.is_placeholder), ""):
         return tr("the check has not finished") if unknown.endswith(RUNNING) else tr("can't read the test results")
+    if any(it.error and it.answer for it in runs):
+        return tr("can't use the test's result")
     failed, skipped, total = sum(it.failed for it in runs), sum(it.result == "skipped" for it in runs), len(runs)
     if failed and total > 1:
         return tr("failed in {failed} of {total} runs", failed=failed, total=total)
@@ -97,17 +99,20 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
 
 def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
     """Print a command for each kind of hint in the tests or students that are not yet explained."""
-    similar: dict[tuple[str, ...], list[str]] = {}
+    similar: dict[tuple[str, ...], list[tuple[str, str]]] = {}
     for runs in groups.values():
         run = min((it for it in runs if it.first or it.has_possible_bug or it.advice), key=Run.rank, default=None)
         if run and run is not explained and run.answer and not run.first:
             text = tr("To see a possible bug: {command}") if run.has_possible_bug else tr("To see advice: {command}")
             advice = re.sub("|".join([*map(re.escape, run.answer.nodes), r"\d"]), "", run.advice)
             kind = " ".join(it.kind for it in run.answer.hints) or advice
-            similar.setdefault((text, kind), []).append(shlex.join(["raftlab", "check", *run.answer.files]))
-    for (for_one, _), commands in similar.items():
-        text = tr("To see one of {count} similar hints: {command}") if len(commands) > 1 else for_one
-        say(text.format(count=len(commands), command=commands[0]))
+            hint = shown(run.answer.hints[0].text) if run.answer.hints else run.advice
+            similar.setdefault((text, kind), []).append((hint, shlex.join(["raftlab", "check", *run.answer.files])))
+    for (text, _), examples in similar.items():
+        hint, command = examples[0]
+        if len(examples) > 1:
+            say(*wrapped(tr("One of {count} similar hints: {quotation}", count=len(examples), quotation=hint)))
+        say((tr("To see it: {command}") if len(examples) > 1 else text).format(command=command))
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:
@@ -136,7 +141,7 @@ def _earns_point(run: Run, strict: bool) -> bool:
     """Return whether a run earns its point. If raftlab has no result of the test, it needs a readable recording."""
     if strict and (run.first or not run.answer):
         return False
-    return run.result == "passed" if run.result else run.answer is not None
+    return run.result == "passed" if run.result else run.answer is not None and not run.error
 
 
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:

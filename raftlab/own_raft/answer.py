@@ -179,7 +179,8 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
     all_broken = {it.invariant for it in recording.verdict.violations}
     for violation, (position, event) in zip(recording.verdict.violations, events, strict=False):
         proofs = zip(violation.proofs, event.proofs, strict=True)
-        steps = tuple(quote(proof, at, event.index, recording) for proof, (at, _) in proofs)
+        index = event.original_index or event.index
+        steps = tuple(quote(proof, at, proof.index or index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
         rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, all_broken=all_broken)

@@ -181,9 +181,11 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     following = next((it for it in states if it.previous is unsaved), None)
     if following and following.restarted:  # No line with `down` is between the unsaved change and the restart.
         yield tr(
-            "The recording doesn't show when {node} crashes. A crashed node can still run for a moment, but can't "
-            "save its changes. To rule out this cause, record the field `down` and check again. "
+            "The recording doesn't show the crash of {node} before its restart in line {line}. A crashed node can "
+            "still run for a moment, but can't save its changes. So this result is right only if {node} made the "
+            "change before its crash. To be sure, record the field `down` at the crash, before the restart. "
             "docs/own-raft.md explains how.",
+            line=following.line,
             node=state.node,
         )
 

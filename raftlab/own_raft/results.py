@@ -48,42 +48,44 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
     `place` can also be one recording.
     """
     if place.is_file() and (answer := recorded[0].answer):
-        run, warning = with_saved_result(answer)
-        return [Run(run.test, error=warning) if warning else run]
+        return [with_saved_result(answer)]
     others, runs = {it.test: it for it in recorded}, list[Run]()
     paths = sorted(paths_below(place))
     for path in (it for it in paths if it.name == RESULTS):
-        listed = _read_results(path)
-        for run in listed:
-            if run.answer and (run.went_wrong or not run.answer.files):
-                run.answer = None  # raftlab never saves this. A forged answer could make us open any file.
-            run.stem = run.stem and str(path.parent / run.stem)
+        for run in _read_results(path):
             names = _recording_names(run)
             if kept := [others.pop(it) for it in names if it in others]:
-                run.answer, run.error = kept[0].answer, kept[0].error
-                if run.answer and (warning := _change_warning(run, run.answer.file)):
-                    run.answer, run.error = None, warning
+                _add_recording(run, kept[0])
             elif run.stem and not run.failed:  # raftlab kept this run only because of its recording.
                 run.error = _UNREADABLE.format(path=names[0])
-        runs += listed
+            runs.append(run)
     unfinished = (Run(str(it), error=_unfinished(it)) for it in paths if it.name == RUNNING)
     return [*runs, *others.values(), *unfinished]
 
 
-def with_saved_result(answer: Answer) -> tuple[Run, str]:
-    """Return the run of a recording, and a warning or "". A result file in the same folder adds the test's result."""
-    path, alone = Path(answer.file), Run(", ".join(answer.files), answer)
-    results = path.with_name(RESULTS)
-    for run in _read_results(results) if len(answer.files) == 1 and os.path.lexists(results) else ():
-        if run.test == str(results):
-            return alone, run.error
-        if path.name in _recording_names(run):
-            if warning := _change_warning(run, answer.file):
-                return alone, warning
-            found = replace(run, answer=answer, error="", stem=str(path.parent / run.stem))
-            if found.went_wrong:
-                return found, ""
-    return alone, ""
+def with_saved_result(answer: Answer) -> Run:
+    """Return the run of a recording. A result file beside it, or beside a link's target, adds the test's result.
+
+    If raftlab can't use that result, the run has both its answer and an error.
+    """
+    alone = Run(", ".join(answer.files), answer)
+    for path in (Path(answer.file), Path(os.path.realpath(answer.file))):
+        results = path.parent / RESULTS
+        for run in _read_results(results) if len(answer.files) == 1 and os.path.lexists(results) else ():
+            if str(path) in _recording_names(run):
+                _add_recording(run, alone)
+            elif run.test != str(results):
+                continue
+            return run if run.went_wrong and not run.error else replace(alone, error=run.error)
+    return alone
+
+
+def _add_recording(saved: Run, recorded: Run) -> None:
+    """Give a saved run the answer of its recording. If the recording has changed, give the run an error instead."""
+    saved.answer, saved.error = recorded.answer, recorded.error
+    if recorded.answer and saved.checksum not in (None, _checksum(recorded.answer.file)):
+        text = tr("{path} has changed since raftlab saved the test's result. Run the tests again.")
+        saved.answer, saved.error = None, text.format(path=recorded.answer.file)
 
 
 def _checksum(file: str) -> int:
@@ -93,13 +95,6 @@ def _checksum(file: str) -> int:
         for _, line in Source(file).lines() if os.path.isfile(file) else ():
             checksum = crc32(line.rstrip(), checksum)
     return checksum
-
-
-def _change_warning(run: Run, file: str) -> str:
-    """Return a warning if `file` is no longer the recording of this run, or ""."""
-    if run.checksum is None or run.checksum == _checksum(file):
-        return ""
-    return tr("{path} has changed since raftlab saved the test's result. Run the tests again.", path=file)
 
 
 def _recording_names(run: Run) -> list[str]:
@@ -114,9 +109,13 @@ def _read_results(path: Path) -> list[Run]:
             raise ValueError
     except (OSError, ValueError, *JSON_ERRORS):
         return [Run(str(path), error=_UNREADABLE.format(path=path))]
-    return [
-        it if it.panic_place is None else replace(it, panic=panic_facts(it.output, it.panic_place)) for it in listed
-    ]
+    for run in listed:
+        run.stem = run.stem and str(path.parent / run.stem)
+        if run.panic_place is not None:
+            run.panic = panic_facts(run.output, run.panic_place)
+        if run.answer and (run.went_wrong or not run.answer.files):
+            run.answer = None  # raftlab never saves this. A forged answer could make us open any file.
+    return list(listed)
 
 
 def _unfinished(mark: Path) -> str:

@@ -201,7 +201,7 @@ RULES: Final = {
         tr("In some runs, the cluster can lose such an entry."),
         _LEADER_COMMIT,
         tr(
-            "It is not enough that a majority has stored the entry, even if this run loses nothing. In some runs, a "
+            "It is not enough that a majority has stored the entry. In some runs, a "
             "node without this entry wins an election because its last entry has a higher term. That node then "
             "replaces the committed entry (Figure 8 in the Raft paper). So the entry at the new commit index "
             "must also be from the current term."
@@ -333,6 +333,8 @@ def texts_for(
             "Also check the recorded field `first`."
         )
         return RULES[invariant].after(_SNAPSHOT, advice)
+    if invariant == "Log Matching" and broken.original_index:
+        return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
     if invariant == "Log Matching" and "Same Index" in all_broken:
         return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))
     if invariant == "Saved Before Seen" and broken.index:  # Only a leader's commit of an unsaved entry has an index.

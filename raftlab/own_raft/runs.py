@@ -32,7 +32,7 @@ class Run(Struct):
 
     test: str
     answer: Answer | None = None
-    error: str = ""  # why the recording can't be read
+    error: str = ""  # why raftlab can't use the recording or, if there is an answer, the saved result
     result: str = ""  # "passed", "failed", "timeout", "skipped", or "" if raftlab didn't run the test
     output: str = ""  # the last lines that the test has printed, the start of its panic, or its goroutines
     stem: str = ""  # the path of the run's files, without their endings
@@ -198,7 +198,7 @@ def recorded_only_starts(runs: list[Run]) -> bool:
 def unbroken_words(runs: list[Run]) -> str:
     """Return the result in a few words, for runs without a broken rule."""
     runs = [it for it in runs if not it.is_placeholder]
-    if any(it.error for it in runs):
+    if any(it.error and not it.answer for it in runs):
         return tr("can't use the recording")
     if recorded_only_starts(runs):
         return tr("no change recorded")

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
-from raftlab.language import listed, tr
+from raftlab.language import tr
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import EMPTY_LOG, UNTOLD, Bar, LogEnd, Picture
 from raftlab.scene.reach import share_of
@@ -48,20 +48,24 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     if broken.invariant in ("Monotonic Commit", "Commit Within Log"):
         node = str(timeline.event(position).node)
         lit = max(timeline.state(at).nodes[node].commit_index for at, _ in broken.proofs)
-    if broken.original_index and broken.proofs and position == broken.proofs[0][0]:
+    if broken.original_index and broken.proofs and position < broken.proofs[-1][0]:
         lit = broken.original_index
     columns = stage.columns(cluster, lit)
     rows = _rows(stage, broken, position, columns, bars)
     bars = bars or _one_vote(timeline, broken, position)
-    if bars and broken.invariant == "Persistent State" and position >= broken.proofs[-1][0]:
-        rows = tuple(replace(it, group=tr("forgot its vote")) if it.name == broken.node else it for it in rows)
+    labels = _mistakes(timeline, broken, bars) if broken.proofs and position >= broken.proofs[-1][0] else {}
+    rows = tuple(replace(it, fault=labels.get(it.name, it.fault)) for it in rows)
     if is_about_votes:
         return Picture(tuple(replace(row, log=(), snapshot=0, last=None) for row in rows), bars)
+    if labels and broken.original_index:  # The mistake is the kept entry, so leave out the replaced ones.
+        return Picture(
+            rows, bars, columns, lit, longest=stage.longest, marked=Marks(entries=((str(broken.node), lit),))
+        )
     deleted = _just_deleted(stage, position, columns)
     if deleted and _just_deleted(stage, position, (columns[-1] + 1,)):  # The picture has no room for all of them.
         name, first = deleted[0]
         replaces = any(_replaces(timeline.event(at)) for at in _same_line(timeline, position))
-        label = "" if replaces else tr("deleted from entry {index} on", index=first.index)
+        label = "" if replaces or labels else tr("deleted from entry {index} on", index=first.index)
         rows = tuple(replace(it, group=label) if it.name == name else it for it in rows)
         deleted = tuple((name, cell) for name, cell in deleted if cell.index == lit)
     if broken.invariant == "State Machine Safety" and not deleted:
@@ -130,11 +134,10 @@ def _vote_bars(timeline: Timeline, broken: e.InvariantBroken, position: int) -> 
     leaders = [it.name for it in cluster.leaders() if it.current_term == term and it.name in votes]
     for name in voted_for if broken.invariant == "Vote Once" else dict.fromkeys((*leaders, *voted_for)):
         yes = tuple(votes[name])
-        label = _old_vote(timeline, broken, position) if name == broken.node else ""
-        if broken.invariant == "Election Quorum" and name not in leaders and not label:
+        if broken.invariant == "Election Quorum" and name not in leaders:
             bars.append(given_votes(name, voters, yes, term))
         else:
-            bars.append(Bar(name, voters, yes, term, label or share_of(len(yes), len(voters), "votes"), twice=twice))
+            bars.append(Bar(name, voters, yes, term, share_of(len(yes), len(voters), "votes"), twice=twice))
     return tuple(bars)
 
 
@@ -187,17 +190,25 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
     return tuple(bars)
 
 
-def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> str:
-    """If the proof shows that a leader counted votes from older terms, return a label for them. Else return ""."""
-    votes = {
-        str(node): at for at, _ in broken.proofs if (node := timeline.event(at).node) in broken.voters_from_older_terms
-    }
-    if broken.invariant != "Election Quorum" or not votes or position < broken.proofs[-1][0]:
-        return ""
-    if len(votes) > 1:
-        return tr("old votes from {nodes}", nodes=listed(sorted(votes)))
-    voter, first = votes.popitem()
-    return tr("{node}'s vote is old: term {term}", node=voter, term=timeline.state(first).nodes[voter].current_term)
+def _mistakes(timeline: Timeline, broken: e.InvariantBroken, bars: tuple[Bar, ...]) -> dict[str, str]:
+    """Return a label for each node whose part in the mistake the logs and the bars don't show."""
+    node = str(broken.node)
+    match broken.invariant:
+        case "Saved Before Seen":
+            return {node: tr("vote not saved") if bars else tr("not saved")}
+        case "Persistent State" if bars:
+            return {node: tr("forgot its vote")}
+        case "Persistent State" if broken.index:
+            return {node: tr("lost entry {index}", index=broken.index)}
+        case "Log Matching" if broken.original_index:
+            return {node: tr("kept entry {index}", index=broken.index)}
+        case "Election Quorum":
+            return {
+                name: tr("old vote: term {term}", term=timeline.state(at).nodes[name].current_term)
+                for at, _ in broken.proofs
+                if (name := str(timeline.event(at).node)) in broken.voters_from_older_terms
+            }
+    return {}
 
 
 def _end(node: Node) -> LogEnd | None:

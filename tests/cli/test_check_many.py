@@ -755,7 +755,7 @@ def test_the_command_for_a_possible_bug_knows_that_the_test_has_failed() -> None
     assert (ran.exit_code, f"{file}   failed   no rule broken, but a possible bug" in ran.stdout) == (1, True)
     assert raftlab("check", shutil.copy(file, "out/unlisted.jsonl")).exit_code == 0
     Path("out/raftlab-results.json").write_text("damaged")
-    assert raftlab("check", file).exit_code == 0
+    assert raftlab("check", file).exit_code == 2
 
 
 def test_other_files_hide_no_advice() -> None:
@@ -788,8 +788,9 @@ def test_hints_that_differ_only_in_nodes_and_numbers_share_a_command() -> None:
     Path("two").write_text(recording(f"{STORED}; c term=1 vote=a; c vote=none"))
     Path("other").write_text(recording(f"{STORED}; c term=1 unsaved=true"))
 
-    assert raftlab("check bug one two other").stdout.splitlines()[-2:] == [
-        "To see one of 2 similar hints: raftlab check one",
+    assert raftlab("check bug one two other").stdout.splitlines()[-3:] == [
+        "One of 2 similar hints: b resets its vote, although it is still in term 1.",
+        "To see it: raftlab check one",
         "To see a possible bug: raftlab check other",
     ]
 
@@ -804,7 +805,7 @@ def test_a_saved_result_holds_for_a_packed_recording_but_not_for_a_replaced_one(
     Path("out/A.1.jsonl.gz").write_bytes(gzip.compress(Path("in").read_bytes()))
     Path("out/A.1.jsonl").write_text(recording(f"{STORED}; a commit=1"))
 
-    assert [raftlab(f"check out/A.1.jsonl{it}").exit_code for it in ("", ".gz")] == [0, 1]
+    assert [raftlab(f"check out/A.1.jsonl{it}").exit_code for it in ("", ".gz")] == [2, 1]
     for place in ("out", "out/A.1.jsonl"):
         assert "out/A.1.jsonl has changed" in raftlab("check", place).stderr
 
@@ -818,7 +819,7 @@ def test_a_changed_recording_of_a_failed_test_earns_no_point() -> None:
 
     points = json.loads(Path("g.json").read_text())
     assert points["score"] == 0
-    assert "has changed" in points["output"]
+    assert "has changed" in points["tests"][0]["output"]
     assert "can't use the recording" in raftlab("check out").stdout
 
 
@@ -882,3 +883,42 @@ def test_a_run_in_the_default_folder_keeps_its_result() -> None:
     again = raftlab("check raftlab-runs/1/sh.1.jsonl")
 
     assert (again.exit_code, "failed" in again.stdout) == (1, True)
+
+
+@pytest.mark.parametrize("damaged", ["raftlab-results.json", "A.1.jsonl"])
+def test_an_unusable_result_is_an_error_but_the_recording_is_still_explained(damaged: str) -> None:
+    save_failed_run("out")
+    Path("out", damaged).write_text(recording(f"{STORED}; b vote=none"))
+
+    ran = raftlab("check out/A.1.jsonl --gradescope g.json")
+
+    assert (ran.exit_code, json.loads(Path("g.json").read_text())["score"]) == (2, 0)
+    assert "can't use the test's result   no rule broken" in ran.stdout
+    assert "To step through" in ran.stdout
+    assert damaged in json.loads(raftlab("check out/A.1.jsonl --format json").stdout)[0]["error"]
+
+
+def test_a_link_does_not_hide_a_failed_test() -> None:
+    save_failed_run("out")
+    Path("link.jsonl").symlink_to("out/A.1.jsonl")
+
+    assert raftlab("check link.jsonl").exit_code == 1
+
+
+def test_a_report_with_the_name_of_the_results_is_refused_before_the_tests_run() -> None:
+    ran = raftlab("check -o out --gradescope out/raftlab-results.json -- touch ran")
+
+    assert (ran.exit_code, Path("ran").exists(), Path("out").exists()) == (2, False, False)
+
+
+@pytest.mark.parametrize("finished", [0, 1])
+def test_a_stopped_check_warns_of_old_points(monkeypatch, finished: int) -> None:
+    def stopped(*_):
+        yield from [Run("true", result="passed")] * finished
+        raise KeyboardInterrupt
+
+    raftlab("check --gradescope old.json -- true")
+    monkeypatch.setattr("raftlab.cli.check_tests.run_tests", stopped)
+
+    assert "old.json still has the points" in raftlab("check -n 2 --gradescope old.json -- true").stderr
+    assert "points" not in raftlab("check -n 2 --gradescope new.json -- true").stderr

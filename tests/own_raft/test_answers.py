@@ -1086,7 +1086,7 @@ def test_the_proof_of_a_wrong_index_shows_the_leader_of_the_headline(path):
     third = "b log=12; c log=12; c term=3 role=candidate vote=c; b term=3 role=follower vote=c; c role=leader"
 
     assert "leader c has it" in said(path, f"{SECOND}; a log=11; {third}; a term=3 role=follower vote=none; a log=112")
-    assert [it.node for it in check(path).first.steps] == ["c", "a"]
+    assert [it.node for it in check(path).first.steps] == ["c", "c", "a"]
 
 
 def test_a_leader_that_steps_down_late_is_the_first_advice(path, tmp_path):
@@ -1357,3 +1357,16 @@ def test_the_error_about_a_placeholder_leaves_its_full_stop_to_the_site(path):
 
     with pytest.raises(TraceError, match=r"top of the recorder$"):
         check(path)
+
+
+@pytest.mark.parametrize(
+    ("changes", "words"),
+    [
+        (f"{STORED}; b boot=1 log=; b boot=0 down=true", "crash of b before its restart in line 9"),
+        (f"{SECOND}; a log=11; a term=3 role=follower vote=none; a log=21", "AppendEntries. - If an old entry"),
+        (f"{SECOND}; c log=11", "b leads term 2. It has entry 1"),
+        (f"{STORED}; a log=11; b log=11; a term=2 role=candidate; b term=2; a role=leader; a commit=2", "all earlier"),
+    ],
+)
+def test_the_answer_has_the_fact_that_explains_its_headline(path, changes, words):
+    assert words in said(path, changes)

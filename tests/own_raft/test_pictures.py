@@ -200,7 +200,8 @@ def test_an_election_without_a_majority_shows_the_old_vote_and_no_entries(tmp_pa
     picture = last_picture(played(tmp_path, changes), "InvariantBroken")
 
     assert not picture.has_logs
-    assert [(it.counted, it.label) for it in picture.bars] == [(("b",), "c's vote is old: term 2")]
+    assert [(it.counted, it.label) for it in picture.bars] == [(("b",), "1 of 3 votes")]
+    assert picture.row("c").fault == "old vote: term 2"
 
 
 @pytest.mark.parametrize("end", ["", "; c vote=c"])
@@ -305,7 +306,11 @@ def test_a_leader_without_a_majority_shows_all_old_votes_that_it_needs(tmp_path)
         {**candidate, "term": 2},
         {"term": 2, "role": "leader"},
     )
-    assert [it.label for it in last_picture(timeline, "InvariantBroken").bars] == ["old votes from d and e"]
+    picture = last_picture(timeline, "InvariantBroken")
+    assert [it.label for it in picture.bars] == ["1 of 5 votes"]
+    assert {it.name: it.fault for it in picture.rows if it.fault} == dict.fromkeys("de", "old vote: term 1")
+    scene = Moments(timeline).scene(timeline.postings("InvariantBroken")[-1], "")
+    assert "".join(CellDrawing(80, 8, DARK).draw(scene).lines()).count("old vote: term 1") == 2
 
 
 def test_a_second_commit_at_an_index_shows_the_lost_entry(tmp_path):
@@ -353,7 +358,7 @@ def test_a_forgotten_vote_is_crossed_out(tmp_path):
 
 def test_a_forgotten_vote_names_its_election(tmp_path):
     picture = last_picture(opened(tmp_path, {"boot": 1}, {"boot": 2, "vote": None, "t": 1798189720}), "InvariantBroken")
-    assert (picture.bars[0].label, picture.rows[0].group) == ("votes for a in term 1", "forgot its vote")
+    assert (picture.bars[0].label, picture.rows[0].fault) == ("votes for a in term 1", "forgot its vote")
 
 
 @pytest.mark.parametrize(("term", "command"), [(1, "x=44"), (17, "x=44"), (117, "a very long command")])
@@ -372,15 +377,15 @@ def test_a_kept_vote_is_beside_its_node(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("terms", "texts", "crossed_out"),
+    ("terms", "texts", "kept"),
     [
-        ("1211", ["a replaces entry 2"], [2]),
-        ("22112", ["a replaces entries 1 to 2", "a stores entry 5"], [1, 2]),
-        ("2121", ["a replaces entry 1", "a replaces entry 3"], [1, 3]),
-        ("121", ["a replaces entry 2", "a deletes entry 4"], [2, 4]),
+        ("1211", ["a replaces entry 2"], 3),
+        ("22112", ["a replaces entries 1 to 2", "a stores entry 5"], 3),
+        ("2121", ["a replaces entry 1", "a replaces entry 3"], 2),
+        ("121", ["a replaces entry 2", "a deletes entry 4"], 3),
     ],
 )
-def test_an_entry_that_stays_after_a_replaced_entry_is_not_deleted(tmp_path, terms, texts, crossed_out):
+def test_an_entry_that_stays_after_a_replaced_entry_is_not_deleted(tmp_path, terms, texts, kept):
     changes = f"{SECOND}; a log=1111; a term=3 role=follower vote=none log={terms}"
     (file := tmp_path / "run.jsonl").write_text(recording(changes))
     timeline = open_traces([str(file)]).timeline
@@ -388,7 +393,8 @@ def test_an_entry_that_stays_after_a_replaced_entry_is_not_deleted(tmp_path, ter
     told = (describe(timeline.event(at)) for at in range(start, broken))
     assert [it.split(" of ")[0].removeprefix("Node ").rstrip(".") for it in told] == texts
     assert "".join(str(it.term) for it in timeline.state(broken).nodes["a"].log) == terms
-    assert [it.index for _, it in Moments(timeline).scene(broken, "").after.deleted] == crossed_out
+    picture = Moments(timeline).scene(broken, "").after
+    assert (picture.deleted, [index for _, index in picture.marked.entries]) == ((), [kept])
 
 
 @pytest.mark.parametrize(
@@ -417,3 +423,17 @@ def test_a_vote_for_a_much_longer_but_older_log_shows_both_logs(tmp_path):
     picture = last_picture(open_traces([str(tmp_path / "run")]).timeline, "InvariantBroken")
 
     assert {2, 8} <= set(picture.columns)
+
+
+@pytest.mark.parametrize(
+    ("changes", "label", "framed"),
+    [
+        ("c term=1 vote=a unsaved=true", "vote not saved", ()),
+        ("c term=1; c log=1 unsaved=true", "not saved", ()),
+        ("c term=1 log=1; c boot=1 log=", "lost entry 1", ()),
+        ("a log=11; c term=1 log=11; c term=3; c log=21", "kept entry 2", (("c", 2),)),
+    ],
+)
+def test_the_picture_marks_the_mistake(tmp_path, changes, label, framed):
+    picture = last_picture(played(tmp_path, f"{STORED}; {changes}"), "InvariantBroken")
+    assert ([it.fault for it in picture.rows], picture.marked.entries) == (["", "", label], framed)

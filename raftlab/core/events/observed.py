@@ -86,6 +86,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     `lacks_own_vote` means that the node was a candidate in its previous line, and its vote is now for another node.
     `voters_from_older_terms` has the nodes whose votes in the proofs are from a lower term than the violation.
     For Same Index, `original_index` is the index at which the first proof has the command.
+    For Log Matching, it is the index of an entry that the node replaces, although the node keeps entry `index`.
     `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
     `late_step_down` has advice if the wrong entry can come from an old leader that has stepped down late.
     """

@@ -128,7 +128,7 @@ class _Trace:
             self.emit(
                 e.InvariantBroken, last, invariant=violation.invariant, text=text, proofs=tuple(proofs),
                 index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, voters_from_older_terms=old,
-                original_index=violation.proofs[0].index if violation.invariant == "Same Index" else 0,
+                original_index=violation.proofs[0].index if violation.proofs[0].index != violation.index else 0,
                 has_new_snapshot=state.log.snapshot_index > state.previous.log.snapshot_index,
                 late_step_down=late_step_down(state, self._recording),
             )  # fmt: skip

@@ -128,7 +128,10 @@ def _candidate_stores(recording: Recording, trace: Imported) -> PossibleBug | No
         return None  # If this rule is broken, the candidate may have created its entry itself.
     text = stored("In term {term}, {node} is still a candidate when it stores an entry from leader {leader}.")
     text = text.format(node=state.node, term=state.term, leader=leaders[state.term])
-    why = stored("This alone loses no data. But Figure 2 says that {node} must become a follower.", node=state.node)
+    why = stored(
+        "This alone loses no data. But Figure 2 of the Raft paper says that {node} must become a follower.",
+        node=state.node,
+    )
     advice = stored("Check that your code changes the role there, and records the new role.")
     return _bug("candidate-stores", recording, trace, state, text, why, advice)
 

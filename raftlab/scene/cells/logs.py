@@ -104,9 +104,7 @@ def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> No
     """Write a label after a row's last entry, in up to 3 lines. If it doesn't fit, look for another place."""
     places, y = painting.places, painting.y[row.name]
     x = places.log_x + row.filled(painting.columns) * places.entry_width
-    lines = wrap(label, max(2, places.width - x)) if places.high else []
-    if len(lines) not in (2, 3):  # Half of a label would only confuse the reader.
-        lines = [label] if cells(label) <= places.width - x else []
+    lines = _lines_after_log(painting, row, label)
     is_free_below = all(not 0 < it - y < 5 for it in places.ys)
     if not lines and row.snapshot and is_free_below:
         painting.canvas.text(places.log_x, y + 1 + places.edge, label, palette.ink)
@@ -118,6 +116,16 @@ def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> No
         painting.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
 
 
+def _lines_after_log(painting: Painting, row: Row, label: str) -> list[str]:
+    """Return the lines of a label, or nothing if it doesn't fit. Half of a label would only confuse the reader."""
+    places = painting.places
+    room = places.width - places.log_x - row.filled(painting.columns) * places.entry_width
+    if cells(label) <= room:
+        return [label]
+    lines = wrap(label, max(2, room)) if places.high else []
+    return lines if len(lines) in (2, 3) else []
+
+
 def _group_after_log(painting: Painting, row: Row) -> str:
     """Return a node's group in brackets, or "" if the log leaves no room. A bare word would look like an entry."""
     room = painting.places.width - painting.places.log_x - row.filled(painting.columns) * painting.places.entry_width
@@ -125,12 +133,16 @@ def _group_after_log(painting: Painting, row: Row) -> str:
 
 
 def paint_groups(painting: Painting) -> None:
-    """If a node's group has no room after its log, write it beside the node, where messages fly at other times."""
-    places = painting.places
-    for row in painting.picture.rows:
-        if row.group and not (_group_after_log(painting, row) or painting.picture.arrows()):
-            x = places.follower_x - 1 - cells(row.group) if row.role == "follower" else places.message_columns[0] + 1
-            painting.canvas.text(x, painting.y[row.name], row.group, painting.palette.muted)
+    """If a group or a fault has no room after a log, write it beside the node, where messages fly at other times."""
+    places, canvas = painting.places, painting.canvas
+    for row in () if painting.picture.arrows() else painting.picture.rows:
+        label, y = row.group or row.fault, painting.y[row.name]
+        x = places.follower_x - 1 - cells(label) if row.role == "follower" else places.message_columns[0] + 1
+        if row.group:
+            if not _group_after_log(painting, row):
+                canvas.text(x, y, label, painting.palette.muted)
+        elif not (row.snapshot or _lines_after_log(painting, row, label)) and canvas.is_free(x, y, cells(label)):
+            canvas.text(x, y, label, painting.palette.bad)
 
 
 def paint_check(painting: Painting, check: Check) -> None:

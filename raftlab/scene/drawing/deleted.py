@@ -66,7 +66,7 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
     # A leader's crown reaches into the row above the leader.
     is_near = any(it.role != "follower" and 0 <= layout.y[it.name] - y < 170 for it in picture.rows)
     free = places.leader_x + 40 if is_near else places.margin
-    is_taken = picture.bars or picture.is_asked or picture.arrows() or picture.is_cut(row)
+    is_taken = picture.bars or picture.is_asked or picture.arrows() or picture.is_cut(row) or row.fault
     has_client = any(it.node == row.name for it in picture.clients)
     fits = start >= places.margin and left >= free
     if not fits or is_taken or has_client:

@@ -27,7 +27,7 @@ from raftlab.web.finding import command, headline
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.pages.debug.file_notices import EXAMPLE, chips, chooser
 from raftlab.web.pages.debug.files import QUIET_S
-from raftlab.web.pages.debug.stepper import Panel, Stepper
+from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.stage import Stage
 
 _LEAST_LINES_FOR_PROGRESS: Final = 5_000
@@ -111,9 +111,7 @@ class Check(Page):
         opened = open_traces(answer.files, OWN_RAFT)
         run = DiagnosedRun.without_findings(opened)  # This page shows the checker's answer instead.
         stepper = Stepper(self._browser, run, partial(_place, answer))
-        if len(self._answers) > 1:
-            stepper.panels, stepper.front = {"all": Panel(tr("Recordings"), self._list), **stepper.panels}, "all"
-        elif not answer.first:
+        if not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
         start = leaders[0] if leaders and not answer.advice else answer.events - 1
@@ -147,7 +145,8 @@ class Check(Page):
             texts = headline(tr("raftlab finds no broken rule.")), remarks, more, errors
         finding = tag("section.finding", tag("div", texts), _rule(first, remarks) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
-        return tag("div.debug.check", top, tag("main", finding, stepper.view(_zoomed), id="run"))
+        listing = len(self._answers) > 1 and self._list()
+        return tag("div.debug.check", top, tag("main", listing, finding, stepper.view(_zoomed), id="run"))
 
     def _notice(self, errors: list[Element]) -> Element:
         if self._reading:
@@ -207,7 +206,7 @@ class Check(Page):
 
         title = tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
         limit = tag("p.muted", tr("A recording doesn't show whether its test has failed."))
-        return tag("h2", title), tag("div.scrolls", limit, map(row, self._answers))
+        return tag("nav.recordings", tag("b", title), limit, map(row, self._answers), aria_label=tr("Recordings"))
 
 
 def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:

@@ -107,6 +107,13 @@ class Commits:
                 node=node,
                 term=leader.term,
             )
+        elif index > leader.previous.commit + 1:
+            words = stored(
+                "{node} commits this entry and all earlier entries, before it commits an entry from its own term "
+                "{term}.",
+                node=node,
+                term=leader.term,
+            )
         else:
             words = stored(
                 "{node} commits this entry before it commits an entry from its own term {term}.",

@@ -7,6 +7,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.invariants.recorded.findings import Assumption, Findings
 from raftlab.core.invariants.recorded.proofs import Proof, by_time, in_term, stores
@@ -218,7 +219,8 @@ class Logs:
                 term=before,
                 kept=entry.index,
             )
-            proofs = stores(old, replaced), Proof(state, "log", text)
+            proofs = replace(stores(old, replaced), index=index), Proof(state, "log", text)
+            index = entry.index
         else:
             values = {"node": node, "index": entry.index, "term": entry.term}
             if first.state.node == node:
@@ -288,7 +290,7 @@ class Logs:
     def _report_other_index(
         self, leader: str, original: _FirstCopy, state: State, entry: Entry, needs: tuple[Assumption, ...]
     ) -> None:
-        right, owner = original.entry, original.state
+        right, owner, leads = original.entry, original.state, list[Proof]()
         values = {"node": state.node, "index": entry.index, "original": right.index}
         if state.previous.log.entry(right.index) == right == state.log.entry(right.index):
             owner = state.since(right)
@@ -298,13 +300,15 @@ class Logs:
         else:
             if (elected := self._elections.leaders.get(state.term)) and elected.log.entry(right.index) == right:
                 owner = elected.since(right)
+                if owner is not elected:
+                    leads.append(_leads_and_has(elected, right))
             text = stored(
                 "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
                 leader=leader,
                 **values,
             )
-        first = _stores_command(owner, right)
-        self._found.add("Same Index", text, first, _stores_command(state, entry), needs=needs, index=entry.index)
+        proofs = _stores_command(owner, right), *leads, _stores_command(state, entry)
+        self._found.add("Same Index", text, *proofs, needs=needs, index=entry.index)
 
 
 def commands_differ(one: str, other: str) -> bool:

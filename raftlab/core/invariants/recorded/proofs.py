@@ -22,7 +22,7 @@ class Proof(Struct, frozen=True):
     state: State
     field: str
     text: str
-    index: int = 0  # If the sentence quotes a command, this is its log index.
+    index: int = 0  # If the sentence names a command or a replaced entry, this is its log index.
 
 
 def in_order(proofs: Iterable[Proof]) -> list[Proof]:
