@@ -36,13 +36,13 @@ class TraceWriter:
         check = partial(check_replaceable, is_simulation=header.is_simulation)
         if not is_checked:
             check(path)
-        self._whole = whole_file(path, check)
-        self._raw = self._file = self._whole.__enter__()
+        self._open_files = ExitStack()
+        self._raw = self._file = self._open_files.enter_context(whole_file(path, check))
         self._packed = Path(path).suffix == ".gz"
         if self._packed:
             # The gzip header gets no time and no name, so that the same seed gives the same bytes.
             packed = gzip.GzipFile(filename="", mode="wb", fileobj=self._raw, mtime=0, compresslevel=6)
-            self._file = cast("IO[bytes]", packed)
+            self._file = cast("IO[bytes]", self._open_files.enter_context(packed))
         self._file.write(encode_header(header))
         self._written = 0
         self._events: list[Event] = []
@@ -67,9 +67,7 @@ class TraceWriter:
     def _finish(self) -> None:
         """Write the last events. If possible, write the number of all events into the header."""
         self._write()
-        if self._packed:
-            self._file.close()
-        elif self._can_go_back and self._raw.seekable():
+        if not self._packed and self._can_go_back and self._raw.seekable():
             self._raw.seek(0)
             self._raw.write(encode_header(self._header, self._written))
 
@@ -80,8 +78,7 @@ class TraceWriter:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         if error is not None:
-            self._whole.__exit__(kind, error, trace)
+            self._open_files.__exit__(kind, error, trace)
             return
-        with ExitStack() as stack:
-            stack.push(self._whole)
+        with self._open_files:
             self._finish()

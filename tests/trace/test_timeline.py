@@ -512,3 +512,11 @@ def test_a_reader_in_another_thread_never_sees_an_event_before_its_keyframe(monk
         timeline.append(event)
 
     assert len(timeline) == 1100
+
+
+def test_a_failed_run_closes_its_packed_file(tmp_path: Path) -> None:
+    """Otherwise Python 3.13 and newer print a traceback when they collect the file."""
+    with pytest.raises(ZeroDivisionError), TraceWriter(tmp_path / "a.trace.gz", header_of(SCENARIO)) as writer:
+        raise ZeroDivisionError
+
+    assert writer._file.closed
