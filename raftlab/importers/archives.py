@@ -150,11 +150,13 @@ class _TarStream:
 
     def __init__(self, content: IO[bytes]) -> None:
         self._content, self._position = content, 0
+        self.last_read = b""
 
     def read(self, size: int) -> bytes:
         if not 0 <= size <= _PIECE_BYTES or len(data := self._content.read(size)) < size:
             raise EOFError(_DAMAGED)
         self._position += size
+        self.last_read = data
         return data
 
     def seek(self, position: int) -> None:
@@ -168,13 +170,13 @@ class _TarStream:
 def _tar_members(content: IO[bytes]) -> Iterator[_Member]:
     import tarfile
 
-    stream = cast("IO[bytes]", _TarStream(content))
-    with tarfile.TarFile(fileobj=stream, errors="replace") as tar:
+    stream = _TarStream(content)
+    with tarfile.TarFile(fileobj=cast("IO[bytes]", stream), errors="replace") as tar:
         for member in tar:
             if member.isfile() and (file := tar.extractfile(member)):
                 yield _Member(member.name, member.mtime, file)
-        # tarfile also stops at a damaged header, without an error. A complete archive ends with zeros.
-        if stream.read(tarfile.BLOCKSIZE) != bytes(tarfile.BLOCKSIZE):
+        # tarfile also stops at a damaged header, without an error. A complete archive ends with two blocks of zeros.
+        if any(stream.last_read + stream.read(tarfile.BLOCKSIZE)):
             raise EOFError(_DAMAGED)
     while content.read(_PIECE_BYTES):  # gzip checks the data only at the end of the file.
         pass

@@ -144,6 +144,13 @@ def test_files_with_the_same_name_are_all_read(tmp_path: Path) -> None:
     assert files == ["etcd.log", "same-name-2/etcd.log", "same-name-3/etcd.log"]
 
 
+def test_a_damaged_last_header_is_not_the_end_of_the_archive(tmp_path: Path) -> None:
+    (tmp_path / "a.tar").write_bytes(tarfile.TarInfo("a").tobuf() + b"x" * 512 + bytes(10240))
+
+    with pytest.raises(TraceError, match="Copy it again"):
+        read([tmp_path / "a.tar"])
+
+
 @pytest.mark.parametrize(("kind", "size"), [(tarfile.REGTYPE, 1 << 60), (b"Z", 1 << 60), (tarfile.REGTYPE, -512)])
 def test_a_wrong_size_of_a_skipped_file_is_an_error(kind: bytes, size: int, tmp_path: Path) -> None:
     info = tarfile.TarInfo(".hidden")
