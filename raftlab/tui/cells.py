@@ -91,6 +91,7 @@ class Cells(Widget):
     def redraw(self) -> None:
         """Call `draw`, and send the regions from `changes` to the terminal. If the size is new, send everything."""
         if not self.size or not self.display:
+            self.canvas = None  # Otherwise the old picture would flash when the widget appears again.
             return
         new, old = self.draw(), self.canvas
         if new is None:

@@ -343,3 +343,19 @@ async def test_the_screen_explains_why_it_opens_before_your_finished_steps() -> 
     progress.finish_step(play().lesson.name, "quorum", StepRecord(1, 0, False, 3))
     async with showing(lambda: learning("leader", progress)) as (app, _pilot):
         assert "no saved result" in words_in(app, "#text")
+
+
+async def test_a_board_that_appears_again_never_shows_the_picture_of_an_earlier_step() -> None:
+    lesson, words = open_lesson("reads")
+    async with showing(lambda: LearnScreen(LessonPlay(lesson, words, Progress(), at="summary"))) as (app, pilot):
+        assert "A lease fails" in words_in(app, "#board")
+        board = app.screen.query_one("#board")
+        await pilot.press("b")
+        await pilot.pause()
+
+        screen(app).controls.go(7)
+        screen(app).update_views()
+
+        assert "A lease fails" not in board.render_line(0).text + board.render_line(1).text
+        await pilot.pause()
+        assert "n1's lease ends" in words_in(app, "#board")
