@@ -90,6 +90,7 @@ class LectureActs:
             act = replace(act, flights=tuple(replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights))
         elif beat.question and (asked := beat.look.picture_of) and asked.look.coming_position:
             act = with_coming_check(act, self._timeline.event(asked.look.coming_position))
+        act = act.changed(lambda it: replace(it, has_large_entries=True))
         return without_covered_groups(act) if self._voter_lists else act
 
     def _with_tickets(self, picture: Picture, coming: Sequence[Beat]) -> Picture:

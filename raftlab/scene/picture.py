@@ -331,6 +331,7 @@ class Picture(Struct, frozen=True):
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     diagram: Diagram | None = None
     only_ends: bool = False
+    has_large_entries: bool = False  # If true, people at the back of a hall must be able to read the entries.
     has_rows_only: bool = False  # If true, no bar or client will appear, so the logs can use their room.
     refused: tuple[str, ...] = ()
     late_voters: tuple[str, ...] = ()

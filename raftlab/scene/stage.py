@@ -41,6 +41,7 @@ class Stage:
     """Keeps what all pictures of one run share: the order of the rows, the number of columns, and the commits.
 
     With `is_steady`, the logs move sideways only if the picture can't show the important entry otherwise.
+    Short logs then get only two columns, so that a lecture's entries can be wide.
     With `restores_row_order`, the rows return to their normal order when the last partition is repaired.
     """
 
@@ -82,7 +83,7 @@ class Stage:
         if (FEWEST_COLUMNS if has_no_commands else COLUMNS) < _last_index(start) <= _MOST_COLUMNS:
             return min(_MOST_COLUMNS, max(COLUMNS + 1, last))  # The run begins with long logs, as in Figure 7.
         fitting = COLUMNS if self.longest < 6 else 4 if self.longest == 6 else 3  # Long commands need wide entries.
-        return min(fitting, max(FEWEST_COLUMNS, last or COLUMNS))
+        return min(fitting, max(2 if self._is_steady else FEWEST_COLUMNS, last or COLUMNS))
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:
         """Return the indices of the entries to show: the last entries, or the entries around the index `lit`."""

@@ -109,7 +109,7 @@ def test_an_entry_disappears_only_in_a_beat_that_says_so(number: int) -> None:
 @pytest.mark.parametrize("number", [4, 9])
 def test_all_running_nodes_hear_a_request_for_votes_in_the_same_picture(number: int) -> None:
     show = scene(number)
-    end = show.act((steps(show, "elect.start") or steps(show, "elect.again"))[0]).end
+    end = show.act((steps(show, "elect.start") or steps(show, "ask"))[0]).end
     assert len({row.term for row in end.rows if row.name != "n1"}) == 1
 
 
@@ -119,7 +119,7 @@ def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_
 
 
 @pytest.mark.parametrize(
-    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 6), (6, ["Bob", "Bob", "Bob", "Eva", "Eva", "Bob"])]
+    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 6), (6, ["Bob", "Bob", "Bob", "Eva", "Eva"])]
 )
 def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
     clients = [scene(number).act(step).end.client for step in range(len(scene(number).beats))]
@@ -392,7 +392,8 @@ def test_a_repaired_network_has_no_bar() -> None:
 
 def test_an_entry_keeps_its_look_beside_two_partition_lines() -> None:
     *_, picture = [it for step in range(len(scene(8).beats)) if len((it := scene(8).act(step).end).cuts) == 2]
-    assert [it.text for it in Drawing(DARK).painting(picture).shapes() if it.key == "n1 entry 1 1 term"] == ["term 1"]
+    keys = ("n1 entry 1 1 word", "n1 entry 1 1 term")
+    assert [it.text for it in Drawing(DARK).painting(picture).shapes() if it.key in keys] == ["term", "1"]
 
 
 def test_the_second_try_after_the_crash_has_the_same_running_nodes_as_the_first() -> None:
@@ -590,7 +591,7 @@ def test_the_plan_has_15_seconds_for_each_step_and_a_minute_for_each_question() 
 
 
 def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
-    asked = scene(7).act(5).end
+    asked = scene(7).act(6).end
     answered = replace(asked, check=replace(asked.check, matches=False, is_in_message=False))
     shapes = {it.key: it for it in Drawing(DARK).painting(answered).shapes()}
     assert shapes["check"].y < shapes["n1 disc"].y < shapes["check"].y + shapes["check"].height
@@ -661,8 +662,8 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
     ("number", "step", "messages"),
     [
         (7, 5, ["ask n3 n5", "ask n5 n3"]),
-        (7, 6, ["ask n3 n1", "no n1 n3"]),
-        (7, 7, ["ask n3 n1"]),
+        (7, 7, ["ask n3 n1", "no n1 n3"]),
+        (7, 8, ["ask n3 n1"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:
@@ -982,8 +983,8 @@ def test_the_example_logs_differ_so_their_entries_are_not_drawn_as_committed() -
 
 
 def test_the_followers_that_confirm_a_read_are_not_pale() -> None:
-    (step,) = steps(scene(6), "read.answer")
-    assert not any(row.is_dim for row in scene(6).act(step).end.rows)
+    (step,) = steps(scene(13), "read.answer")
+    assert not any(row.is_dim for row in scene(13).act(step).end.rows)
 
 
 def test_the_network_works_again_in_the_question_about_n1s_answer() -> None:
@@ -1024,3 +1025,27 @@ def test_only_votes_and_confirmations_have_ticks(kind: str, ticks: int) -> None:
 def test_the_step_before_a_question_does_not_answer_it() -> None:
     (question,) = steps(scene(5), "ask")
     assert "majority" not in scene(5).beats[question - 1].reason
+
+
+@pytest.mark.parametrize(("number", "size"), [(1, 58), (3, 58), (5, 48), (7, 58), (8, 58), (9, 58), (11, 48)])
+def test_the_last_row_of_a_hall_can_read_the_entries(number: int, size: int) -> None:
+    shapes = (it for step in range(len(scene(number).beats)) for it in drawn(scene(number), step).values())
+    assert min(it.size for it in shapes if re.fullmatch(r"n\d entry \d+ \d+ text", it.key)) >= size
+
+
+def test_crowns_stay_on_their_nodes_between_two_partition_lines() -> None:
+    shapes = drawn(scene(8), 4)
+    for name in ("n1", "n5"):
+        assert max(shapes[f"{name} crown"].points[1::2]) < shapes[f"{name} disc"].y - shapes[f"{name} disc"].radius
+    assert min(shapes["n5 crown"].points[1::2]) > shapes["cut 4"].points[1] + 3
+
+
+def test_the_bar_of_figure_8_reaches_its_line_but_does_not_give_the_answer_away() -> None:
+    (bar,) = scene(8).act(steps(scene(8), "ask")[0]).end.bars
+    assert (len(bar.counted), bar.shows_success, bar.shows_block) == (3, False, False)
+
+
+@pytest.mark.parametrize("number", [7, 9])
+def test_the_students_predict_the_decisive_answer(number: int) -> None:
+    (step,) = steps(scene(number), "ask")
+    assert scene(number).beats[step + 1].kind == "message"

@@ -87,13 +87,13 @@ def test_the_pictures_have_a_legend_and_their_own_texts(pages: list[Page]) -> No
 
 
 def test_no_crown_touches_a_partition_line(pages: list[Page]) -> None:
-    for tile, _ in pages[3].tiles[2:4]:
+    for tile, _ in pages[3].tiles[2:5]:
         ys = {it.key: it.points[1::2] for it in tile.frame.still if isinstance(it, Path)}
         assert min(ys["n3 crown"]) > ys["cut 2"][0] + 3
 
 
 def test_the_lists_of_voters_keep_away_from_the_lowest_bar(pages: list[Page]) -> None:
-    texts = {it.text: it for it in pages[3].tiles[3][0].frame.still if isinstance(it, Text)}
+    texts = {it.text: it for it in pages[3].tiles[4][0].frame.still if isinstance(it, Text)}
 
     label, voters = texts["3 of 3 new voters confirmed"], texts["old list: n1 n2 n3"]
     assert voters.y - label.y > 1.3 * voters.size

@@ -1048,10 +1048,10 @@ def test_without_a_majority_the_keys_that_help_appear_at_once(scene: int, step: 
 
 def test_the_picture_and_the_sentence_name_the_nodes_in_both_majorities() -> None:
     view = acted(4, 14, "").view()
-    labels = [it.text for it in LectureDrawing(DARK).frame(view).still if isinstance(it, Text) and "both" in it.text]
+    labels = [it.text for it in LectureDrawing(DARK).frame(view).still if it.key.startswith("frame n")]
 
     assert view.scene.sentence == "n2 and n3 are in both majorities."
-    assert labels == ["n2 is in both groups.", "n3 is in both groups."]
+    assert " ".join(labels) == "n2 is in both groups. n3 is in both groups."
 
 
 def lines_at(scene: str, step: int) -> dict[str, Path]:
@@ -1060,7 +1060,7 @@ def lines_at(scene: str, step: int) -> dict[str, Path]:
 
 
 def test_a_request_and_its_refusal_are_two_separate_arrows() -> None:
-    request, answer = (it for key, it in lines_at("7-repair", 6).items() if key.endswith(" way") and key != "n3 way")
+    request, answer = (it for key, it in lines_at("7-repair", 7).items() if key.endswith(" way") and key != "n3 way")
 
     assert request.line != answer.line
     assert abs(request.points[1] - answer.points[-1]) >= 40

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from math import inf
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -17,7 +18,8 @@ from raftlab.scene.shapes import DASHED, SOLID, Box, Path, Shape, Text
 if TYPE_CHECKING:
     from raftlab.scene.picture import Cell, Row
 
-_TEXT_SIZE: Final = 36
+_TERM_WIDTH: Final = 104
+"""In a wide entry, the term takes this much room at the left of the command."""
 
 
 def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
@@ -44,8 +46,8 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     notch, inset = 0.0, 0 if cell.state == "committed" else 4
     needs_two_lines = _two_lines(cell.text) and size_to_fit(cell.text, 36, width - 26, mono=True) < 30
     if height >= WITH_STRIPE and not needs_two_lines and layout.picture.names_terms:
-        found += _draw_stripe(layout, key, term, x, top, height, inset, ink)
-        return [*found, *_cell_text(layout, key, cell, x, y + _stripe_height(layout, height) / 2 - 2, width, ink)]
+        stripe, left, above = _draw_stripe(layout, key, term, x, top, height, inset, ink)
+        return [box, *stripe, *_cell_text(layout, key, cell, x + left, y + above / 2, width - left, ink)]
     is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
     is_first = cell.starts_term or cell.index == layout.columns[0]
     is_short = layout.places.bars_on_top and 0 < len(cell.command) <= 3  # A phone has room for this entry's term.
@@ -67,14 +69,13 @@ def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, h
     box = Box(key, 1, *inner_edges(x, y - height / 2, width, height, 2), 11, fill, line, 4, style)
     stripe = list[Shape]()
     if layout.picture.names_terms and height >= WITH_STRIPE and not layout.shows_only_terms:
-        stripe = _draw_stripe(layout, key, cell.term, x, y - height / 2, height, 4, ink)
-        used = _stripe_height(layout, height) - 4
-        y, height = y + used / 2, height - used
+        stripe, left, above = _draw_stripe(layout, key, cell.term, x, y - height / 2, height, 4, ink)
+        x, y, width, height = x + left, y + above / 2, width - left, height - above
     slope = height / 2 - 6
     shown = replace(cell, text=str(cell.term)) if layout.shows_only_terms else cell
-    size = min(_TEXT_SIZE, height * 0.8)
+    size = min(layout.command_size, height * 0.8)
     ends = (x - 2, y + slope + 4, x + width + 2, y - slope - 4)
-    strike: list[Shape] = [Path(f"{key} strike", 1, ends, theme.bad, 5)]
+    strike: list[Shape] = [Path(f"{key} strike", 1, ends, theme.bad, 8 if layout.has_wide_entries else 5)]
     if cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
         hole = min(width - 28, width_of(shown.text, size, mono=True) + 8)  # Such a line must stop at the text.
         gap = Box(f"{key} gap", 1, x + (width - hole) / 2, y - slope, hole, 2 * slope, 0, fill)
@@ -82,22 +83,28 @@ def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, h
     return [box, *stripe, *strike, *_cell_text(layout, key, shown, x, y, width, ink, size)]
 
 
-def _stripe_height(layout: Layout, height: float) -> float:
-    """Return the height of the stripe in an entry of this `height`. A large entry has room for a larger term."""
-    return 44 if height >= 88 and layout.entry_width >= 200 else 36
-
-
 def _draw_stripe(
     layout: Layout, key: str, term: int, x: float, top: float, height: float, inset: float, ink: str
-) -> list[Shape]:
-    """Draw the stripe that names an entry's term. People take a number without the word "term" for the index."""
-    words, width, stripe = tr("term {term}", term=term), layout.entry_width, _stripe_height(layout, height)
-    size = size_to_fit(words, stripe - 4, width - 22, bold=True)
+) -> tuple[list[Shape], float, float]:
+    """Draw the stripe that names an entry's term. Also return the room that it takes at the left, and at the top.
+
+    People take a number without the word "term" for the index.
+    """
     shade = "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
+    if layout.has_wide_entries:
+        middle, y = x + _TERM_WIDTH / 2 + 2, top + height / 2
+        return [
+            Box(f"{key} notch", 0.25, x + inset, top + inset, _TERM_WIDTH - inset, height - 2 * inset, 9, shade),
+            draw_label(f"{key} word", middle, y - 14, tr("term"), 30, ink),
+            draw_label(f"{key} term", middle, y + 36, str(term), 60, ink),
+        ], _TERM_WIDTH, 0  # fmt: skip
+    words, width = tr("term {term}", term=term), layout.entry_width
+    stripe = 44 if height >= 88 and width >= 200 and not layout.has_large_entries else 36
+    size = size_to_fit(words, stripe - 4, width - 22, bold=True)
     return [
         Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, stripe - inset, 9, shade),
         Text(f"{key} term", 1, x + width / 2, top + stripe - 4, words, size, ink, "middle", bold=True),
-    ]
+    ], 0, stripe - 4  # fmt: skip
 
 
 def _two_lines(label: str) -> list[str]:
@@ -109,12 +116,12 @@ def _two_lines(label: str) -> list[str]:
 
 
 def _cell_text(
-    layout: Layout, key: str, cell: Cell, x: float, y: float, room: float, colour: str, most: float = _TEXT_SIZE
+    layout: Layout, key: str, cell: Cell, x: float, y: float, room: float, colour: str, most: float = inf
 ) -> list[Shape]:
     """Draw the text of an entry, in a size that fits into the width `room`."""
     borders = 26 if room == layout.entry_width else 14  # Beside a term, the text has only one border.
-    size = size_to_fit(cell.text, most, room - borders, mono=True)
-    has_full_size = most == _TEXT_SIZE and layout.cell_height >= 70
+    size = size_to_fit(cell.text, min(most, layout.command_size), room - borders, mono=True)
+    has_full_size = most >= layout.command_size and layout.cell_height >= 70
     if (lines := _two_lines(cell.text)) and size < 30 and has_full_size:  # In two lines, the letters can be larger.
         size = min(size_to_fit(it, 34, room - 14, mono=True) for it in lines)
         return [

@@ -52,6 +52,10 @@ class Layout:
         self.groups = dict(picture.groups) if places.width == WIDTH and places.columns <= COLUMNS else {}
         if self.groups:
             places = replace(places, follower_x=places.follower_x - _GROUP_ROOM, log_x=places.log_x - _GROUP_ROOM)
+        self.has_large_entries = picture.has_large_entries and places.width == WIDTH
+        self.has_wide_entries = self.has_large_entries and places.columns <= 2 and not self.groups
+        if self.has_wide_entries:
+            places = replace(places, column=(places.right - places.log_x) / 2)
         self.theme, self.picture, self.later, self.places = theme, picture, later, places
         # If not all entries fit, we show the last ones, or those up to the highlighted entry.
         last = picture.lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
@@ -70,6 +74,10 @@ class Layout:
         self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
         if has_terms and not self.has_pills:  # A partition makes the rows lower, but the entries keep their stripes.
             self.cell_height = max(self.cell_height, WITH_STRIPE)
+        self.command_size = float(SMALLEST)
+        if self.has_large_entries and self.row_height >= 100:
+            self.cell_height = min(94.0, self.row_height - 20)
+            self.command_size = 58 if self.has_wide_entries else self.cell_height - 44
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
         self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
 """These are the x and the y of each corner of a crown, for a node with the radius 62."""
-_SMALLEST_CROWN: Final = 30
+_SMALLEST_CROWN: Final = 28
 
 
 def draw_role(layout: Layout, row: Row, y: float) -> list[Shape]:

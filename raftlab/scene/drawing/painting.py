@@ -33,7 +33,7 @@ from raftlab.scene.drawing.nodes import (
     term_text,
 )
 from raftlab.scene.drawing.parts import points_of
-from raftlab.scene.measure import size_to_fit, width_of
+from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.picture import UNTOLD
 from raftlab.scene.shapes import DASHED, Box, Path, Shape, Text, faded
 
@@ -138,8 +138,10 @@ def _frames(layout: Layout) -> list[Shape]:
     right = layout.places.width - layout.places.margin - 8
     for name, y in layout.y.items():
         if sum(name in nodes for _, nodes in layout.picture.frames) == 2:
-            text = tr("{node} is in both groups.", node=name)
-            found.append(Text(f"frame {name}", 1, right, y + 14, text, 40, layout.theme.ink, "end", bold=True))
+            for at, line in enumerate(two_lines(tr("{node} is in both groups.", node=name))):
+                found.append(
+                    Text(f"frame {name} {at}", 1, right, y - 8 + 44 * at, line, 40, theme.ink, "end", bold=True)
+                )
     return found
 
 
