@@ -104,6 +104,6 @@ class Repair(Board, frozen=True):
         elif len(log) < index:
             answer, log = tr("The follower accepts, and stores your entry."), self.leader[:index]
         else:
-            answer = tr("You hear only yes. The follower finds a conflict, deletes its wrong entries, and stores yours.")
+            answer = tr("You hear only yes. The follower finds a conflict, and replaces its wrong entries with yours.")
             log = self.leader[:index]
         return [replace(after, answer=answer, follower=log, confirmed=max(self.confirmed, index))]
