@@ -12,7 +12,7 @@ from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.times import parse_duration
 from raftlab.documents import Document
 from raftlab.documents.settings import PARAMETERS, conflicts, read_words
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.view.clock_words import span
 
 if TYPE_CHECKING:
@@ -91,7 +91,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         CommandError: the parameter can't have this value, or the value conflicts with another parameter.
     """
     values = _read_value(word, text)
-    _check_change(word, replace(parameters, **values))
+    _check_change(word, replace(parameters, **values), text)
     return SetParameters(values)
 
 
@@ -114,17 +114,18 @@ def _read_value(word: str, text: str) -> dict[str, Any]:
     return values
 
 
-def _check_change(word: str, changed: Parameters) -> None:
+def _check_change(word: str, changed: Parameters, typed: str) -> None:
     """Raise CommandError if the new value of the parameter `word` doesn't fit the other parameters."""
     if word == "election-timeout" and changed.election_timeout_min_us <= changed.heartbeat_interval_us:
-        raise CommandError(
-            tr(
-                "Your shortest timeout is {shortest}. It must be longer than {interval}, the time between heartbeats. "
-                "Otherwise followers can start elections although the leader works.",
-                shortest=span(changed.election_timeout_min_us),
-                interval=span(changed.heartbeat_interval_us),
-            )
+        problem = tr(
+            "Your shortest timeout is {shortest}. It must be longer than {interval}, the time between heartbeats. "
+            "Otherwise followers can start elections although the leader works.",
+            shortest=span(changed.election_timeout_min_us),
+            interval=span(changed.heartbeat_interval_us),
         )
+        if bare := re.fullmatch(r"(\d\d?(?:\.\d+)?)-([\d.]+)", typed.replace(" ", "")):
+            problem = sentences(problem, tr("For seconds, type {times}.", times=f"{bare[1]}s-{bare[2]}s"))
+        raise CommandError(problem)
     if wrong := conflicts(changed):
         raise CommandError(wrong[0][1])
     if word == "heartbeat-interval" and changed.heartbeat_interval_us < LEAST_HEARTBEAT_US:

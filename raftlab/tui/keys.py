@@ -93,12 +93,14 @@ class KeyLine(Cells):
     """Shows the keys with their labels. At the right, it shows a status message, such as "loading 40%".
 
     With `is_tight`, the keys are closer together, and closer to the right edge.
+    If the line has `short_labels` and some keys don't fit, it uses these labels and becomes tight.
     """
 
     def __init__(self, *, id: str | None = None, is_tight: bool = False) -> None:
         super().__init__(id=id)
         self.is_tight = is_tight
         self.is_shaded = True  # Below a shaded pane, the line needs the normal background.
+        self.short_labels: dict[str, str] = {}
         self._status = ""
         self._columns: dict[range, str] = {}  # A click in these columns runs this action.
 
@@ -127,6 +129,9 @@ class KeyLine(Cells):
         canvas = self.blank(theme.panel if self.is_shaded else theme.ground)
         gap, margin = (2, 0) if self.is_tight else (3, 1)
         keys = list(self._labelled())
+        if self.short_labels and _fitting(keys, canvas.width - margin, gap) != keys:
+            keys = [it._replace(label=self.short_labels.get(it.label, it.label)) for it in keys]
+            gap, margin = 2, (0 if self._status else -2)  # The last key needs no gap after it.
         last = [it for it in keys if it.name in _ALWAYS]
         others = [it for it in keys if it.name not in _ALWAYS]
         last_width = sum(it.width + gap for it in last)

@@ -20,7 +20,15 @@ from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine
-from raftlab.tui.lesson_keys import LESSON_KEYS, first_keys, is_crowded, is_possible, label_of, why_refused
+from raftlab.tui.lesson_keys import (
+    LESSON_KEYS,
+    SHORT_LABELS,
+    first_keys,
+    is_crowded,
+    is_possible,
+    label_of,
+    why_refused,
+)
 from raftlab.tui.lesson_pictures import LessonPictures
 from raftlab.tui.lesson_text import LessonText
 from raftlab.tui.modal import is_open
@@ -68,6 +76,7 @@ class LearnScreen(Acting):
         with suppress(LessonError):  # A lesson also works if the list of lessons is broken.
             self._number = lesson_number(play.lesson.name)
         self._keys = KeyLine(id="keys")
+        self._keys.short_labels = SHORT_LABELS
         self.pause = ReadingPause(self._keys)
         self._clock = Clock(self, lambda: self.show.moving, self._move)
 

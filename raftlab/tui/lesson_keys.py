@@ -20,6 +20,10 @@ _MORE_COMMANDS: Final = tuple(it.word for name, it in ACTIONS.items() if name no
 """These commands have no key of their own. The key `m` works if the current step allows one of them."""
 MOST_COMMANDS: Final = 4
 """If a task allows more commands, the last line of a small terminal has no room for all their keys."""
+SHORT_LABELS: Final = {
+    tr("check my answer"): tr_as("key", "check"),
+    tr("show the solution"): tr_as("key", "solution"),
+}
 _ENTER: Final = shown("enter", "enter", tr("go on"))
 _SPACE: Final = shown("space", "do('space')", tr_as("key", "play"), tr("pause, or let time run"))
 

@@ -104,7 +104,8 @@ class LessonText:
         if not (is_playing or prefers_picture):
             return _Layout(lines_alone, with_picture=False, is_too_long=True)
         from_the_end = (heights.reply, heights.answers, heights.goal)
-        lines = _whole_parts(from_the_end, room, default=room) if self._has_news else room
+        needs_instructions = bool(self._screen.controls.allowed)
+        lines = _whole_parts(from_the_end, room, default=room) if self._has_news and not needs_instructions else room
         return _Layout(lines, is_too_long=not is_playing, has_border=lines < room)
 
     def _spare_lines(self) -> int:

@@ -71,15 +71,14 @@ def _answers(controls: LessonControls) -> list[Line]:
     if play.asks_number:
         return [(), *(row for line in play.form(controls.typed) for row in prose(line) or [()])]
     found: list[Line] = [()] if play.choices else []
-    is_wrong = (reply := controls.reply()) is not None and not reply.is_right
     options = dict(enumerate(controls.options(), 1))
     if any(it.is_marked_right for it in options.values()):
         # The chosen option comes last, because the title "Not quite" must not follow the right answer.
         chosen = {number: it for number, it in options.items() if it.is_chosen}
         options = {number: it for number, it in options.items() if it.is_marked_right and not it.is_chosen} | chosen
-    for number, (label, marked, right) in options.items():
-        if marked and is_wrong:
-            sign, ink, attributes = "✗ ", "bad_text", 0
+    for number, (label, marked, right, wrong) in options.items():
+        if wrong:
+            sign, ink, attributes = "✗ ", "bad_text", REVERSE if marked and play.verdict is None else 0
         else:
             sign = "✓ " if right else ""
             ink, attributes = "ink", BOLD | REVERSE if marked or right else 0

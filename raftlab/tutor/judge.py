@@ -55,6 +55,7 @@ class Judge:
         self.solution_shown = False
         self.open = False
         self.chosen: str | None = None
+        self.wrong_answers: set[str] = set()
         self.verdict: Verdict | None = None
         self._goal: WatchedGoal | None = None
         self._fails: list[tuple[str, WatchedGoal]] = []
@@ -139,6 +140,7 @@ class Judge:
             right, name = True, failure  # Keep the name: `lessons --check` must still report a LATE failure.
         else:
             right, name = False, self.step.mistake(self.chosen)
+            self.wrong_answers.add(self.chosen)
         if right:
             words = self.words.right
         else:

@@ -21,12 +21,11 @@ class Answers:
 
     def view(self) -> Iterator[Child]:
         """Yield the buttons or fields for the answer."""
-        reply = self._controls.reply()
-        for number, (label, is_chosen, is_right) in enumerate(self._controls.options(), 1):
+        for number, (label, is_chosen, is_right, is_wrong) in enumerate(self._controls.options(), 1):
             look, note = "", ""
             if is_right:
                 look, note = ".right", tr("✓ right")
-            elif is_chosen and reply:
+            elif is_wrong:
                 look, note = ".wrong", tr("✗ wrong")
             yield self._option(number, label, note, look, is_chosen=is_chosen)
 

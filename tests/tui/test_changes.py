@@ -64,7 +64,7 @@ def test_the_error_for_a_range_says_what_to_change() -> None:
 @pytest.mark.parametrize(
     ("allow", "foot"),
     [
-        ("[timer, link, set]", "e election   l one link   o parameters   space"),
+        ("[timer, link, set]", "e election  l one link  o parameters  space"),
         ("[set]\n    parameters: [election-timeout]", "o set the election timeout"),
         ("[transfer]", "m hand over"),
     ],
@@ -126,3 +126,9 @@ def test_a_timeout_that_is_too_short_is_refused_in_plain_words() -> None:
 def test_a_single_time_is_no_range_of_election_timeouts() -> None:
     with pytest.raises(CommandError, match="like 300ms-600ms"):
         parameter_change(Parameters(), "election-timeout", "300")
+
+
+@pytest.mark.parametrize(("text", "end"), [("4-6", "For seconds, type 4s-6s."), ("4ms-6ms", "the leader works.")])
+def test_a_short_timeout_without_a_unit_gets_advice_about_seconds(text: str, end: str) -> None:
+    with pytest.raises(CommandError, match=f"{end}$"):
+        parameter_change(Parameters(), "election-timeout", text)

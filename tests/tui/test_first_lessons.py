@@ -107,7 +107,7 @@ async def test_after_a_wrong_answer_the_last_line_offers_the_solution() -> None:
         assert "solution" not in words_in(app, "#keys")
 
         await pilot.press("5", "enter")
-        assert "s show the solution" in words_in(app, "#keys")
+        assert "s solution" in words_in(app, "#keys")
 
         await pilot.press("s")
         assert "solution" not in words_in(app, "#keys")

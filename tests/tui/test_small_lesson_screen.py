@@ -340,3 +340,54 @@ async def test_the_picture_shows_what_the_text_names(lesson: str, step: int, key
         await pilot.pause()
 
         assert words_on(app).count(words) == count
+
+
+def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
+    show, answers = screen_at("figure-8", 2).show, []
+    show.watch()
+    while show.is_playing:
+        show.tick(500)
+        answers.append({it.voter: it.label.split(":")[0] for it in show.players[0].scene().after.arrows()})
+
+    assert {"n2": "yes", "n3": "no", "n4": "no", "n5": "no"} in answers
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "texts"),
+    [
+        ("vote-rule", 3, "h p enter n", ["crash n2 (c)", "Hint:", "It is your turn."]),
+        ("partition-recovery", 3, "1 enter", ["s solution", "b back", "q quit"]),
+        ("partition-recovery", 3, "1 enter 2 enter", ["1  ✗", "2  ✗"]),
+        ("odd-node-sizing", 2, "", ["b back", "q quit"]),
+        ("tuning", 4, "", ["b back", "q quit"]),
+        ("odd-node-sizing", 7, "1 enter", ["s solution", "b back"]),
+        ("log-replication", 11, "h h h t", ["solution", "b back", "q quit"]),
+        ("reads", 7, "n", ["×"]),
+    ],
+)
+async def test_the_screen_keeps_what_the_learner_needs(lesson: str, step: int, keys: str, texts: list[str]) -> None:
+    async with showing(lambda: screen_at(lesson, step), SMALL) as (app, pilot):
+        await pilot.press(*keys.split())
+
+        assert [it for it in texts if it not in words_on(app)] == []
+
+
+async def test_a_race_ends_with_the_results_of_both_clusters() -> None:
+    async with showing(lambda: screen_at("odd-node-sizing", 5), SMALL) as (app, pilot):
+        await pilot.press("1", "enter", "n")
+
+        title = str(app.screen.query_one("#cluster1").border_title)
+        assert "Three nodes (tab) · After 20 ms, this leader commits x=1." in title
+        assert "Four nodes · After 20 ms, this leader still waits." in picture_on(app)
+
+
+def test_the_cursor_goes_back_to_the_start_only_after_a_solved_search() -> None:
+    play = screen_at("a-real-outage", 9).play
+    start = play.boards[-1]
+    play.move("down")
+    play.reset()
+    assert play.boards[-1] != start
+
+    play.follow(play.step.solution)
+    play.reset()
+    assert play.boards[-1] == start

@@ -109,7 +109,7 @@ async def test_m_says_why_its_only_command_is_impossible() -> None:
 
 async def test_the_key_to_try_again_is_more_important_than_the_key_to_leave() -> None:
     async with showing(lambda: screen_at("partition-recovery", 5), (80, 24)) as (app, _):
-        assert words_in(app, "KeyLine").strip().endswith("t retry   ? keys")
+        assert words_in(app, "KeyLine").strip().endswith("t retry  ? keys")
 
 
 async def test_help_lists_only_the_keys_that_the_step_allows() -> None:

@@ -67,8 +67,9 @@ def show_refuse_vote(director: Director, beat: Answers) -> Act:
     cluster = director.state(position)
     node, who, term = beat.node, beat.nodes, beat.term
     yes = (node,) if cluster.nodes[node].votes is UNKNOWN else counted_voters(cluster.nodes[node]) or (node,)
-    picture = director.show(position, about=(node, *who), bars=majority_bars(cluster, node, yes, term, "votes"))
-    picture = with_roles(picture, {node: "candidate"})
+    bars = majority_bars(cluster, node, beat.voters or yes, term, "votes")
+    picture = director.show(position, about=(node, *who, *beat.voters), bars=bars)
+    picture = with_roles(_in_term(picture, beat.voters, term), {node: "candidate"})
     refusal = director.timeline.event(beat.position)
     if isinstance(refusal, e.VoteRefused) and refusal.reason == "lease" and not refusal.pre:  # No answer is sent.
         return Act(picture, with_changed_rows(picture, who, lambda row: replace(row, group=tr("ignores the request"))))

@@ -40,6 +40,7 @@ class Answers(ElectionBeat, kw_only=True):
 
     nodes: list[str]
     refusal_reason: str = ""  # why they refuse, such as "log"; see `elections.refusals`
+    voters: Sequence[str] = ()  # These nodes vote for a loser at about the same time. No other beat shows them.
 
 
 class ElectionResult(ElectionBeat, kw_only=True):

@@ -48,6 +48,7 @@ class ShownOption(NamedTuple):
     label: str
     is_chosen: bool
     is_marked_right: bool
+    is_marked_wrong: bool
 
 
 def preview(name: str, at: str | None, progress: Progress | None = None) -> LessonShow:
@@ -201,7 +202,8 @@ class LessonControls:
         shows_right = play.verdict is not None and not is_playing and (play.step.is_prediction or play.passed)
         for place, option in enumerate(play.choices):
             is_chosen = option.name == play.chosen if has_answered else place == self.choice
-            yield ShownOption(option.label, is_chosen, shows_right and option.name == play.step.answer)
+            is_wrong = option.name in play.wrong_answers and not is_playing and (is_chosen or not shows_right)
+            yield ShownOption(option.label, is_chosen, shows_right and option.name == play.step.answer, is_wrong)
 
     def board_keys(self) -> dict[str, Key]:
         """Return the keyboard keys that act on the board now. A question or an animation can block some keys."""

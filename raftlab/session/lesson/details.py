@@ -43,7 +43,6 @@ _DETAILS_FOR_TABLES: Final = (
     ("voters", without_pale_nodes),
     ("keys", without_pale_nodes),
     ("clocks", with_leases),
-    ("hears", with_broken_links),
     ("disks", with_unsaved_entries),
     ("remembers", with_unsaved_entries),
 )
@@ -68,6 +67,8 @@ def add_details(
     for kind, detail in _DETAILS_FOR_TABLES:
         if any(it.kind == kind for it in step.tables):
             show.add_detail(detail)
+    if show.timeline.postings("LinkChanged") or any(it.kind == "hears" for it in step.tables):
+        show.add_detail(with_broken_links)
     steps_so_far = lesson.steps[: lesson.steps.index(step) + 1]
     if any(it.kind == "sessions" for other in steps_so_far for it in other.tables):
         show.add_detail(with_request_numbers)

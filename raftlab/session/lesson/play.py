@@ -141,6 +141,11 @@ class LessonPlay:
         return self._current.judge.chosen
 
     @property
+    def wrong_answers(self) -> frozenset[str]:
+        """Return the wrong answers of all tries in this step."""
+        return frozenset(self._current.judge.wrong_answers)
+
+    @property
     def revealing(self) -> bool:
         """Return whether the learner has predicted, and the cluster is still showing the result."""
         return self._current.judge.revealing

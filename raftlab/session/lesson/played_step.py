@@ -59,6 +59,7 @@ class PlayedStep:
         self.now_us = now_us
         self.focus = self.names.index(step.focus) if step.focus in lanes else 0
         self.boards = [] if board is None else [board]
+        self._start_boards = self.boards[:]
         self.judge = Judge(step, words)
         self.script = Script()
         self.passed = self.begun = self.showing = self.result_saved = False
@@ -101,6 +102,7 @@ class PlayedStep:
         self._start = [_Origin(lane.timeline, lane.position, lane.title) for lane in self.lanes]
         self._start_us = now_us
         del self.boards[:-1]
+        self._start_boards = self.boards[:]
         self.begun = True
         self._begin_try(now_us)
 
@@ -111,8 +113,8 @@ class PlayedStep:
     def restart(self, session: Session) -> None:
         """Begin another try from the start of the step."""
         self.lanes = [Lane.forked(*start) for start in self._start]
-        if self.boards:
-            self.boards = [self.boards[-1].again(self.boards[0])]
+        # After a right answer, the board keeps nothing. Its cursor would give the answer away.
+        self.boards = [it if self.judge.done else self.boards[-1].again(it) for it in self._start_boards]
         self.save_view(session)
         self.now_us = self._start_us
         self.restore_view(session)

@@ -12,7 +12,7 @@ from raftlab.scene.reach import enough, messages_on_their_way
 from raftlab.scene.story.beat import Draft, Wording
 from raftlab.scene.story.beat_families import Answers, ElectionBeat
 from raftlab.scene.story.elections.losses import add_loss
-from raftlab.scene.story.elections.records import win_beat
+from raftlab.scene.story.elections.records import close_us, win_beat
 from raftlab.scene.story.elections.refusals import why_refused
 from raftlab.scene.words import list_or_count
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
@@ -101,7 +101,12 @@ def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
         who, position = [it.node for it in same], max(it.position for it in same)
         text = tr("{who} do not vote for {node}.") if len(who) > 1 else tr("{who} does not vote for {node}.")
         draft = Draft(text.format(who=list_or_count(who), node=election.node), because)
-        election.note(walk, Answers("elect.no", *walk.at(position), nodes=who, refusal_reason=reason, draft=draft))
+        beat = Answers("elect.no", *walk.at(position), nodes=who, refusal_reason=reason, draft=draft)
+        # A node refuses before any answer arrives. So the candidate hasn't counted its votes at this position.
+        is_soon = walk.at(election.last_vote)[1] - beat.at_us < close_us(walk.cluster)
+        if is_soon and not election.won and not any(position < it < election.last_vote for it in walk.fault_positions):
+            beat.voters = election.yes
+        election.note(walk, beat)
 
 
 def _add_win(walk: Walk, election: Election) -> None:
