@@ -100,10 +100,10 @@ class Repair(Board, frozen=True):
                 answer = tr("The follower refuses: entry {index} doesn't match.", index=index - 1)
             return [replace(after, answer=answer, refused=(*self.refused, index - 1))]
         if log[:index] == self.leader[:index]:
-            answer = tr("You hear only yes. The follower already has this entry.")
+            answer = tr("The follower only says yes. It already has this entry.")
         elif len(log) < index:
-            answer, log = tr("The follower accepts, and stores your entry."), self.leader[:index]
+            answer, log = tr("The follower says yes, and stores your entry."), self.leader[:index]
         else:
-            answer = tr("You hear only yes. The follower finds a conflict, and replaces its wrong entries with yours.")
+            answer = tr("The follower only says yes. It finds a conflict, and replaces its wrong entries with yours.")
             log = self.leader[:index]
         return [replace(after, answer=answer, follower=log, confirmed=max(self.confirmed, index))]

@@ -1003,7 +1003,7 @@ updated-address:
   effect:
     - "At {corrected.time}, somebody corrected the stored address."
     - "{?is_last_update}The address changes at {update.time}. At {snapshot.time}, {node} is behind and needs a snapshot, but the snapshot doesn't reach it. Without this snapshot, {node} can't catch up."
-    - "The address changes at {update.time}. The new address of {also_wrong} fails too, so these two nodes can't open a connection to each other. A restart closes their old connections, and then they can't vote for each other. So don't restart a running node before you correct the addresses."
+    - "The address changes at {update.time}. Somebody also changed {also_wrong}'s address, and that address fails too. So {node} and {also_wrong} can't open a connection to each other. A restart closes their old connections, and then they can't vote for each other. So don't restart a running node before you correct the addresses."
     - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
   steps:
