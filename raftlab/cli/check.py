@@ -32,7 +32,7 @@ from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft.answer import check_all
 from raftlab.own_raft.folders import check_class
-from raftlab.own_raft.results import with_saved_result
+from raftlab.own_raft.results import SavedResults
 from raftlab.own_raft.runs import PORCUPINE, RECORDING, RESULTS, RUNNING, Run, by_test, recorded_only_starts
 
 _PATH = click.Path(path_type=Path)
@@ -144,7 +144,7 @@ def command(
             groups = students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
-            groups = {", ".join(it.files): [with_saved_result(it)] for it in check_all(files)}
+            groups = _check_files(files)
             runs = [it for (it,) in groups.values()]
     except (KeyboardInterrupt, SystemExit):
         _warn_of_old_points(gradescope)
@@ -180,6 +180,16 @@ def command(
 def _warn_of_old_points(gradescope: Path | None) -> None:
     if gradescope and not is_stream(str(gradescope)) and gradescope.is_file() and gradescope.stat().st_size:
         say(tr("{path} still has the points of an earlier check.", path=gradescope), err=True)
+
+
+def _check_files(files: tuple[str, ...]) -> dict[str, list[Run]]:
+    """Return one run for each recording. Only files without a saved result can form one cluster."""
+    saved = SavedResults()
+    groups = {it: [saved.add_to(Run(it).read(it))] for it in files if saved.find(it)}
+    for answer in check_all([it for it in files if it not in groups]):
+        name = ", ".join(answer.files)
+        groups[name] = [Run(name, answer)]
+    return {it: groups[it] for it in (*files, *groups) if it in groups}  # This keeps the user's order.
 
 
 def _check_students(files: tuple[str, ...], jobs: int, *, only_one: bool) -> dict[str, list[Run]]:

@@ -37,7 +37,7 @@ def _test_words(runs: list[Run]) -> str:
     """Return the result of a test's runs, such as "passed". Return "" for recordings without a test result."""
     if unknown := next((it.test for it in runs if it.is_placeholder), ""):
         return tr("the check has not finished") if unknown.endswith(RUNNING) else tr("can't read the test results")
-    if any(it.error and it.answer for it in runs):
+    if any(it.result_error for it in runs):
         return tr("can't use the test's result")
     failed, skipped, total = sum(it.failed for it in runs), sum(it.result == "skipped" for it in runs), len(runs)
     if failed and total > 1:
@@ -139,16 +139,16 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
 
 def _earns_point(run: Run, strict: bool) -> bool:
     """Return whether a run earns its point. If raftlab has no result of the test, it needs a readable recording."""
-    if strict and (run.first or not run.answer):
+    if run.result_error or (strict and (run.first or not run.answer)):
         return False
-    return run.result == "passed" if run.result else run.answer is not None and not run.error
+    return run.result == "passed" if run.result else run.answer is not None
 
 
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:
     """Write Gradescope's results: one point for each test. `error` says why no test could run."""
-    if unknown := [it.error for it in runs if it.is_placeholder]:
-        # Without the results, the recording of a failed test would earn a point.
-        runs, error = [it for it in runs if it.result], "\n".join(unknown)
+    if unknown := [it.result_error for it in runs if it.is_placeholder]:
+        # Without a folder's results, raftlab doesn't know which tests its recordings belong to.
+        runs, error = [it for it in runs if it.result_error not in unknown], "\n".join(unknown)
     tests: list[dict[str, Any]] = []
     can_earn = not (strict and recorded_only_starts(runs))
     for name, each in by_test(runs).items():

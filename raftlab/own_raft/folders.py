@@ -14,7 +14,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.files.walking import paths_below
 from raftlab.language import tr
 from raftlab.own_raft.answer import is_one_cluster
-from raftlab.own_raft.results import with_results
+from raftlab.own_raft.results import SavedResults
 from raftlab.own_raft.runs import RESULTS, RUNNING, Run
 from raftlab.signals import end_with_parent
 
@@ -54,9 +54,11 @@ def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
     if not any(files.values()) and not any(it.name in _OWN_FILES for at in places.values() for it in paths_below(at)):
         raise RaftlabError(tr("{path} has no recordings. Choose a folder that contains .jsonl files", path=paths[0]))
     runs = {it.test: it for it in on_all_cores(_read, [it for each in files.values() for it in each], jobs)}
-    if not any(map(Path.is_dir, places.values())) and (cluster := _one_cluster(paths[0], list(runs.values()))):
+    saved = SavedResults()
+    students = {name: saved.all_runs(places[name], [runs[it] for it in each]) for name, each in files.items()}
+    all_runs = [it for each in students.values() for it in each]
+    if not any(map(Path.is_dir, places.values())) and (cluster := _one_cluster(paths[0], all_runs)):
         return {paths[0]: cluster}
-    students = {name: with_results(places[name], [runs[it] for it in each]) for name, each in files.items()}
     return {name: _one_cluster(name, each) or each or [Run(name)] for name, each in students.items()}
 
 
@@ -78,6 +80,6 @@ def _read(file: str) -> Run:
 
 def _one_cluster(name: str, runs: list[Run]) -> list[Run]:
     """If there is one file for each node, return one run for all files. Otherwise return an empty list."""
-    if any(it.result or it.is_placeholder for it in runs):
+    if any(it.result or it.result_error for it in runs):
         return []  # These files come from separate runs of tests.
     return [Run(name).read(*(it.test for it in runs))] if is_one_cluster([it.answer for it in runs]) else []

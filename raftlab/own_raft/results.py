@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 from typing import Final
 from zlib import crc32
@@ -17,7 +18,6 @@ from raftlab.files import JSON_ERRORS, read_saved_file, whole_file
 from raftlab.files.walking import paths_below
 from raftlab.importers.source import Source
 from raftlab.language import sentences, tr
-from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.go_output import panic_facts
 from raftlab.own_raft.runs import RECORDING, RESULTS, RUNNING, Run
 
@@ -37,55 +37,64 @@ def write_results(runs: list[Run], folder: Path, *, was_stopped: bool = False) -
         for it in runs
     ]
     if was_stopped:
-        listed.append(Run(RUNNING, error=tr("This check was stopped early. Run the tests again.")))
+        listed.append(Run(RUNNING, result_error=tr("This check was stopped early. Run the tests again.")))
     with whole_file(folder / RESULTS, check=None) as file:
         file.write(json.dumps(msgspec.to_builtins(listed), ensure_ascii=False).encode(errors="replace"))
 
 
-def with_results(place: Path, recorded: list[Run]) -> list[Run]:
-    """Return the runs from all result files in a folder. Then add each run in `recorded` that these files lack.
+class SavedResults:
+    """This class joins recordings with the saved results of their tests. It reads each folder's results only once."""
 
-    `place` can also be one recording.
-    """
-    if place.is_file() and (answer := recorded[0].answer):
-        return [with_saved_result(answer)]
-    others, runs = {it.test: it for it in recorded}, list[Run]()
-    paths = sorted(paths_below(place))
-    for path in (it for it in paths if it.name == RESULTS):
-        for run in _read_results(path):
-            names = _recording_names(run)
-            if kept := [others.pop(it) for it in names if it in others]:
-                _add_recording(run, kept[0])
-            elif run.stem and not run.failed:  # raftlab kept this run only because of its recording.
-                run.error = _UNREADABLE.format(path=names[0])
-            runs.append(run)
-    unfinished = (Run(str(it), error=_unfinished(it)) for it in paths if it.name == RUNNING)
-    return [*runs, *others.values(), *unfinished]
+    def __init__(self) -> None:
+        self._runs_in = cache(_saved_runs)
+
+    def find(self, file: str) -> Run | None:
+        """Return the saved run of a recording, or None. Look beside the file, and then beside a link's target.
+
+        If the results of such a folder are damaged or unfinished, and lack this run, return their placeholder.
+        """
+        for path in (Path(file), Path(os.path.realpath(file))):
+            for run in self._runs_in(path.parent):
+                if run.is_placeholder or (run.stem and str(path) in _recording_names(run)):
+                    return run
+        return None
+
+    def add_to(self, recorded: Run) -> Run:
+        """Return the run of one file with its test's result. If raftlab can't use that result, set `result_error`."""
+        file = recorded.test
+        if (saved := self.find(file)) is None:
+            return recorded
+        if saved.is_placeholder:
+            return replace(recorded, result_error=saved.result_error)
+        if saved.checksum not in (None, _checksum(file)):
+            text = tr("{path} has changed since raftlab saved the test's result. Run the tests again.", path=file)
+            return replace(recorded, test=saved.test, stem=saved.stem, result_error=text)
+        return replace(saved, answer=recorded.answer, recording_error=recorded.recording_error)
+
+    def all_runs(self, place: Path, recorded: list[Run]) -> list[Run]:
+        """Return the runs from all result files below `place`. Then add the other runs in `recorded`."""
+        kept, runs = dict[str, Run](), list[Run]()
+        for run in map(self.add_to, recorded):  # A link or a packed copy of a saved run is no second run.
+            kept.setdefault(os.path.realpath(run.stem) if run.stem else run.test, run)
+        for folder in sorted({it.parent for it in paths_below(place) if it.name in (RESULTS, RUNNING)}):
+            for saved in self._runs_in(folder):
+                if saved.stem and (found := kept.pop(os.path.realpath(saved.stem), None)):
+                    runs.append(found)
+                elif saved.stem and not saved.failed:  # raftlab kept this run only because of its recording.
+                    runs.append(replace(saved, recording_error=_UNREADABLE.format(path=saved.stem + RECORDING)))
+                else:
+                    runs.append(saved)
+        return [*runs, *kept.values()]
 
 
-def with_saved_result(answer: Answer) -> Run:
-    """Return the run of a recording. A result file beside it, or beside a link's target, adds the test's result.
-
-    If raftlab can't use that result, the run has both its answer and an error.
-    """
-    alone = Run(", ".join(answer.files), answer)
-    for path in (Path(answer.file), Path(os.path.realpath(answer.file))):
-        results = path.parent / RESULTS
-        for run in _read_results(results) if len(answer.files) == 1 and os.path.lexists(results) else ():
-            if str(path) in _recording_names(run):
-                _add_recording(run, alone)
-            elif run.test != str(results):
-                continue
-            return run if run.went_wrong and not run.error else replace(alone, error=run.error)
-    return alone
-
-
-def _add_recording(saved: Run, recorded: Run) -> None:
-    """Give a saved run the answer of its recording. If the recording has changed, give the run an error instead."""
-    saved.answer, saved.error = recorded.answer, recorded.error
-    if recorded.answer and saved.checksum not in (None, _checksum(recorded.answer.file)):
-        text = tr("{path} has changed since raftlab saved the test's result. Run the tests again.")
-        saved.answer, saved.error = None, text.format(path=recorded.answer.file)
+def _saved_runs(folder: Path) -> list[Run]:
+    """Return the runs that a folder lists. If its results are damaged or unfinished, a placeholder comes last."""
+    path, mark = folder / RESULTS, folder / RUNNING
+    try:
+        runs = _read_results(path) if os.path.lexists(path) else []
+    except (OSError, ValueError, *JSON_ERRORS):
+        runs = [Run(str(path), result_error=_UNREADABLE.format(path=path))]
+    return [*runs, Run(str(mark), result_error=_unfinished(mark))] if os.path.lexists(mark) else runs
 
 
 def _checksum(file: str) -> int:
@@ -102,14 +111,13 @@ def _recording_names(run: Run) -> list[str]:
 
 
 def _read_results(path: Path) -> list[Run]:
-    """Return the runs in a result file. If raftlab can't read the file, return one placeholder."""
-    try:
-        listed = msgspec.json.decode(read_saved_file(path), type=list[_SavedRun])
-        if any(it.result not in ("passed", "failed", "timeout", "skipped") and not it.is_placeholder for it in listed):
-            raise ValueError
-    except (OSError, ValueError, *JSON_ERRORS):
-        return [Run(str(path), error=_UNREADABLE.format(path=path))]
+    """Return the runs in a result file. A bad file raises OSError, ValueError or one of `JSON_ERRORS`."""
+    listed = msgspec.json.decode(read_saved_file(path), type=list[_SavedRun])
     for run in listed:
+        if "\0" in run.stem or not (run.result in ("passed", "failed", "timeout", "skipped") or run.is_placeholder):
+            raise ValueError
+        if run.is_placeholder:  # Older versions had one field for both errors.
+            run.result_error, run.recording_error = run.error, ""
         run.stem = run.stem and str(path.parent / run.stem)
         if run.panic_place is not None:
             run.panic = panic_facts(run.output, run.panic_place)

@@ -11,7 +11,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any, Final
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from raftlab.core.errors import TraceError
 from raftlab.language import tr
@@ -32,12 +32,13 @@ class Run(Struct):
 
     test: str
     answer: Answer | None = None
-    error: str = ""  # why raftlab can't use the recording or, if there is an answer, the saved result
+    recording_error: str = field(default="", name="error")  # why raftlab can't use the recording
+    result_error: str = ""  # why raftlab can't use the test's saved result
     result: str = ""  # "passed", "failed", "timeout", "skipped", or "" if raftlab didn't run the test
     output: str = ""  # the last lines that the test has printed, the start of its panic, or its goroutines
     stem: str = ""  # the path of the run's files, without their endings
     waits_for_lock: bool = False  # whether a goroutine in the user's code waited for a lock at the timeout
-    mistake: str = ""  # `error` without its file and line, if it names a line
+    mistake: str = ""  # `recording_error` without its file and line, if it names a line
     panic: Panic | None = None
     checksum: int | None = None  # In a result file, this identifies the recording. Older versions saved none.
 
@@ -47,8 +48,13 @@ class Run(Struct):
         return self.answer.first if self.answer else None
 
     @property
+    def error(self) -> str:
+        """Return the error that a report shows, or ""."""
+        return self.result_error or self.recording_error
+
+    @property
     def is_placeholder(self) -> bool:
-        """Return whether this is no real run. Then `error` says why the results of a folder are unknown."""
+        """Return whether this is no real run. Then `result_error` says why the results of a folder are unknown."""
         return bool(self.error) and Path(self.test).name in (RESULTS, RUNNING)
 
     @property
@@ -104,15 +110,15 @@ class Run(Struct):
         try:
             self.answer = check(*files)
         except TraceError as error:
-            self.error, self.mistake = str(error), error.message if error.line else ""
+            self.recording_error, self.mistake = str(error), error.message if error.line else ""
         return self
 
     def as_json(self) -> dict[str, Any]:
         """Return what `--format json` prints. `file` is null if no recording is kept."""
-        found = (self.answer or Answer((self.test,), 0, 0, (), (), ())).as_json()
+        file = self.answer.files[0] if self.answer else self.stem + RECORDING
+        found = (self.answer or Answer((file if self.stem else self.test,), 0, 0, (), (), ())).as_json()
         if self.result:
-            is_kept = self.went_wrong and (self.answer or self.error)
-            file = self.answer.files[0] if self.answer else self.stem + RECORDING
+            is_kept = (self.went_wrong or self.checksum) and (self.answer or self.recording_error)
             found |= {"test": self.test, "result": self.result, "file": file if is_kept else None}
         if self.has_possible_bug:
             found["possible_bug"] = True
@@ -186,7 +192,7 @@ def keep(runs: list[Run], folder: Path) -> None:
                     raise
         run.stem, run.output = stem, run.output.replace(run.stem, stem)
     for run in kept:
-        if run.answer or run.error:
+        if run.answer or run.recording_error:
             run.read(run.stem + RECORDING)  # Check again, so that the answer has the new file name.
 
 
@@ -198,7 +204,7 @@ def recorded_only_starts(runs: list[Run]) -> bool:
 def unbroken_words(runs: list[Run]) -> str:
     """Return the result in a few words, for runs without a broken rule."""
     runs = [it for it in runs if not it.is_placeholder]
-    if any(it.error and not it.answer for it in runs):
+    if any(it.recording_error for it in runs):
         return tr("can't use the recording")
     if recorded_only_starts(runs):
         return tr("no change recorded")

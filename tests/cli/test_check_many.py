@@ -810,17 +810,58 @@ def test_a_saved_result_holds_for_a_packed_recording_but_not_for_a_replaced_one(
         assert "out/A.1.jsonl has changed" in raftlab("check", place).stderr
 
 
-def test_a_changed_recording_of_a_failed_test_earns_no_point() -> None:
-    save_failed_run("out")
-    path = Path("out/A.1.jsonl")
-    path.write_text(path.read_text().replace("{", "{ ", 1))
+@pytest.mark.parametrize("way", ["a/ada/A.1.jsonl", "a/ada", "a", "b/ada/link.jsonl", "b/ada", "b", "linked-folder"])
+@pytest.mark.parametrize(
+    ("recorded", "test", "afterwards", "score", "words"),
+    [
+        ("hint", "true", "", 1, "passed"),
+        ("hint", "false", "", 0, "failed"),
+        ("hint", "true", "cp ../../good A.1.jsonl", 0, "has changed"),
+        ("hint", "false", "cp ../../good A.1.jsonl", 0, "has changed"),
+        ("hint", "true", "cp ../../unreadable A.1.jsonl", 0, "has changed"),
+        ("hint", "true", "echo damaged > raftlab-results.json", 0, "can't read"),
+        ("hint", "false", "mv raftlab-results.json raftlab-is-running", 0, "has not finished"),
+        ("hint", "false", "rm raftlab-results.json", 1, "no rule broken"),
+        ("unreadable", "true", "", 1, "can't use the recording"),
+    ],
+)
+def test_a_recording_gets_one_grade_however_you_name_it(
+    way: str, recorded: str, test: str, afterwards: str, score: int, words: str
+) -> None:
+    for name, text in {"hint": recording(UNREST), "good": recording(STORED), "unreadable": "{}\n"}.items():
+        Path(name).write_text(text)
+    raftlab("check -o a/ada --test A -- sh -c", f'cp {recorded} "$RAFTLAB"; {test} {{}}')
+    subprocess.run(["sh", "-c", afterwards], cwd="a/ada", check=True)
+    Path("b/ada").mkdir(parents=True)
+    Path("b/ada/link.jsonl").symlink_to("../../a/ada/A.1.jsonl")
+    Path("linked-folder").symlink_to("a/ada")
 
-    raftlab("check out/A.1.jsonl --gradescope g.json")
+    raftlab(f"check {way} --gradescope g.json")
 
     points = json.loads(Path("g.json").read_text())
-    assert points["score"] == 0
-    assert "has changed" in points["tests"][0]["output"]
-    assert "can't use the recording" in raftlab("check out").stdout
+    assert points["score"] == score
+    assert words in "".join(it["output"] for it in (points, *points["tests"]))
+
+
+@pytest.mark.parametrize("way", ["out", "out/a.1.jsonl out/b.1.jsonl", "links"])
+def test_failed_tests_with_one_node_each_are_not_graded_as_one_cluster(way: str) -> None:
+    Path("links").mkdir()
+    for node in "ab":
+        lines = recording(STORED).splitlines(keepends=True)
+        Path(node).write_text("".join(it for it in lines if json.loads(it)["node"] == node))
+        Path(f"links/{node}.jsonl").symlink_to(f"../out/{node}.1.jsonl")
+    raftlab("check -o out --test a --test b -- sh -c", 'cp {} "$RAFTLAB"; false')
+
+    raftlab(f"check {way} -j 1 --gradescope g.json")
+
+    assert [it["score"] for it in json.loads(Path("g.json").read_text())["tests"]] == [0, 0]
+
+
+def test_the_results_of_an_older_version_keep_their_errors() -> None:
+    saved = [{"test": "A", "result": "failed", "error": "bad line"}, {"test": "raftlab-is-running", "error": "stopped"}]
+    Path("raftlab-results.json").write_text(json.dumps(saved))
+
+    assert [it["error"] for it in json.loads(raftlab("check . --format json").stdout)] == ["bad line", "stopped"]
 
 
 def test_a_file_keeps_its_saved_result_if_you_also_name_a_folder() -> None:
