@@ -7,7 +7,7 @@ import shlex
 import click
 
 from raftlab.cli.help import examples
-from raftlab.cli.options import lessons_option
+from raftlab.cli.options import lesson_or_number, lessons_option
 from raftlab.cli.output import say, say_note
 from raftlab.core.errors import RaftlabError
 from raftlab.core.widths import cells, padded
@@ -15,12 +15,11 @@ from raftlab.language import tr
 
 
 @click.command(epilog=examples("raftlab learn quorum-math"))
-@click.argument("lesson", required=False)
+@click.argument("lesson", type=lesson_or_number, required=False)
 @lessons_option
 def command(lesson: str | None) -> None:
     """Learn Raft on a live cluster. Without LESSON, raftlab lists all lessons and your progress."""
     from raftlab.tui.terminal import has_terminal
-    from raftlab.tutor.course import lesson_name
     from raftlab.tutor.library import open_lesson
 
     if lesson is None and has_terminal():
@@ -31,7 +30,7 @@ def command(lesson: str | None) -> None:
     if lesson is None:
         _list()
         return
-    found, _ = open_lesson(lesson_name(lesson))
+    found, _ = open_lesson(lesson)
     if not has_terminal():
         raise RaftlabError(
             tr(

@@ -10,7 +10,7 @@ import click
 
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
-from raftlab.cli.options import format_option, lessons_option
+from raftlab.cli.options import format_option, lesson_or_number, lessons_option
 from raftlab.cli.output import print_json, say, say_note
 from raftlab.core.errors import LessonError
 from raftlab.core.widths import cells, padded
@@ -25,10 +25,10 @@ from raftlab.language import LANGUAGE, LANGUAGES, tr, tr_as
 @click.option("--check", is_flag=True, help=tr("Check that each solution works, and that wrong answers fail."))
 @click.option("--new", metavar="NAME", help=tr("Create a small example lesson that you can edit."))
 @lessons_option
-@click.argument("names", nargs=-1, metavar="[LESSON...]")
+@click.argument("names", type=lesson_or_number, nargs=-1, metavar="[LESSON...]")
 @format_option
 def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> None:
-    """List the lessons and your progress, or check a lesson. LESSON is a lesson's name, or the path to its folder."""
+    """List the lessons and your progress, or check a lesson. LESSON is a lesson's name, number or folder."""
     from raftlab.tutor.library import course_option, lesson_names, new_lesson
 
     if new is not None:

@@ -117,6 +117,13 @@ lessons_option = click.option(
 )
 
 
+def lesson_or_number(text: str) -> str:
+    """Convert a LESSON argument: a lesson's number becomes its name. click has already applied `--lessons`."""
+    from raftlab.tutor.course import lesson_name
+
+    return lesson_name(text)
+
+
 def named(context: click.Context, option: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
     """Return the files that the user named. Raise a usage error if there are none."""
     if not files:

@@ -9,13 +9,13 @@ import click
 
 from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.help import examples
-from raftlab.cli.options import lessons_option
+from raftlab.cli.options import lesson_or_number, lessons_option
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
 from raftlab.files import STANDARD_OUTPUT, Mark
 from raftlab.language import tr
 from raftlab.tutor import Progress, open_lesson
-from raftlab.tutor.course import course, lesson_name
+from raftlab.tutor.course import course
 from raftlab.tutor.library import course_option
 from raftlab.tutor.report import write_report
 
@@ -77,7 +77,7 @@ def report(file: Path, name: str) -> None:
 
 
 @command.command(epilog=examples("raftlab progress reset quorum-math"))
-@click.argument("lessons", nargs=-1, metavar="[LESSON...]")
+@click.argument("lessons", type=lesson_or_number, nargs=-1, metavar="[LESSON...]")
 @lessons_option
 def reset(lessons: tuple[str, ...]) -> None:
     """Reset your progress in some or all lessons.
@@ -85,7 +85,7 @@ def reset(lessons: tuple[str, ...]) -> None:
     raftlab first saves a copy, so you can get your old progress back.
     """
     progress = _checked(Progress.open())
-    names = [open_lesson(lesson_name(name))[0].name for name in lessons] or list(progress.lessons)
+    names = [open_lesson(name)[0].name for name in lessons] or list(progress.lessons)
     if progress.path is None or progress.lessons.keys().isdisjoint(names):
         say(tr("There is no progress to reset."))
         return

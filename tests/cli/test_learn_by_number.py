@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 from click.testing import CliRunner
 
+from raftlab.cli import main
 from raftlab.cli.learn import command
 
 
@@ -20,3 +23,12 @@ def test_in_a_terminal_learn_opens_the_list_of_lessons(monkeypatch: pytest.Monke
     monkeypatch.setattr("raftlab.tui.starting.home_screen", lambda: opened.append("home"))
 
     assert (CliRunner().invoke(command, []).output, opened) == ("", ["home"])
+
+
+def test_a_teacher_can_check_a_lesson_by_its_number(tmp_path: Path) -> None:
+    runner = CliRunner(env={"RAFTLAB_LESSONS": ""})
+    runner.invoke(main, ["lessons", "--new", "mine", "--lessons", str(tmp_path)])
+
+    result = runner.invoke(main, ["lessons", "--check", "1", "--lessons", str(tmp_path)])
+
+    assert result.stdout.split()[:2] == ["ok", "mine"]
