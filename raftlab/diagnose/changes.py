@@ -76,6 +76,11 @@ class Change(NamedTuple):
         return {"new": self.new, "node": self.node, "flag": self.flag, "old": self.old, **others}
 
     @property
+    def quoted_flag(self) -> str:
+        """Return the flag as a sentence shows it, with its dashes and in backticks."""
+        return f"`--{self.flag}`"
+
+    @property
     def is_new_flag(self) -> bool:
         """Return whether a flag has another value than at the node's previous start."""
         return self.kind == "new-flag"
@@ -210,10 +215,10 @@ def _limit_bytes(value: str, default: float) -> float:
 def changed_flags(history: ClusterHistory, start_us: int, end_us: int) -> tuple[list[str], list[str]]:
     """Return the flags that got a new value in this time, such as "`--pre-vote`", and those that the user can undo."""
     changes = [it for it in _of_settings(history, start_us, end_us) if it.is_new_flag]
-    flags = {f"`--{it.flag}`" for it in changes}
+    flags = {it.quoted_flag for it in changes}
     # The database can already be larger than the old quota.
-    raised = {f"`--{it.flag}`" for it in changes if it.flag == "quota-backend-bytes" and it.can_raise_a_limit}
-    in_use = {f"`--{it.flag}`" for it in changes if it.node not in history.gone() and not is_undone(history, it)}
+    raised = {it.quoted_flag for it in changes if it.flag == "quota-backend-bytes" and it.can_raise_a_limit}
+    in_use = {it.quoted_flag for it in changes if it.node not in history.gone() and not is_undone(history, it)}
     return sorted(flags), sorted(in_use - raised)
 
 

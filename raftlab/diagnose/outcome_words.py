@@ -53,7 +53,7 @@ def undone_flags(known: Evidence, cases: list[Case]) -> str:
     """Return a sentence for each start that undoes a change of flags from just before these cases."""
     starts: dict[tuple[str, str], set[str]] = {}
     for change in sorted((it for case in cases for it in undoing(case)), key=lambda it: it.sign.at_us):
-        starts.setdefault((known.time(change.sign.at_us), change.node), set()).add(f"`--{change.flag}`")
+        starts.setdefault((known.time(change.sign.at_us), change.node), set()).add(change.quoted_flag)
     text = tr("At {time}, {node} restarts with its earlier <flags:value|values> of {flags}.")
     values = ({"time": time, "node": node, "flags": sorted(flags)} for (time, node), flags in starts.items())
     return sentences(*(fill(text, it) for it in values))

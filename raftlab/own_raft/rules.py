@@ -333,7 +333,7 @@ def texts_for(
             "Also check the recorded field `first`."
         )
         return RULES[invariant].after(_SNAPSHOT, advice)
-    if invariant == "Log Matching" and broken.original_index:
+    if broken.is_about_kept_entry:
         return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
     if invariant == "Log Matching" and "Same Index" in all_broken:
         return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))

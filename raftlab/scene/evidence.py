@@ -41,36 +41,59 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     """Return the picture for an event that proves or reports a broken rule."""
     if broken.invariant == "Vote Up To Date" and broken.proofs:
         return _compared_logs(stage, broken, position)
-    timeline = stage.timeline
-    cluster, is_about_votes = timeline.state(position), broken.invariant in _ABOUT_VOTES
-    bars = _vote_bars(timeline, broken, position) if is_about_votes else _commit_bars(timeline, broken, position)
-    lit = broken.index
+    if broken.invariant in _ABOUT_VOTES:
+        return _only_votes(stage, broken, position)
+    picture = _logs_and_bars(stage, broken, position, _commit_bars(stage.timeline, broken, position))
+    if broken.is_about_kept_entry and _is_proven(broken, position):  # The replaced entries would only distract.
+        return replace(picture, marked=Marks(entries=((str(broken.node), broken.index),)))
+    return _with_deleted(picture, stage, broken, position)
+
+
+def _is_proven(broken: e.InvariantBroken, position: int) -> bool:
+    """Return whether `position` is at or after the last proof."""
+    return bool(broken.proofs) and position >= broken.proofs[-1][0]
+
+
+def _lit_index(timeline: Timeline, broken: e.InvariantBroken, position: int) -> int:
+    """Return the index of the column that the picture highlights."""
+    if broken.original_index and not _is_proven(broken, position):
+        return broken.original_index
     if broken.invariant in ("Monotonic Commit", "Commit Within Log"):
         node = str(timeline.event(position).node)
-        lit = max(timeline.state(at).nodes[node].commit_index for at, _ in broken.proofs)
-    if broken.original_index and broken.proofs and position < broken.proofs[-1][0]:
-        lit = broken.original_index
-    columns = stage.columns(cluster, lit)
+        return max(timeline.state(at).nodes[node].commit_index for at, _ in broken.proofs)
+    return broken.index
+
+
+def _logs_and_bars(stage: Stage, broken: e.InvariantBroken, position: int, bars: tuple[Bar, ...]) -> Picture:
+    """Return the picture of the logs with these bars. From the last proof on, labels name the mistake."""
+    timeline = stage.timeline
+    lit = _lit_index(timeline, broken, position)
+    columns = stage.columns(timeline.state(position), lit)
     rows = _rows(stage, broken, position, columns, bars)
-    bars = bars or _one_vote(timeline, broken, position)
-    labels = _mistakes(timeline, broken, bars) if broken.proofs and position >= broken.proofs[-1][0] else {}
-    rows = tuple(replace(it, fault=labels.get(it.name, it.fault)) for it in rows)
-    if is_about_votes:
-        return Picture(tuple(replace(row, log=(), snapshot=0, last=None) for row in rows), bars)
-    if labels and broken.original_index:  # The mistake is the kept entry, so leave out the replaced ones.
-        return Picture(
-            rows, bars, columns, lit, longest=stage.longest, marked=Marks(entries=((str(broken.node), lit),))
-        )
-    deleted = _just_deleted(stage, position, columns)
-    if deleted and _just_deleted(stage, position, (columns[-1] + 1,)):  # The picture has no room for all of them.
+    picture = Picture(rows, bars or _one_vote(timeline, broken, position), columns, lit, longest=stage.longest)
+    labels = _mistakes(timeline, broken, position, picture.bars)
+    return picture.with_each_row(lambda it: replace(it, fault=labels.get(it.name, it.fault)))
+
+
+def _only_votes(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
+    """Return the picture for a rule about votes. It has no logs."""
+    picture = _logs_and_bars(stage, broken, position, _vote_bars(stage.timeline, broken, position))
+    return Picture(tuple(replace(it, log=(), snapshot=0, last=None) for it in picture.rows), picture.bars)
+
+
+def _with_deleted(picture: Picture, stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
+    """Add the entries that a node has just deleted, or a committed entry that it has lost earlier."""
+    timeline, deleted = stage.timeline, _just_deleted(stage, position, picture.columns)
+    if deleted and _just_deleted(stage, position, (picture.columns[-1] + 1,)):  # Not all of them have room.
         name, first = deleted[0]
         replaces = any(_replaces(timeline.event(at)) for at in _same_line(timeline, position))
+        labels = _mistakes(timeline, broken, position, picture.bars)
         label = "" if replaces or labels else tr("deleted from entry {index} on", index=first.index)
-        rows = tuple(replace(it, group=label) if it.name == name else it for it in rows)
-        deleted = tuple((name, cell) for name, cell in deleted if cell.index == lit)
+        picture = picture.with_each_row(lambda it: replace(it, group=label) if it.name == name else it)
+        deleted = tuple((name, cell) for name, cell in deleted if cell.index == picture.lit)
     if broken.invariant == "State Machine Safety" and not deleted:
-        deleted = _lost_commit(stage, broken, position)
-    return Picture(rows, bars, columns, lit, longest=stage.longest, deleted=deleted)
+        return replace(picture, deleted=_lost_commit(stage, broken, position))
+    return replace(picture, deleted=deleted)
 
 
 def kept_vote(rows: tuple[Row, ...], event: e.NodeObserved) -> Picture:
@@ -106,7 +129,7 @@ def _rows(
         if role == "follower" and any(bar.node == row.name for bar in bars):
             role = "former"  # A former candidate is drawn next to the bar with its votes.
         term, is_compared = row.snapshot_term, bool(broken.snapshot_term) and row.snapshot == broken.index
-        if is_compared and row.name == broken.node and position >= broken.proofs[-1][0]:
+        if is_compared and row.name == broken.node and _is_proven(broken, position):
             term = broken.snapshot_term
         rows.append(replace(row, role=role, snapshot_term=term, shows_snapshot_term=is_compared and term > 0))
     return tuple(rows)
@@ -190,8 +213,10 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
     return tuple(bars)
 
 
-def _mistakes(timeline: Timeline, broken: e.InvariantBroken, bars: tuple[Bar, ...]) -> dict[str, str]:
+def _mistakes(timeline: Timeline, broken: e.InvariantBroken, position: int, bars: tuple[Bar, ...]) -> dict[str, str]:
     """Return a label for each node whose part in the mistake the logs and the bars don't show."""
+    if not _is_proven(broken, position):
+        return {}
     node = str(broken.node)
     match broken.invariant:
         case "Saved Before Seen":
@@ -200,7 +225,7 @@ def _mistakes(timeline: Timeline, broken: e.InvariantBroken, bars: tuple[Bar, ..
             return {node: tr("forgot its vote")}
         case "Persistent State" if broken.index:
             return {node: tr("lost entry {index}", index=broken.index)}
-        case "Log Matching" if broken.original_index:
+        case "Log Matching" if broken.is_about_kept_entry:
             return {node: tr("kept entry {index}", index=broken.index)}
         case "Election Quorum":
             return {

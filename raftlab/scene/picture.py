@@ -112,9 +112,9 @@ class Row(Struct, frozen=True):
         is_stopped: If true, this "crashed" node is down, but the log files show no crash.
         identity: If a name has several IDs, this text says which node the row is, such as "n3 before the restore".
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
-        group: In a lecture about a membership change, this text says whether the node is an old or a new voter.
+        group: This label says which voters the node belongs to, or gives a fact such as "ignores the request".
         remark: This text follows the node's last entry, such as "voted for n1".
-        fault: This red text beside a leader says why the node must not lead, such as "never won term 2".
+        fault: This red text names the node's part in a mistake, such as "never won term 2" or "forgot its vote".
         has_newer: If true, the log goes on after the last visible entry.
         is_recorded: If true, the row comes from a recording of a user's own Raft.
         forgot_commit: If true, an entry is dashed, although the node committed this index before its last restart.

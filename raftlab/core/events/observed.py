@@ -104,3 +104,8 @@ class InvariantBroken(Event, frozen=True, gc=False):
     original_index: int = 0
     has_new_snapshot: bool = False
     late_step_down: str = ""
+
+    @property
+    def is_about_kept_entry(self) -> bool:
+        """Return whether the node keeps entry `index`, although it replaces an earlier entry."""
+        return self.invariant == "Log Matching" and bool(self.original_index)

@@ -87,6 +87,8 @@ def _is_a_restart_during(case: Case, other: Case) -> bool:
     is_cause = other.first.name != "down" and not kinds()[other.kind].symptom
     if not (case.first.name == "down" and case.is_back and is_cause and case.is_during(other, 0)):
         return False
+    # For example, n2 has a wrong address, and somebody restarts n1. After START_TIME, n1 has had time to meet the
+    # others. If n2 still asks for votes then, the restart no longer explains why n2 has no leader.
     searches = (case.history.period("search", it, case.end_us + START_TIME) for it in other.nodes)
     return other.kind in kinds_with("stops-writes") or any(searches)
 

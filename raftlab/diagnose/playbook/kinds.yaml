@@ -268,7 +268,16 @@ no-space:
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
   traits: [stops-again]
-  headline: ["{?full}{node}'s disk was full.", "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader.", "{?read_only}{node}'s file system was read-only.", "{?write_fails}Leader {node} could not write to its disk, and {new_leader} replaced it.", "{?write_fails}{node} could not write to its disk.", "{?size_limit}Leader {node} could not write to a file that had reached its size limit, and {new_leader} replaced it.", "{?size_limit}{node} could not write to a file that had reached its size limit.", "Leader {node} could not write or read a file, and {new_leader} replaced it.", "{node} could not write or read a file."]
+  headline:
+    - "{?full}{node}'s disk was full."
+    - "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader."
+    - "{?read_only}{node}'s file system was read-only."
+    - "{?write_fails}Leader {node} could not write to its disk, and {new_leader} replaced it."
+    - "{?write_fails}{node} could not write to its disk."
+    - "{?size_limit}Leader {node} could not write to a file that had reached its size limit, and {new_leader} replaced it."
+    - "{?size_limit}{node} could not write to a file that had reached its size limit."
+    - "Leader {node} could not write or read a file, and {new_leader} replaced it."
+    - "{node} could not write or read a file."
   together: ["{?full}The disks of {nodes} were full.", "{nodes} could not write or read files."]
   effect: &can-be-fatal
     - *untimed-and-back

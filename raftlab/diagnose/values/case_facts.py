@@ -216,7 +216,7 @@ class CaseFacts:
     @property
     def undone_flags(self) -> list[str]:
         """These flags have their values from before the trouble again."""
-        return sorted({f"`--{it.flag}`" for it in undoing(self._case)})
+        return sorted({it.quoted_flag for it in undoing(self._case)})
 
     @property
     def leads_itself(self) -> bool:

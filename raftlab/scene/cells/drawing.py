@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.widths import cells, cut, wrap
 from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD, Canvas, between
-from raftlab.scene.cells.logs import paint_groups
+from raftlab.scene.cells.logs import paint_labels_beside_nodes
 from raftlab.scene.cells.nodes import paint_node
 from raftlab.scene.cells.options import paint_options
 from raftlab.scene.cells.painting import Painting
@@ -59,7 +59,7 @@ class CellDrawing:
             painting = self._on_the_way(scene)
         is_sliding = part not in (0, 1) and _sliding(before, after)
         if not (scene.flying or is_sliding or scene.question):  # All of these would cover the lines.
-            paint_groups(painting)
+            paint_labels_beside_nodes(painting)
             if paint_links(painting):
                 paint_arrows(painting)
         elif painting.picture.broken and not (is_sliding or scene.question):  # A message covers only a part of a link.

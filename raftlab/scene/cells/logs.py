@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal
 
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import cells, cut, wrap
@@ -69,7 +69,7 @@ def paint_log(painting: Painting, row: Row) -> None:
         if cell.index in columns:
             paint_entry(painting, cell, painting.entry_x(cell.index), y, palette)
     if label := row.remark or row.fault or _group_after_log(painting, row):
-        _after_log(painting, row, label, palette)
+        _paint_label(painting, row, label, palette)
     elif columns and row.log and (row.has_newer or row.log[-1].index > columns[-1]):
         canvas.text(min(places.log_x + len(columns) * places.entry_width, places.width - 1), y, "…", palette.muted)
     if columns and row.snapshot >= columns[0]:
@@ -100,20 +100,27 @@ def _label_nodes(painting: Painting, y: int) -> None:
         painting.canvas.text(x, y, label, painting.palette.muted)
 
 
-def _after_log(painting: Painting, row: Row, label: str, palette: Palette) -> None:
+def _label_place(painting: Painting, row: Row, label: str) -> Literal["log", "snapshot", "node"]:
+    """Return where a label belongs: after the log if it fits, otherwise below the snapshot or beside the node."""
+    if _lines_after_log(painting, row, label):
+        return "log"
+    return "snapshot" if row.snapshot else "node"
+
+
+def _paint_label(painting: Painting, row: Row, label: str, palette: Palette) -> None:
     """Write a label after a row's last entry, in up to 3 lines. If it doesn't fit, look for another place."""
-    places, y = painting.places, painting.y[row.name]
-    x = places.log_x + row.filled(painting.columns) * places.entry_width
-    lines = _lines_after_log(painting, row, label)
-    is_free_below = all(not 0 < it - y < 5 for it in places.ys)
-    if not lines and row.snapshot and is_free_below:
+    places, y, place = painting.places, painting.y[row.name], _label_place(painting, row, label)
+    if place == "log":
+        x = places.log_x + row.filled(painting.columns) * places.entry_width
+        lines = _lines_after_log(painting, row, label)
+        for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
+            painting.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
+    elif place == "snapshot" and all(not 0 < it - y < 5 for it in places.ys):
         painting.canvas.text(places.log_x, y + 1 + places.edge, label, palette.ink)
-    elif not lines and row.remark and row.role != "follower" and painting.client is None:
+    elif row.remark and row.role != "follower" and painting.client is None:
         left = places.leader_x - 2 - cells(label)
         if left >= 0 and painting.canvas.is_free(0, y, places.leader_x):
             painting.canvas.text(left, y, label, palette.ink)
-    for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
-        painting.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
 
 
 def _lines_after_log(painting: Painting, row: Row, label: str) -> list[str]:
@@ -132,16 +139,18 @@ def _group_after_log(painting: Painting, row: Row) -> str:
     return f"({row.group})" if row.group and cells(row.group) + 2 <= room else ""
 
 
-def paint_groups(painting: Painting) -> None:
+def paint_labels_beside_nodes(painting: Painting) -> None:
     """If a group or a fault has no room after a log, write it beside the node, where messages fly at other times."""
+    if painting.picture.arrows():
+        return
     places, canvas = painting.places, painting.canvas
-    for row in () if painting.picture.arrows() else painting.picture.rows:
+    for row in painting.picture.rows:
         label, y = row.group or row.fault, painting.y[row.name]
         x = places.follower_x - 1 - cells(label) if row.role == "follower" else places.message_columns[0] + 1
         if row.group:
             if not _group_after_log(painting, row):
                 canvas.text(x, y, label, painting.palette.muted)
-        elif not (row.snapshot or _lines_after_log(painting, row, label)) and canvas.is_free(x, y, cells(label)):
+        elif _label_place(painting, row, label) == "node" and canvas.is_free(x, y, cells(label)):
             canvas.text(x, y, label, painting.palette.bad)
 
 

@@ -52,6 +52,7 @@ class Layout:
         self.groups = dict(picture.groups) if places.width == WIDTH and places.columns <= COLUMNS else {}
         if self.groups:
             places = replace(places, follower_x=places.follower_x - _GROUP_ROOM, log_x=places.log_x - _GROUP_ROOM)
+        # A lecture has large entries. Wide entries are large too, and have their term at the left.
         self.has_large_entries = picture.has_large_entries and places.width == WIDTH
         self.has_wide_entries = self.has_large_entries and places.columns <= 2 and not self.groups
         if self.has_wide_entries:

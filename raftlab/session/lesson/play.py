@@ -286,7 +286,7 @@ class LessonPlay:
 
     @property
     def can_skip(self) -> bool:
-        """Return whether this step is unsolved now, but the learner has finished it in an earlier visit."""
+        """Return whether this step is unsolved now, but the learner has finished the step or the lesson before."""
         return not self.passed and self._index < self.last_open
 
     @property
