@@ -104,6 +104,6 @@ class Repair(Board, frozen=True):
         elif len(log) < index:
             answer, log = tr("The follower says yes, and stores your entry."), self.leader[:index]
         else:
-            answer = tr("The follower only says yes. It finds a conflict, and replaces its wrong entries with yours.")
+            answer = tr("The follower only says yes. It deletes its wrong entries, and stores your entry.")
             log = self.leader[:index]
         return [replace(after, answer=answer, follower=log, confirmed=max(self.confirmed, index))]
