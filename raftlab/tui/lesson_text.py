@@ -62,7 +62,12 @@ class LessonText:
     @property
     def _has_news(self) -> bool:
         """Whether the tutor has replied to an answer, or has made a remark about a key."""
-        return bool(self._screen.controls.reply() or self._screen.controls.remark)
+        controls = self._screen.controls
+        return bool(controls.reply()) or controls.remark not in ("", controls.progress_note())
+
+    @property
+    def _is_unanswered(self) -> bool:
+        return self._screen.controls.asks and not self._screen.controls.reply()
 
     def show(self) -> None:
         screen, pane = self._screen, self._screen.query_one(ProsePane)
@@ -104,7 +109,7 @@ class LessonText:
         if not (is_playing or prefers_picture):
             return _Layout(lines_alone, with_picture=False, is_too_long=True)
         from_the_end = (heights.reply, heights.answers, heights.goal)
-        needs_instructions = bool(self._screen.controls.allowed)
+        needs_instructions = bool(self._screen.controls.allowed) or self._is_unanswered
         lines = _whole_parts(from_the_end, room, default=room) if self._has_news and not needs_instructions else room
         return _Layout(lines, is_too_long=not is_playing, has_border=lines < room)
 
@@ -122,6 +127,8 @@ class LessonText:
         """Return how many lines the learner must see. At most `most` lines fit below the picture."""
         if not self._has_news:
             return sum(heights) - (heights.reply if self._screen.controls.hints else 0)
+        if self._is_unanswered and self.with_picture:
+            return min(sum(heights), most)
         if self._screen.play.step.goal is None:
             return heights.goal + heights.answers + heights.reply
         # The reply explains the picture, so keep the picture if possible. Also try to keep the learner's own answer.

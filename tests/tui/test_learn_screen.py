@@ -359,3 +359,19 @@ async def test_a_board_that_appears_again_never_shows_the_picture_of_an_earlier_
         assert "A lease fails" not in board.render_line(0).text + board.render_line(1).text
         await pilot.pause()
         assert "n1's lease ends" in words_in(app, "#board")
+
+
+@pytest.mark.parametrize("has_gap", [False, True])
+async def test_a_remark_leaves_the_text_of_an_open_question_on_a_small_screen(has_gap: bool) -> None:
+    lesson, words = open_lesson("reads")
+    progress, step = Progress(), lesson.steps[1].id
+    if has_gap:
+        progress.finish_step("reads", "summary", StepRecord())
+    async with showing(lambda: LearnScreen(LessonPlay(lesson, words, progress, at=step)), SMALL) as (app, pilot):
+        height = app.screen.query_one("#text").size.height
+        assert screen(app).play.text[:20] in words_in(app, "#text")
+        if not has_gap:
+            await pilot.press("enter")
+            await pilot.pause()
+            assert "Choose an answer" in words_in(app, "#text")
+            assert app.screen.query_one("#text").size.height >= height

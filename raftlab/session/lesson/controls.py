@@ -74,7 +74,7 @@ class LessonControls:
         self, play: LessonPlay, on_step: Callable[[], None], on_end: Callable[[], None] = lambda: None
     ) -> None:
         self.play, self.show = play, LessonShow(play)
-        self.typed, self.message, self.choice = "", self._progress_note(), -1
+        self.typed, self.message, self.choice = "", self.progress_note(), -1
         self._on_step, self._on_end = on_step, on_end
         self._rest()
 
@@ -315,11 +315,11 @@ class LessonControls:
             self._on_end()
 
     def _begin_step(self) -> None:
-        self.typed, self.message, self.choice = "", self._progress_note(), -1
+        self.typed, self.message, self.choice = "", self.progress_note(), -1
         self._rest()
         self._on_step()
 
-    def _progress_note(self) -> str:
+    def progress_note(self) -> str:
         """Explain why the learner is before some finished steps, or return "". This happens if a lesson has changed."""
         if self.play.fills_a_gap:
             return tr("raftlab has no saved result for this step. Your later steps are saved.")
