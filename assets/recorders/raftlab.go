@@ -161,7 +161,11 @@ func (m *RaftlabMutex) write() {
 		if data, ok := command.([]byte); ok && !raftlabBinary.Match(data) {
 			command = string(data)
 		}
-		text := raftlabAddress.ReplaceAllString(fmt.Sprintf("%.1000s", fmt.Sprint(command)), "_")
+		text := fmt.Sprintf("%.1000s", fmt.Sprint(command))
+		if text == "<nil>" {
+			text = "nil"
+		}
+		text = raftlabAddress.ReplaceAllString(text, "_")
 		m.terms = append(m.terms, term)
 		entries = append(entries, [3]interface{}{index, term, fmt.Sprintf("%.60s", text)})
 	}

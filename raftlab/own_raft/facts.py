@@ -40,7 +40,7 @@ def facts(
         ),
         _last_terms(events, max(it.term for it in wins) + 1, sorted(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
-        _last_commits(commits),
+        _last_commits(events, commits),
         _log_ends(logs),
         conflict(logs, wins[-1].node),
     )
@@ -48,11 +48,18 @@ def facts(
     return advice, summary
 
 
-def _last_commits(commits: Mapping[str, int]) -> str:
+def _last_commits(events: Sequence[e.Event], commits: Mapping[str, int]) -> str:
     """Return a sentence with each node's last commit index, or "" if all are equal."""
     if len(set(commits.values())) < 2:
         return ""
-    each = (tr("{index} on {node}", index=commits[it], node=it) for it in sorted(commits))
+    was_higher, forgot = set[str](), set[str]()
+    for event in events:
+        if isinstance(event, _COMMITS) and event.index > commits.get(event.node, 0):
+            was_higher.add(event.node)
+        elif type(event) is e.NodeRestarted and event.node in was_higher:
+            forgot.add(event.node)
+    plain, restarted = tr("{index} on {node}"), tr("{index} on {node} (after its restart)")
+    each = ((restarted if it in forgot else plain).format(index=commits[it], node=it) for it in sorted(commits))
     return tr("The nodes' last commit indexes differ: {indexes}.", indexes=listed(each))
 
 

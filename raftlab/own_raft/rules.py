@@ -25,8 +25,10 @@ class RuleTexts(Struct, frozen=True):
     checklist: tuple[str, ...] = ()
 
     def after(self, look_at: str, advice: str) -> RuleTexts:
-        """Return texts that name a more likely cause first. The usual advice moves into the checklist."""
+        """Return texts that name a more likely cause first. The usual advice follows it."""
         otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), self.look_at, self.advice)
+        if not self.checklist:
+            return replace(self, look_at=look_at, advice=sentences(advice, otherwise))
         return replace(self, look_at=look_at, advice=advice, checklist=(otherwise, *self.checklist))
 
 
@@ -55,6 +57,11 @@ _COUNT_ONCE: Final = tr(
 _ONLY_NEW: Final = tr("Append only the entries that the log doesn't have yet.")
 _CREATOR: Final = tr("Also check that only the leader creates entries.")
 _KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it must keep each entry's own term.")
+_COMMAND_ARRIVES: Final = tr(
+    "Check that the whole command arrives. In Go, the name of each field in an RPC must start with a capital letter."
+)
+_NO_COMMAND: Final = ("`nil`", "`None`", "`null`", "`_`")
+"""A proof quotes a missing command like this. Older Go recorders write `_`."""
 
 RULES: Final = {
     "Vote Once": RuleTexts(
@@ -337,6 +344,10 @@ def texts_for(
         return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
     if invariant == "Log Matching" and "Same Index" in all_broken:
         return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))
+    if invariant == "Log Matching" and "`" in (proof := broken.proofs[-1][1]):  # The proof quotes a different command.
+        tips, is_missing = RULES[invariant].checklist, any(it in proof for it in _NO_COMMAND)
+        tips = (_COMMAND_ARRIVES, *tips) if is_missing else (*tips, _COMMAND_ARRIVES)
+        return replace(RULES[invariant], checklist=tips)
     if invariant == "Saved Before Seen" and broken.index:  # Only a leader's commit of an unsaved entry has an index.
         return replace(RULES[invariant], look_at=tr("Look at the code where the leader appends a new entry."))
     if is_leader and invariant == "Leader Creates Entries":

@@ -120,6 +120,8 @@ class Stage:
         nodes = cluster.nodes.values()
         # Once a node follows a new leader, all leaders of lower terms are old, even if the new leader has crashed.
         led_term = _highest_term(it for it in nodes if it.leader is not None or it.role is LEADER)
+        if self.is_own_raft:  # A leader can keep its role in a term that it hasn't won.
+            led_term = _highest_term(it for it in nodes if it.leader is not None)
         leader_term = max(led_term, self._last_won_term(position))
         election_term = _highest_term(it for it in nodes if it.role is CANDIDATE and it.status is UP)
         names = order_in(cluster, self.order)
@@ -147,7 +149,14 @@ class Stage:
     def _is_stepping_down(self, leader: Node, position: int) -> bool:
         """Return whether a leader has just taken a higher term. It becomes a follower only in the next event."""
         event = self.timeline.event(position) if position >= 0 else None
-        return isinstance(event, e.TermAdvanced) and event.node == leader.name
+        if not isinstance(event, e.TermAdvanced) or event.node != leader.name:
+            return False
+        if not self.is_own_raft:
+            return True
+        # In a recording, the node can stay the leader. Only an event from the same line shows that it doesn't.
+        timeline, after = self.timeline, position + 1
+        is_same_line = after < len(timeline) and timeline.origin(after) == timeline.origin(position)
+        return is_same_line and timeline.state(after).nodes[leader.name].role is not LEADER
 
     def _role(self, cluster: Cluster, node: Node, position: int, leader_term: int, election_term: int) -> Role:
         """Return a node's role. `leader_term` and `election_term` are the highest terms of a leader and a candidate."""

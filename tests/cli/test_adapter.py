@@ -47,3 +47,14 @@ def test_a_recorder_writes_only_changes_and_only_when_it_is_on(language, tmp_pat
         ("S2", 2, 3, False, []),
         (None, 2, 2, True, []),
     ]
+
+
+@pytest.mark.skipif(not shutil.which("go"), reason="go is not installed")
+def test_go_records_a_missing_command_as_nil(tmp_path, monkeypatch) -> None:
+    monkeypatch.chdir(shutil.copytree(PROGRAMS, tmp_path / "code"))
+    Path("raftlab.go").write_text(CliRunner().invoke(main, ["adapter", "go"]).stdout)
+    Path("node_test.go").write_bytes(Path("node_test.go").read_bytes().replace('`x="é"!`'.encode(), b"nil", 1))
+
+    subprocess.run(["go", "test", "-vet=off", "-run=Steps"], check=True, env={**os.environ, "RAFTLAB": "out.jsonl"})
+
+    assert b'[1,1,"nil"]' in Path("out.jsonl").read_bytes()

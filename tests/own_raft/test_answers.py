@@ -1095,7 +1095,8 @@ def test_a_leader_that_steps_down_late_is_the_first_advice(path, tmp_path):
         recording(f"{SECOND}; b log=12; c log=12; b commit=2; a term=3 vote=none; a log=13")
     )
 
-    assert text.index("a is still the leader") < text.index("doesn't prove a bug") < text.index("answers AppendEntries")
+    assert text.index("a is still the leader") < text.index("This is a bug if") < text.index("answers AppendEntries")
+    assert not check(path).first.rule.checklist
     assert "The rule Step Down" in run("check", path, tmp_path / "clear").stdout
 
 
@@ -1319,7 +1320,8 @@ def test_a_trace_has_the_timer_hint_too(path):
     [
         ("c", "1 on a, 1 on b and 0 on c"),
         ("b down=true", "1 on a, 1 on b and 0 on c"),
-        ("b boot=5 commit=0", "1 on a, 0 on b and 0 on c"),
+        ("b boot=5 commit=0", "1 on a, 0 on b (after its restart) and 0 on c"),
+        ("b boot=5 commit=0; b commit=1; c boot=5", "1 on a, 1 on b and 0 on c"),
         ("c term=1 log=1 commit=1", ""),
     ],
 )
@@ -1370,3 +1372,16 @@ def test_the_error_about_a_placeholder_leaves_its_full_stop_to_the_site(path):
 )
 def test_the_answer_has_the_fact_that_explains_its_headline(path, changes, words):
     assert words in said(path, changes)
+
+
+@pytest.mark.parametrize(("command", "place"), [("nil", 0), ("_", 0), ("None", 0), ("y", -1)])
+def test_a_different_command_may_not_have_arrived(path, command, place):
+    path.write_text(recording(f"{ELECTED}; a log=1; b log=1 command={command}"))
+
+    assert "capital letter" in check(path).first.rule.checklist[place]
+
+
+def test_a_kept_entry_names_the_two_logs_of_the_rule(path):
+    text = said(path, f"{SECOND}; a log=111; b log=12; a term=2 role=follower vote=none; a log=121")
+
+    assert "the old log and the new log of a both have entry 3" in text

@@ -437,3 +437,28 @@ def test_a_vote_for_a_much_longer_but_older_log_shows_both_logs(tmp_path):
 def test_the_picture_marks_the_mistake(tmp_path, changes, label, framed):
     picture = last_picture(played(tmp_path, f"{STORED}; {changes}"), "InvariantBroken")
     assert ([it.fault for it in picture.rows], picture.marked.entries) == (["", "", label], framed)
+
+
+@pytest.mark.parametrize(("changes", "crowns"), [("; a role=follower", [True, False]), (" role=follower", [False] * 2)])
+def test_a_leader_keeps_its_crown_until_a_line_has_another_role(tmp_path, changes, crowns):
+    (path := tmp_path / "run.jsonl").write_text(text := recording(f"{SECOND}; a term=2 vote=none{changes}"))
+    timeline = open_traces([str(path)]).timeline
+    moves, follows = (timeline.postings(it)[-1] for it in ("TermAdvanced", "BecameFollower"))
+
+    assert timeline.origin(follows).line == text.count("\n")
+    assert [Moments(timeline).scene(at, "").after.row("a").role != "follower" for at in (moves, follows)] == crowns
+    assert moves in [it.position for it in explain(timeline, follows)]
+
+
+def test_a_deleted_number_does_not_look_like_a_count(tmp_path):
+    timeline = opened(tmp_path, {"log": [*LOG[:4], [5, 1, "25"]]}, {"last": 4})
+    scene = Moments(timeline).scene(timeline.postings("InvariantBroken")[0], "")
+    assert "deleted command: × 25" in "".join(CellDrawing(100, 20, DARK).draw(scene).lines())
+
+
+def test_a_leader_that_steps_down_late_does_not_hide_the_candidate(tmp_path):
+    changes = f"{STORED}; b term=2 role=candidate vote=b; a term=2 vote=none"
+    (path := tmp_path / "run.jsonl").write_text(recording(changes))
+    picture = last_picture(open_traces([str(path)]).timeline, "TermAdvanced")
+
+    assert [picture.row(it).role for it in "ab"] == ["old", "candidate"]

@@ -59,6 +59,7 @@ class _Trace:
         self._config = Config(recording.nodes) if Assumption.VOTERS in recording.verdict.assumptions else UNKNOWN
         self._node = ""
         self._down: set[str] = set()
+        self._late_leaders: dict[str, int] = {}  # the last event in which each node stays the leader in a higher term
         self._kept_votes = {id(it) for it in recording.kept_votes()}
         self._elections: dict[tuple[int, str | None], int] = {}  # the start of each election, by (term, candidate)
         self._votes: dict[tuple[int, str | None], dict[str, int]] = {}  # the votes in each election, by voter
@@ -100,7 +101,11 @@ class _Trace:
         elif state.restarted:
             self._down.remove(node)
             self.emit(e.NodeRestarted, None)
-        if state.term != old.term or state.role is not old.role or state.vote != old.vote or state.restarted:
+        if state.steps_down:  # The checker counts this leader as a follower, but we show what its line says.
+            self._late_leaders[node] = self.emit(e.TermAdvanced, None, state.term)
+        elif (
+            (state.term, state.role, state.vote) != (old.term, old.role, old.vote) or state.restarted or old.steps_down
+        ):
             self._add_election(state)
         commit = old.log.snapshot_index if state.restarted else old.commit
         if state.log is not old.log:
@@ -148,7 +153,9 @@ class _Trace:
             self.emit(e.NodeObserved, None, term=term, vote=state.vote, old_vote=old.vote if is_reset else UNKNOWN)
         old_role = FOLLOWER if state.restarted else old.role
         new_role = role is not old_role or (term != old.term and role is not FOLLOWER)
-        if new_role and role is old.role is CANDIDATE and state.vote not in (None, state.node):
+        if old.steps_down and role is FOLLOWER and not state.restarted:
+            self.emit(e.BecameFollower, self._late_leaders[state.node], term)
+        elif new_role and role is old.role is CANDIDATE and state.vote not in (None, state.node):
             self.emit(e.NodeObserved, cause, role=role)  # The node stays a candidate, but votes for another node.
         elif new_role and role is not LEADER:
             position = self.emit(_BECAME[role], cause, term)

@@ -182,9 +182,8 @@ def late_step_down(state: State, recording: Recording) -> str:
         return ""  # The entry can come from the current leader.
     if leader := next((it for it in senders if it.steps_down), None):
         return stored(
-            "At {place}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
-            "entries before it steps down, followers can delete correct entries. But that line of the recording "
-            "doesn't prove a bug. Correct code can record the new term first, and the new role later.",
+            "At {place}, {node} is still the leader, although it has moved to term {term}. "
+            "This is a bug if {node} can send entries before it steps down.",
             place=recording.place(leader),
             node=leader.node,
             term=leader.term,

@@ -170,7 +170,7 @@ def paint_check(painting: Painting, check: Check) -> None:
 
 def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
     """Write each deleted entry below its old place. Without a free line there, use the place if it is empty."""
-    canvas, places, word = painting.canvas, painting.places, tr("deleted")
+    canvas, places = painting.canvas, painting.places
     below = painting.y[row.name] + 1 + places.edge
     is_below = below <= places.bottom and below not in places.cuts and not places.has_row_at(below)
     y = below if is_below else painting.y[row.name]
@@ -178,6 +178,11 @@ def _deleted(painting: Painting, row: Row, palette: Palette) -> None:
         x = painting.entry_x(cell.index)
         if not (is_below or canvas.is_free(x, y, places.entry_width - 1)):
             continue
+        word = tr("deleted")
+        if (
+            cell.text.isdecimal() and not painting.shows_only_terms
+        ):  # After only "deleted", a number looks like a count.
+            word = tr("deleted command:")
         left = x - 1 - cells(word)
         is_below_log = is_below and left >= places.log_x  # Below a node, the word would seem to be about this node.
         if is_below_log and painting.picture.check is None and canvas.is_free(left, y, x - left):

@@ -214,7 +214,7 @@ class Logs:
             )
             text = stored(
                 "{node} replaces this entry with an entry from term {term}, but keeps entry {kept}. "
-                "Entry {kept} came after the replaced entry, so {node} must delete it too.",
+                "So the old log and the new log of {node} both have entry {kept}, but differ before it.",
                 node=node,
                 term=before,
                 kept=entry.index,
