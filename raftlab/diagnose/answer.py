@@ -143,6 +143,9 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     # The advice must be complete first: later headlines and steps name the nodes that its first action starts.
     main, *others = completed(known, findings)
     main = with_nodes_to_start(known, with_other_failed_starts(known, with_other_stop(known, main)))
+    if all(it.slowness.only_small_delays for it in known.outcomes):
+        verdict = tr("raftlab found only small delays, and no cause of an outage.")
+        main = replace(main, headline=sentences(verdict, main.headline))
     findings = main, *(without_repeats(it, main) for it in others)
     state, writes = last_state(known, findings)
     endangers_data = known.ending.is_split or known.lacks_old_data() or known.lacks_old_majority(findings)

@@ -19,7 +19,7 @@ def how_it_ended(known: Evidence, case: Case) -> str:
     if start := case.marks.get("own_id"):
         return tr("At {time}, {node} restarts with its own ID.", time=known.time(start.at_us), node=case.node)
     if other := case.marks.get("other_error"):
-        text = tr("At {time}, a later start of {node} fails with another error.")
+        text = tr("At {time}, {node} fails with another error.")
         return fill(text, {"time": known.time(other.at_us), "node": other.node})
     if (other := case.marks.get("other_refusal")) and not known.outcomes[case].works_again:
         text = tr("At {time}, {node}'s certificate is refused for another reason.")

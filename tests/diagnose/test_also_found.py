@@ -14,6 +14,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import LOCKED
 
 DENIED = "warns auth: permission denied"
+PORT_IN_USE = "listen tcp b:1: bind: address already in use"
+SMALL_DELAYS = "healthy; 5 a is-late 1ms; 6 a is-late 2ms; 7 a is-late 3ms; 8 a is-late 1ms"
 
 
 @pytest.mark.parametrize(
@@ -41,6 +43,10 @@ def test_another_finding_advises_only_what_is_left_to_do(name: str, stays: str, 
     [
         ("healthy; 10 b stops; 20 ac stops; 27 b lacks-entries 0", "Start b, if", 0),
         (LOCKED, "Start c", 1),
+        (SMALL_DELAYS, "no cause of an outage", 1),
+        (f"{SMALL_DELAYS}; 9 a is-late 200ms", "no cause of an outage", 0),
+        (f"{SMALL_DELAYS}; 20 c fails boom", "no cause of an outage", 0),
+        (f"healthy; 10 b fails {PORT_IN_USE}; 30 b fails w: read-only file system", "30, b fails with another", 1),
         (
             "healthy; 10 c stops; 20 b fails boom; 22 a gives-up 2",
             "Start b, unless you know that its data is damaged",

@@ -78,7 +78,7 @@ def test_the_last_failed_start_leads_and_an_earlier_error_is_not_called_unended(
     last, earlier, *_ = diagnosed(OUTAGES / "flags-35").findings
 
     assert [it.line for it in last.steps] == [20, 30]
-    assert earlier.effect.endswith("At 07:24:08, a later start of n4 fails with another error.")
+    assert earlier.effect.endswith("At 07:24:08, n4 fails with another error.")
 
 
 def test_a_file_with_two_cluster_ids_does_not_hide_a_third_cluster() -> None:

@@ -42,7 +42,7 @@ def test_the_fault_that_needs_no_replacement_comes_first(tmp_path: Path) -> None
         (f"{FIVE}; 20 b starts 0; 20.1 b lacks-entries 0; 30 {CHECKSUM}", "remove c before you add", True),
         (f"healthy; 30 {CHECKSUM}", "c could not start: its Raft log on disk (the WAL) had a wrong checksum.", True),
         (MOVED, "b listened at 10.0.0.2:9, but other nodes looked for it at 10.0.0.2:1.", True),
-        (MOVED, "first: If you didn't want to change b's address, undo the change", True),
+        (MOVED, "first: If you didn't want to change `--listen-peer-urls`, undo this change on b", True),
         (f"healthy; 20 c starts 2; 21 {DOWNGRADE}; 25 c starts 2; 26 {DOWNGRADE}", "02:00:25, c stops again", True),
         (f"healthy; 20 c starts 2; 21 {DOWNGRADE}; 21.1 {DOWNGRADE}", "stops again", False),
         ("healthy; 9 a connects b", "uses is from 02:00:09.", True),

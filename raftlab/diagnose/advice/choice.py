@@ -76,5 +76,8 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
         new = {it: replace(it, text=sentences(it.text, too), mentions=it.mentions.union(nodes)) for it in own}
         return tuple(it if it in once else new.get(it, it) for it in first.do_first)
     note = tr("Use each node's own ID, addresses and paths.") if any(it.command for it in own) else ""
-    repeat = filled(Advice(tr("The steps above are for {node}. Repeat them for {rest}."), reason=note), values)
+    text = tr("The steps above are for {node}. Repeat them for {rest}.")
+    if own and own == [first.do_first[-1]] and first.do_first[0].mentions.issuperset(nodes):
+        text = tr("The previous step is for {node}. Repeat it for {rest}.")
+    repeat = filled(Advice(text, reason=note), values)
     return (*first.do_first, repeat) if own else first.do_first

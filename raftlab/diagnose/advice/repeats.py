@@ -19,6 +19,9 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
         return finding
     in_main = {it.text for it in main.do_first}
     left = [new for it in finding.do_first if (new := _rest_of(it, main))]
+    if finding.kind == "new-voter-missing":  # The main advice can let the user choose to keep this voter.
+        removals = [it for it in left if "member remove" in it.command]  # not translated
+        left = [it for it in left if not (it in removals and main.has_command(it.command))]
     if all(it.text in in_main and main.has_command(it.command) for it in left):
         return replace(finding, do_first=main.do_first)
     place = next((at for at, it in enumerate(left) if it.purpose == "new-cluster" and it.text in in_main), None)

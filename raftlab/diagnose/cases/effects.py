@@ -29,6 +29,10 @@ def without_effects(found: list[Case]) -> list[Case]:
     found = [it for it in found if it.last not in refusals]
     searches = [it for it in found if it.kind == "no-majority"]
     found = [it for it in found if not (_is_only_silent(it) and _is_a_missing_voter(it, searches))]
+    # The case about a missing new voter already shows the failed connection to this voter.
+    outages = [it for it in found if it.kind == "new-voter-missing" and not it.is_back]
+    shown = {it.marks.get("failed") for it in outages}
+    found = [it for it in found if not (_is_only_silent(it) and shown.intersection(it.signs))]
     answers = [it for it in found if it.kind in kinds_with("still-answers")]
     found = [it for it in found if not (_is_only_silent(it) and _answers_soon(it, answers))]
     found = [it for it in found if not _ends_for_a_restore(it)]
