@@ -30,7 +30,7 @@ from raftlab.importers.own_raft import porcupine
 from raftlab.importers.source import Source
 from raftlab.jobs import cores
 from raftlab.language import tr
-from raftlab.own_raft.answer import check_all
+from raftlab.own_raft.answer import check, join_nodes
 from raftlab.own_raft.folders import check_class
 from raftlab.own_raft.results import SavedResults
 from raftlab.own_raft.runs import PORCUPINE, RECORDING, RESULTS, RUNNING, Run, by_test, recorded_only_starts
@@ -185,10 +185,12 @@ def _warn_of_old_points(gradescope: Path | None) -> None:
 def _check_files(files: tuple[str, ...]) -> dict[str, list[Run]]:
     """Return one run for each recording. Only files without a saved result can form one cluster."""
     saved = SavedResults()
-    groups = {it: [saved.add_to(Run(it).read(it))] for it in files if saved.find(it)}
-    for answer in check_all([it for it in files if it not in groups]):
+    runs = {it: saved.add_to(Run(it).read(it)) if saved.find(it) else Run(it, check(it)) for it in files}
+    groups = {file: [run] for file, run in runs.items() if run.stem or not run.answer}
+    errors = {it.answer.file: it.result_error for it in runs.values() if it.answer}
+    for answer in join_nodes([it.answer for it in runs.values() if it.answer and not it.stem]):
         name = ", ".join(answer.files)
-        groups[name] = [Run(name, answer)]
+        groups[name] = [Run(name, answer, result_error=max(errors[it] for it in answer.files))]
     return {it: groups[it] for it in (*files, *groups) if it in groups}  # This keeps the user's order.
 
 
@@ -207,7 +209,7 @@ def _count_folders(files: tuple[str, ...], students: dict[str, list[Run]]) -> in
 
 
 def _is_porcupine_page(file: str) -> bool:
-    return os.path.isfile(file) and porcupine.recognises(Source(file).head)
+    return os.path.isfile(file) and os.path.getsize(file) > 0 and porcupine.recognises(Source(file).head)
 
 
 def _wrong_answers(page: str) -> list[str]:

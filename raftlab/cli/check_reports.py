@@ -146,11 +146,12 @@ def _earns_point(run: Run, strict: bool) -> bool:
 
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:
     """Write Gradescope's results: one point for each test. `error` says why no test could run."""
+    is_unfinished = any(it.is_placeholder and it.test.endswith(RUNNING) for it in runs)
     if unknown := [it.result_error for it in runs if it.is_placeholder]:
         # Without a folder's results, raftlab doesn't know which tests its recordings belong to.
-        runs, error = [it for it in runs if it.result_error not in unknown], "\n".join(unknown)
+        runs, error = [it for it in runs if it.result or it.result_error not in unknown], "\n".join(unknown)
     tests: list[dict[str, Any]] = []
-    can_earn = not (strict and recorded_only_starts(runs))
+    can_earn = not is_unfinished and not (strict and recorded_only_starts(runs))
     for name, each in by_test(runs).items():
         score, status = (1, "passed") if can_earn and all(_earns_point(it, strict) for it in each) else (0, "failed")
         texts = [_test_words(each), _rule_words(each), *(text for _, text in _explanation(each[0]))]

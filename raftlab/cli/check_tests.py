@@ -19,7 +19,7 @@ from raftlab.files import locked
 from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft.results import write_results
-from raftlab.own_raft.runs import OUTPUT, RUNNING, Run, keep, run_tests
+from raftlab.own_raft.runs import OUTPUT, RECORDING, RESULTS, RUNNING, Run, keep, run_tests
 from raftlab.own_raft.suites import find_tests, why_not_together
 from raftlab.signals import without_signals
 
@@ -103,11 +103,13 @@ def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int
 def _save_runs(runs: list[Run], folder: Path | None, scratch: str, cleanup: ExitStack, *, was_stopped: bool) -> None:
     """Move the runs with a problem out of `scratch`. If that fails, cancel `cleanup`, which would delete them."""
     # The lock keeps another `raftlab check` from choosing the same numbered folder.
-    with without_signals(), locked(Path()):
+    with without_signals(), locked(Path()), ExitStack() as reservation:
         if sys.stderr.isatty():
             say_progress()
         target = folder or _next_folder()
         try:
+            if not folder and any(it.went_wrong for it in runs):
+                reservation.enter_context(_reserved(target, scratch))
             keep(runs, target)
         except OSError as error:
             cleanup.pop_all()
@@ -184,7 +186,9 @@ def _reserved(folder: Path, scratch: str) -> Iterator[None]:
         mark.write_bytes(os.fsencode(scratch))
         yield
     finally:
-        mark.unlink(missing_ok=True)
+        # Without the results and the marker, the recordings of failed tests would count as passed tests.
+        if (folder / RESULTS).is_file() or not any(folder.glob("*" + RECORDING)):
+            mark.unlink(missing_ok=True)
 
 
 def _next_folder() -> Path:

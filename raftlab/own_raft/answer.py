@@ -158,11 +158,6 @@ def limits(answers: Sequence[Answer]) -> str:
     )
 
 
-def check_all(paths: Sequence[Path | str]) -> list[Answer]:
-    """Check the files separately. But if there is one file for each node, check them together as one cluster."""
-    return join_nodes([check(it) for it in paths])
-
-
 def join_nodes(answers: list[Answer]) -> list[Answer]:
     """If there is one answer for each node, check their files together as one cluster. Otherwise return `answers`."""
     return [check(*(it.file for it in answers))] if is_one_cluster(answers) else answers

@@ -28,19 +28,19 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
     """Return `function(task)` for each task, computed in up to `jobs` processes."""
     if (jobs := min(jobs, len(tasks))) <= 1:
         return list(map(function, tasks))
-    pool = futures.ProcessPoolExecutor(jobs, initializer=_start_worker)
+    pool = futures.ProcessPoolExecutor(jobs, initializer=end_with_parent)
     try:
-        return list(pool.map(function, tasks))
+        before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
+        try:
+            results = pool.map(function, tasks)  # The workers start here. They inherit the blocked Ctrl+C.
+        finally:
+            signal.pthread_sigmask(signal.SIG_SETMASK, before)
+        return list(results)
     except futures.BrokenExecutor:
         text = tr("one of raftlab's processes was killed, perhaps because the memory was full. Try again with `-j 1`")
         raise RaftlabError(text) from None
     finally:
         pool.shutdown(cancel_futures=True)
-
-
-def _start_worker() -> None:
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    end_with_parent()
 
 
 def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
@@ -80,6 +80,10 @@ def _read(file: str) -> Run:
 
 def _one_cluster(name: str, runs: list[Run]) -> list[Run]:
     """If there is one file for each node, return one run for all files. Otherwise return an empty list."""
-    if any(it.result or it.result_error for it in runs):
+    if any(it.result or it.stem for it in runs):
         return []  # These files come from separate runs of tests.
-    return [Run(name).read(*(it.test for it in runs))] if is_one_cluster([it.answer for it in runs]) else []
+    nodes = [it for it in runs if not it.is_placeholder]
+    if not is_one_cluster([it.answer for it in nodes]):
+        return []
+    cluster = Run(name, result_error=max(it.result_error for it in nodes)).read(*(it.test for it in nodes))
+    return [*(it for it in runs if it.is_placeholder), cluster]

@@ -69,13 +69,18 @@ class SavedResults:
         if saved.checksum not in (None, _checksum(file)):
             text = tr("{path} has changed since raftlab saved the test's result. Run the tests again.", path=file)
             return replace(recorded, test=saved.test, stem=saved.stem, result_error=text)
+        if not saved.failed:  # In an unfinished check, a later run of this test could have failed.
+            errors = (it.result_error for it in self._runs_in(Path(saved.stem).parent) if it.is_placeholder)
+            saved = replace(saved, result_error=next(errors, ""))
         return replace(saved, answer=recorded.answer, recording_error=recorded.recording_error)
 
     def all_runs(self, place: Path, recorded: list[Run]) -> list[Run]:
         """Return the runs from all result files below `place`. Then add the other runs in `recorded`."""
         kept, runs = dict[str, Run](), list[Run]()
         for run in map(self.add_to, recorded):  # A link or a packed copy of a saved run is no second run.
-            kept.setdefault(os.path.realpath(run.stem) if run.stem else run.test, run)
+            key = os.path.realpath(run.stem) if run.stem else run.test
+            if kept.setdefault(key, run).result != run.result:  # One of the two files has changed, so it is no copy.
+                kept[key + RECORDING] = run
         for folder in sorted({it.parent for it in paths_below(place) if it.name in (RESULTS, RUNNING)}):
             for saved in self._runs_in(folder):
                 if saved.stem and (found := kept.pop(os.path.realpath(saved.stem), None)):

@@ -457,7 +457,7 @@ def test_the_folder_of_a_killed_check_points_to_its_runs(folder: str, scratch: s
 @pytest.mark.parametrize("words", ["missing.jsonl", "-o a.jsonl -- true", "a.jsonl"])
 def test_gradescope_gets_results_after_any_error(words: str, monkeypatch) -> None:
     record("a.jsonl")
-    monkeypatch.setattr("raftlab.cli.check.check_all", lambda _: 1 / 0)
+    monkeypatch.setattr("raftlab.cli.check.check", lambda _: 1 / 0)
 
     ran = CliRunner().invoke(main, f"check --gradescope r {words}")
 

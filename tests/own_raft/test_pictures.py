@@ -462,3 +462,13 @@ def test_a_leader_that_steps_down_late_does_not_hide_the_candidate(tmp_path):
     picture = last_picture(open_traces([str(path)]).timeline, "TermAdvanced")
 
     assert [picture.row(it).role for it in "ab"] == ["old", "candidate"]
+
+
+def test_a_node_that_deletes_many_entries_gets_only_one_label(tmp_path):
+    log = "1" * 20
+    deletions = "a term=2 role=follower vote=none log=12; c term=2 log=12 unsaved=true"
+    timeline = played(tmp_path, f"{STORED}; a log={log}; c term=1 log={log}; {deletions}")
+
+    rows = last_picture(timeline, "InvariantBroken").rows
+
+    assert [(it.fault, it.group) for it in rows if it.name == "c"] == [("not saved", "")]
