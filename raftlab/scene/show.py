@@ -66,6 +66,7 @@ class Show:
         self.unplayed = frozenset[int]()  # See `Scene.unplayed`.
         self._story = story
         self._acts = BeatActs(story, is_lecture=is_lecture, hidden=hidden, cuts=cuts)
+        self.stage = self._acts.director.stage
         self._movements: dict[int, Movement] = {}
 
     def _term(self, beat: Beat) -> int:

@@ -66,7 +66,7 @@ class Stage:
         self._commands = Commands(timeline)
         self._rows: dict[tuple[int, tuple[int, ...]], tuple[Row, ...]] = {}
         self.longest = self._longest_command()
-        self.width = self._column_count()
+        self.width = self._column_count(2 if is_steady else FEWEST_COLUMNS)
 
     def _longest_command(self) -> int:
         """Return the length of the longest command among the last entries of the run."""
@@ -75,7 +75,7 @@ class Stage:
         entries = (it for log in logs for it in log.between(max(1, last - COLUMNS), last))
         return max((len(self._commands.of(it)) for it in entries), default=0)
 
-    def _column_count(self) -> int:
+    def _column_count(self, fewest: int) -> int:
         """Return how many entries the pictures of the run show."""
         start = self.timeline.state(self.timeline.index_at(self.timeline.time_of(0)))
         last = max(_last_index(start), _last_index(self._end), _last_deleted(self.timeline))
@@ -83,7 +83,12 @@ class Stage:
         if (FEWEST_COLUMNS if has_no_commands else COLUMNS) < _last_index(start) <= _MOST_COLUMNS:
             return min(_MOST_COLUMNS, max(COLUMNS + 1, last))  # The run begins with long logs, as in Figure 7.
         fitting = COLUMNS if self.longest < 6 else 4 if self.longest == 6 else 3  # Long commands need wide entries.
-        return min(fitting, max(2 if self._is_steady else FEWEST_COLUMNS, last or COLUMNS))
+        return min(fitting, max(fewest, last or COLUMNS))
+
+    def keep_columns_of(self, earlier: Stage) -> None:
+        """Show at least as many columns as `earlier`, if it had commands. Call this before the first picture."""
+        if earlier.longest:
+            self.width = self._column_count(earlier.width)
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:
         """Return the indices of the entries to show: the last entries, or the entries around the index `lit`."""

@@ -1504,8 +1504,27 @@ def test_a_lost_election_does_not_show_the_candidate_of_the_next_term() -> None:
     assert max(row.term for row in scene_of(it).after.rows) == 2
 
 
-def test_no_box_covers_the_line_through_a_deleted_entry() -> None:
-    frame = LectureDrawing(DARK).frame(at_first("two-leaders", "log.drop").view())
+@pytest.mark.parametrize("keys", ["1/", "1/w", "1/ww", "4c"])
+def test_entries_keep_their_width_when_the_teacher_acts(keys: str) -> None:
+    before = scene_of(acted(5, 1, "")).after.columns
+
+    assert scene_of(acted(5, 1, keys)).after.columns == before
+
+
+def test_the_timers_of_the_first_elections_stay_in_the_range_that_the_caption_names() -> None:
+    timeline = parts()["2-who-leads"].begin().lane.timeline
+    tries, crashes = (list(map(timeline.time_of, timeline.postings(it))) for it in ("BecameCandidate", "NodeCrashed"))
+
+    start, first, crash, second, third = sorted({0, *tries, *crashes})
+    assert all(1_000_000 <= it <= 2_000_000 for it in (first - start, second - crash, third - second))
+    assert timeline.state(0).parameters.heartbeat_interval_us == 50_000
+
+
+@pytest.mark.parametrize(("scene", "pressed"), [(6, ""), (4, "o")])
+def test_no_box_covers_the_line_through_a_deleted_entry(scene: int, pressed: str) -> None:
+    presenter = acted(scene, 1, pressed)
+    presenter.player.go([beat.kind for beat in presenter.player.show.beats].index("log.drop"))
+    frame = LectureDrawing(DARK).frame(presenter.view())
     keys = [it.key for it in (*frame.still, *frame.moving)]
 
     assert [above.split()[-1] for below, above in pairwise(keys) if below.endswith("strike")] == ["text", "text"]

@@ -76,7 +76,9 @@ def draw_crossed_out(layout: Layout, key: str, cell: Cell, x: float, y: float, h
     size = min(layout.command_size, height * 0.8)
     ends = (x - 2, y + slope + 4, x + width + 2, y - slope - 4)
     strike: list[Shape] = [Path(f"{key} strike", 1, ends, theme.bad, 8 if layout.has_wide_entries else 5)]
-    if cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
+    if cell.was_committed and layout.has_large_entries:  # Large letters stay readable on top of the line.
+        strike.insert(0, Path(f"{key} edge", 1, ends, theme.ground, 12 if layout.has_wide_entries else 8))
+    elif cell.was_committed:  # On a term's full colour, a red line needs an edge and more width.
         hole = min(width - 28, width_of(shown.text, size, mono=True) + 8)  # Such a line must stop at the text.
         gap = Box(f"{key} gap", 1, x + (width - hole) / 2, y - slope, hole, 2 * slope, 0, fill)
         strike = [Path(f"{key} edge", 1, ends, theme.ground, 19), Path(f"{key} strike", 1, ends, theme.bad, 10), gap]
