@@ -190,7 +190,7 @@ def _check_files(files: tuple[str, ...]) -> dict[str, list[Run]]:
     errors = {it.answer.file: it.result_error for it in runs.values() if it.answer}
     for answer in join_nodes([it.answer for it in runs.values() if it.answer and not it.stem]):
         name = ", ".join(answer.files)
-        groups[name] = [Run(name, answer, result_error=max(errors[it] for it in answer.files))]
+        groups[name] = [Run(name, answer, result_error=next(filter(None, map(errors.get, answer.files)), ""))]
     return {it: groups[it] for it in (*files, *groups) if it in groups}  # This keeps the user's order.
 
 

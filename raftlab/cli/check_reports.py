@@ -145,7 +145,7 @@ def _earns_point(run: Run, strict: bool) -> bool:
 
 
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:
-    """Write Gradescope's results: one point for each test. `error` says why no test could run."""
+    """Write Gradescope's results: runs with the same `test` share one point. `error` says why no test could run."""
     is_unfinished = any(it.is_placeholder and it.test.endswith(RUNNING) for it in runs)
     if unknown := [it.result_error for it in runs if it.is_placeholder]:
         # Without a folder's results, raftlab doesn't know which tests its recordings belong to.

@@ -90,7 +90,9 @@ def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int
                 raise
             stop_code = int(stop.code)
         finally:
-            _save_runs(runs, folder, scratch, cleanup, was_stopped=bool(stop_code or sys.exception()))
+            could_still_fail = len(runs) < total and any(it.result == "passed" for it in runs)
+            was_stopped = bool(could_still_fail or stop_code or sys.exception())
+            _save_runs(runs, folder, scratch, cleanup, was_stopped=was_stopped)
     if stop_code:
         say(tr("raftlab stopped after {count} of {total} runs.", count=len(runs), total=total), err=True)
     elif len(runs) < total:

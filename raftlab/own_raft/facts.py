@@ -54,7 +54,7 @@ def _last_commits(events: Sequence[e.Event], commits: Mapping[str, int]) -> str:
         return ""
     was_higher, forgot = set[str](), set[str]()
     for event in events:
-        if isinstance(event, _COMMITS) and event.index > commits.get(event.node, 0):
+        if isinstance(event, _COMMITS) and event.node and event.index > commits.get(event.node, 0):
             was_higher.add(event.node)
         elif type(event) is e.NodeRestarted and event.node in was_higher:
             forgot.add(event.node)

@@ -85,5 +85,6 @@ def _one_cluster(name: str, runs: list[Run]) -> list[Run]:
     nodes = [it for it in runs if not it.is_placeholder]
     if not is_one_cluster([it.answer for it in nodes]):
         return []
-    cluster = Run(name, result_error=max(it.result_error for it in nodes)).read(*(it.test for it in nodes))
+    error = next((it.result_error for it in nodes if it.result_error), "")
+    cluster = Run(name, result_error=error).read(*(it.test for it in nodes))
     return [*(it for it in runs if it.is_placeholder), cluster]

@@ -76,11 +76,11 @@ class SavedResults:
 
     def all_runs(self, place: Path, recorded: list[Run]) -> list[Run]:
         """Return the runs from all result files below `place`. Then add the other runs in `recorded`."""
-        kept, runs = dict[str, Run](), list[Run]()
+        kept, runs, changed_copies = dict[str, Run](), list[Run](), list[Run]()
         for run in map(self.add_to, recorded):  # A link or a packed copy of a saved run is no second run.
             key = os.path.realpath(run.stem) if run.stem else run.test
             if kept.setdefault(key, run).result != run.result:  # One of the two files has changed, so it is no copy.
-                kept[key + RECORDING] = run
+                changed_copies.append(run)
         for folder in sorted({it.parent for it in paths_below(place) if it.name in (RESULTS, RUNNING)}):
             for saved in self._runs_in(folder):
                 if saved.stem and (found := kept.pop(os.path.realpath(saved.stem), None)):
@@ -89,7 +89,7 @@ class SavedResults:
                     runs.append(replace(saved, recording_error=_UNREADABLE.format(path=saved.stem + RECORDING)))
                 else:
                     runs.append(saved)
-        return [*runs, *kept.values()]
+        return [*runs, *kept.values(), *changed_copies]
 
 
 def _saved_runs(folder: Path) -> list[Run]:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import errno
+import io
+import os
 import re
 import shutil
 import time
@@ -148,11 +151,19 @@ def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Pa
             for process in list(running):
                 if result := process.result():
                     process.stop()
+                    _check_room(scratch)
                     yield _finish(running.pop(process), result)
     finally:
         with without_signals():
             for process in running:
                 process.stop()
+
+
+def _check_room(folder: Path) -> None:
+    """Raise OSError if the disk is full. Then a test's recording or output can lack its end."""
+    usage = shutil.disk_usage(folder)
+    if usage.total and usage.free < io.DEFAULT_BUFFER_SIZE:  # Some file systems report no size at all.
+        raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC), str(folder))
 
 
 def _finish(run: Run, result: str) -> Run:

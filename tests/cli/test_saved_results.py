@@ -143,3 +143,16 @@ def test_only_the_workers_of_a_class_check_block_ctrl_c() -> None:
 
     assert all(signal.SIGINT in it for it in on_all_cores(blocked, [(), ()], 2))
     assert signal.SIGINT not in blocked(())
+
+
+def test_a_check_that_skips_its_repetitions_is_unfinished() -> None:
+    raftlab("check -n 3 -j 1 -o out -- true")
+    assert not any(points("out").values())
+
+
+def test_a_full_temporary_disk_is_an_error_because_it_can_cut_a_recording(monkeypatch) -> None:
+    monkeypatch.setattr("shutil.disk_usage", lambda _: Mock(total=1 << 30, free=0))
+    raftlab("check --gradescope g.json -- true")
+    graded = json.loads(Path("g.json").read_text())
+    assert graded["score"] == 0
+    assert "the disk is full" in graded["output"]
