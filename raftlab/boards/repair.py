@@ -100,10 +100,10 @@ class Repair(Board, frozen=True):
                 answer = tr("The follower refuses: entry {index} doesn't match.", index=index - 1)
             return [replace(after, answer=answer, refused=(*self.refused, index - 1))]
         if log[:index] == self.leader[:index]:
-            answer = tr("The follower only says yes. It already has this entry.")
+            answer = tr("The follower already has this entry. Its answer is just “yes”.")
         elif len(log) < index:
-            answer, log = tr("The follower says yes, and stores your entry."), self.leader[:index]
+            answer, log = tr("The follower stores your entry. Its answer is just “yes”."), self.leader[:index]
         else:
-            answer = tr("The follower only says yes. It deletes its wrong entries, and stores your entry.")
+            answer = tr("The follower deletes its wrong entries, and stores yours. Its answer is just “yes”.")
             log = self.leader[:index]
         return [replace(after, answer=answer, follower=log, confirmed=max(self.confirmed, index))]

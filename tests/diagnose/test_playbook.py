@@ -10,7 +10,7 @@ from typing import get_args
 
 import pytest
 
-from raftlab.diagnose import Diagnosis, as_markdown, as_text, changes, diagnose
+from raftlab.diagnose import Diagnosis, as_markdown, as_text, changes, diagnose, filling
 from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.names import Mark, SignName
 from raftlab.diagnose.periods import PeriodKind
@@ -441,3 +441,10 @@ def test_the_code_compares_only_with_names_that_exist(module: Path) -> None:
 def test_each_action_that_removes_the_node_by_its_id_says_so(source: str) -> None:
     for action in (it for advice in system_of(source).advice.values() for it in advice):
         assert action.removes_node == ("member remove {id}" in action.command), action.text
+
+
+def test_raftlab_can_fill_in_each_choice_of_the_playbook() -> None:
+    texts = [it.read_text() for it in Path(filling.__file__).with_name("playbook").glob("*.yaml")]
+    choices = re.findall(r"<\w+:[^>\n]*>", "\n".join(texts))
+    assert choices
+    assert not [it for it in choices if not filling._CHOICE.fullmatch(it)]

@@ -1011,11 +1011,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   not-listening:
     - text: "{?other_port}If {node} can listen at {old_address}, use this port in its `--listen-peer-urls`. Then restart {node}."
       stops: [node]
-    - text: "{?new_address}{?!other_port}If you didn't want to change `--listen-peer-urls`, undo this change on {together}. Then restart <together:this node|these nodes, one by one>."
+    - text: "{?new_address}{?!other_port}If you didn't want to change `--listen-peer-urls`, undo this change on {together}. Then restart <together:this node|these nodes one by one>."
       stops: [together]
     - text: "{?can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
-    - text: "{?!can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. Each node must listen at the peer URL that the cluster has stored for it."
+    - text: "{?!can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. So first make each node listen at the peer URL that the cluster has stored for it."
     - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
       text: "{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
       command: etcdctl member update {id} --peer-urls={url}

@@ -49,7 +49,7 @@ advice:
   needed-voter-removed:
     - text: "{?!back}Start {down} with <down:its|their> old data."
       starts: [down]
-      reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, rebuild the cluster from the node with the newest data. This data can be newer than your backup, so first copy it to a safe place."
+      reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, stop all nodes, and copy their data to a safe place. Then rebuild the cluster from the voter with the newest data. This data can be newer than your backup."
     - text: "{?!back}If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
     - text: "{?back}If you still need {node}, add it again. Its data directory must be empty."
   repeated-transfers:
