@@ -160,7 +160,7 @@ def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Pa
 
 
 def _check_room(folder: Path) -> None:
-    """Raise OSError if the disk is full. Then a test's recording or output can lack its end."""
+    """Raise OSError if the disk is full. On a full disk, a test's recording or output can be incomplete."""
     usage = shutil.disk_usage(folder)
     if usage.total and usage.free < io.DEFAULT_BUFFER_SIZE:  # Some file systems report no size at all.
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC), str(folder))

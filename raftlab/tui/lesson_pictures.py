@@ -67,7 +67,7 @@ class LessonPictures:
         return ({"board": step.board} if step.board else {}) | {f"cluster{n}": it for n, it in enumerate(step.show)}
 
     def _results(self) -> list[str]:
-        """If a step has compared two clusters but only one fits, return the results: first the hidden cluster's."""
+        """Return the results of two compared clusters if only one picture fits. The hidden cluster comes first."""
         play, show = self._screen.play, self._screen.show
         if len(show.players) != 2 or show.shows_both or show.is_playing or play.verdict is None or not play.step.goal:
             return []

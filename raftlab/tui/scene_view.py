@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from raftlab.session.player import Player
 
 LEAST: Final = Size(LEAST_WIDTH, 13)
-"""The smallest width and height for any picture. A simple picture can do with less. A smaller widget stays empty."""
+"""The smallest width and height for any picture. A simple picture needs less room. A smaller widget stays empty."""
 
 
 class SceneView(Cells):

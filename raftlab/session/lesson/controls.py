@@ -320,7 +320,7 @@ class LessonControls:
         self._on_step()
 
     def progress_note(self) -> str:
-        """Explain why the learner is before some finished steps, or return "". This happens if a lesson has changed."""
+        """Return a note if a changed lesson has sent the learner back to an earlier step. Otherwise return ""."""
         if self.play.fills_a_gap:
             return tr("raftlab has no saved result for this step. Your later steps are saved.")
         if self.play.can_skip and not self.play.is_repeated:
