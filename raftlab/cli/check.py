@@ -8,7 +8,6 @@ import sys
 from pathlib import Path
 
 import click
-from msgspec.structs import replace
 
 from raftlab.cli.check_history import print_history
 from raftlab.cli.check_reports import (
@@ -30,9 +29,7 @@ from raftlab.importers.own_raft import porcupine
 from raftlab.importers.source import Source
 from raftlab.jobs import cores
 from raftlab.language import tr
-from raftlab.own_raft.answer import check, join_nodes
-from raftlab.own_raft.folders import check_class
-from raftlab.own_raft.results import SavedResults
+from raftlab.own_raft.folders import check_class, check_files
 from raftlab.own_raft.runs import PORCUPINE, RECORDING, RESULTS, RUNNING, Run, by_test, recorded_only_starts
 
 _PATH = click.Path(path_type=Path)
@@ -144,7 +141,7 @@ def command(
             groups = students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
             runs = [it for each in students.values() for it in each]
         else:
-            groups = _check_files(files)
+            groups = check_files(files)
             runs = [it for (it,) in groups.values()]
     except (KeyboardInterrupt, SystemExit):
         _warn_of_old_points(gradescope)
@@ -152,13 +149,12 @@ def command(
     except Exception as error:  # Without a results file, Gradescope can't tell the student what went wrong.
         if gradescope:
             reason = problem_text(error) if isinstance(error, OSError) else str(error) or repr(error)
-            write_gradescope(gradescope, [], strict, reason)
+            _grade(gradescope, [], strict, reason)
         raise
     is_class = _count_folders(files, students or {}) > 0  # A folder with only recordings counts as one student's tests.
     try:
         if gradescope and not stop_code:
-            graded = runs if test_command or students else [replace(it, test=file) for file, (it,) in groups.items()]
-            write_gradescope(gradescope, graded, strict)
+            _grade(gradescope, runs, strict)
         if html and runs:
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
@@ -177,28 +173,24 @@ def command(
     _exit(runs, has_run_tests=bool(test_command), has_wrong_history=any(unexplained.values()))
 
 
+def _grade(gradescope: Path, runs: list[Run], strict: bool, error: str = "") -> None:
+    try:
+        write_gradescope(gradescope, runs, strict, error)
+    except OSError:
+        _warn_of_old_points(gradescope)
+        raise
+
+
 def _warn_of_old_points(gradescope: Path | None) -> None:
     if gradescope and not is_stream(str(gradescope)) and gradescope.is_file() and gradescope.stat().st_size:
         say(tr("{path} still has the points of an earlier check.", path=gradescope), err=True)
-
-
-def _check_files(files: tuple[str, ...]) -> dict[str, list[Run]]:
-    """Return one run for each recording. Only files without a saved result can form one cluster."""
-    saved = SavedResults()
-    runs = {it: saved.add_to(Run(it).read(it)) if saved.find(it) else Run(it, check(it)) for it in files}
-    groups = {file: [run] for file, run in runs.items() if run.stem or not run.answer}
-    errors = {it.answer.file: it.result_error for it in runs.values() if it.answer}
-    for answer in join_nodes([it.answer for it in runs.values() if it.answer and not it.stem]):
-        name = ", ".join(answer.files)
-        groups[name] = [Run(name, answer, result_error=next(filter(None, map(errors.get, answer.files)), ""))]
-    return {it: groups[it] for it in (*files, *groups) if it in groups}  # This keeps the user's order.
 
 
 def _check_students(files: tuple[str, ...], jobs: int, *, only_one: bool) -> dict[str, list[Run]]:
     """Return the runs of each student in these folders. With `only_one`, refuse the folders of several students."""
     students = check_class(files, jobs)
     if only_one and _count_folders(files, students) > 1:
-        raise click.UsageError(tr("--gradescope writes the points of one student. Name only that student's folder."))
+        raise click.UsageError(tr("--gradescope grades one student, but there are several folders. Name only one."))
     return students
 
 

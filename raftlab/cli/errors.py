@@ -123,7 +123,8 @@ def _signals_as_exit() -> Iterator[None]:
 def _say(message: str) -> None:
     from raftlab.cli.output import say  # A late import keeps `raftlab --help` fast.
 
-    say(*f"raftlab: {message}".split("\n"), err=True)  # not translated
+    line = message if message.startswith("raftlab ") else f"raftlab: {message}"  # not translated
+    say(*line.split("\n"), err=True)
 
 
 def _discard_output() -> None:

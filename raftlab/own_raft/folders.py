@@ -1,4 +1,4 @@
-"""Check the recordings of many students in parallel."""
+"""Check existing recordings: single files, or the folders of many students."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import Final, TypeVar
 from raftlab.core.errors import RaftlabError
 from raftlab.files.walking import paths_below
 from raftlab.language import tr
-from raftlab.own_raft.answer import is_one_cluster
+from raftlab.own_raft.answer import check, is_one_cluster
 from raftlab.own_raft.results import SavedResults
 from raftlab.own_raft.runs import RESULTS, RUNNING, Run
 from raftlab.signals import end_with_parent
@@ -41,6 +41,18 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
         raise RaftlabError(text) from None
     finally:
         pool.shutdown(cancel_futures=True)
+
+
+def check_files(files: Sequence[str]) -> dict[str, list[Run]]:
+    """Return one run for each recording. Only files without a saved result can form one cluster."""
+    saved = SavedResults()
+    runs = {
+        it: saved.add_to(_read(it)) if os.path.exists(it) and saved.find(it) else Run(it, check(it)) for it in files
+    }
+    nodes = {file: run for file, run in runs.items() if run.answer and not run.stem}
+    cluster = _one_cluster(", ".join(nodes), list(nodes.values()))
+    others = {file: [run] for file, run in runs.items() if not (cluster and file in nodes)}
+    return others | {it.test: [it] for it in cluster}
 
 
 def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:

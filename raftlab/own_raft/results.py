@@ -118,6 +118,8 @@ def _recording_names(run: Run) -> list[str]:
 def _read_results(path: Path) -> list[Run]:
     """Return the runs in a result file. A bad file raises OSError, ValueError or one of `JSON_ERRORS`."""
     listed = msgspec.json.decode(read_saved_file(path), type=list[_SavedRun])
+    if not listed:  # Each check has at least one run.
+        raise ValueError
     for run in listed:
         if "\0" in run.stem or not (run.result in ("passed", "failed", "timeout", "skipped") or run.is_placeholder):
             raise ValueError

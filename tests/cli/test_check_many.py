@@ -457,7 +457,7 @@ def test_the_folder_of_a_killed_check_points_to_its_runs(folder: str, scratch: s
 @pytest.mark.parametrize("words", ["missing.jsonl", "-o a.jsonl -- true", "a.jsonl"])
 def test_gradescope_gets_results_after_any_error(words: str, monkeypatch) -> None:
     record("a.jsonl")
-    monkeypatch.setattr("raftlab.cli.check.check", lambda _: 1 / 0)
+    monkeypatch.setattr("raftlab.own_raft.folders.check", lambda _: 1 / 0)
 
     ran = CliRunner().invoke(main, f"check --gradescope r {words}")
 
@@ -882,14 +882,14 @@ def test_damaged_results_get_one_warning_and_do_not_count_as_a_run() -> None:
     assert "a possible bug in 1 of 2 runs" in raftlab("check .").stdout
 
 
-def test_gradescope_gets_one_test_for_each_named_recording() -> None:
+def test_named_recordings_of_one_test_share_a_point() -> None:
     save_failed_run("x")
     save_failed_run("y")
 
     raftlab("check x/A.1.jsonl y/A.1.jsonl --gradescope g.json")
 
     tests = json.loads(Path("g.json").read_text())["tests"]
-    assert [(it["name"], it["score"]) for it in tests] == [("x/A.1.jsonl", 0), ("y/A.1.jsonl", 0)]
+    assert [(it["name"], it["score"]) for it in tests] == [("A", 0)]
 
 
 @pytest.mark.parametrize("place", ["raft.go:12", ""])

@@ -56,7 +56,7 @@ def test_a_failed_test_earns_no_point_after_a_full_disk(step: str, option: str, 
     assert "has not finished" in Path("g.json").read_text()
 
 
-@pytest.mark.parametrize(("way", "tests"), [("out", "AB"), ("out/A.jsonl", ["out/A.jsonl"]), ("links", "A")])
+@pytest.mark.parametrize(("way", "tests"), [("out", "AB"), ("out/A.jsonl", "A"), ("links", "A")])
 def test_a_stopped_check_earns_no_point(way: str, tests) -> None:
     write_results([passed_run(), Run("B", result="passed")], Path("out"), was_stopped=True)
     Path("links").mkdir()
@@ -122,7 +122,7 @@ def test_a_forged_name_or_an_older_stopped_check_earns_no_point(saved: dict[str,
 def test_files_keep_the_order_in_which_you_name_them() -> None:
     save_failed_run("out")
 
-    assert list(points("in out/A.1.jsonl")) == ["in", "out/A.1.jsonl"]
+    assert list(points("in out/A.1.jsonl")) == ["in", "A"]
 
 
 def test_a_report_cannot_have_the_name_of_the_marker() -> None:
@@ -156,3 +156,38 @@ def test_a_full_temporary_disk_is_an_error_because_it_can_cut_a_recording(monkey
     graded = json.loads(Path("g.json").read_text())
     assert graded["score"] == 0
     assert "the disk is full" in graded["output"]
+
+
+@pytest.mark.parametrize("way", ["out", "out/A.jsonl out/B.jsonl"])
+def test_all_runs_of_a_test_share_one_point(way: str) -> None:
+    Path("out/B.jsonl").write_text(recording(STORED))
+    write_results([passed_run(), Run("A", result="failed", stem="out/B")], Path("out"))
+
+    assert points(way) == {"A": 0}
+
+
+def test_an_empty_list_of_results_is_damaged() -> None:
+    passed_run()
+    Path("out", RESULTS).write_text("[]")
+
+    assert points("out/A.jsonl") == {"out/A.jsonl": 0}
+
+
+def test_a_mistyped_name_gets_the_same_error_beside_damaged_results() -> None:
+    error = raftlab("check out/missing.jsonl").stderr
+    Path("out", RESULTS).write_text("[")
+
+    assert raftlab("check out/missing.jsonl").stderr == error
+
+
+@pytest.mark.parametrize("way", ["out/A.jsonl", "missing.jsonl"])
+def test_raftlab_warns_of_old_points_if_it_cannot_write_the_new_ones(way: str, monkeypatch) -> None:
+    passed_run()
+    points("out/A.jsonl")
+    monkeypatch.setattr("raftlab.cli.check_reports.whole_file", Mock(side_effect=OSError("full")))
+
+    assert "g.json still has the points" in raftlab(f"check {way} --gradescope g.json").stderr
+
+
+def test_an_error_does_not_begin_with_raftlabs_name_twice() -> None:
+    assert raftlab(f"check --gradescope {RUNNING} -- true").stderr.startswith("raftlab needs")
