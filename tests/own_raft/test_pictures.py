@@ -472,3 +472,14 @@ def test_a_node_that_deletes_many_entries_gets_only_one_label(tmp_path):
     rows = last_picture(timeline, "InvariantBroken").rows
 
     assert [(it.fault, it.group) for it in rows if it.name == "c"] == [("not saved", "")]
+
+
+@pytest.mark.parametrize(("node", "height"), [("b", 14), ("b", 24), ("c", 10)])
+def test_a_node_with_a_snapshot_keeps_its_red_label(tmp_path, node, height):
+    changes = f"a log=1111 commit=1; {node} term=1 log=111 commit=1 first=2 before=1; {node} log=1111 unsaved=true"
+    timeline = played(tmp_path, f"{STORED}; {changes}")
+    drawing = CellDrawing(80, height, DARK)
+
+    canvas = drawing.draw(Moments(timeline).scene(timeline.postings("InvariantBroken")[0], ""))
+
+    assert "not saved" in "".join(it[0] for row in canvas.rows for it in row if it[1] == drawing.palette.bad)

@@ -104,19 +104,22 @@ def _label_place(painting: Painting, row: Row, label: str) -> Literal["log", "sn
     """Return where a label belongs: after the log if it fits, otherwise below the snapshot or beside the node."""
     if _lines_after_log(painting, row, label):
         return "log"
-    return "snapshot" if row.snapshot else "node"
+    places, y = painting.places, painting.y[row.name]
+    has_room_below = y + 1 + places.edge < painting.canvas.height and not any(0 < it - y < 5 for it in places.ys)
+    return "snapshot" if row.snapshot and has_room_below else "node"
 
 
 def _paint_label(painting: Painting, row: Row, label: str, palette: Palette) -> None:
     """Write a label after a row's last entry, in up to 3 lines. If it doesn't fit, look for another place."""
     places, y, place = painting.places, painting.y[row.name], _label_place(painting, row, label)
+    ink = palette.bad if label == row.fault else palette.ink
     if place == "log":
         x = places.log_x + row.filled(painting.columns) * places.entry_width
         lines = _lines_after_log(painting, row, label)
         for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
-            painting.canvas.text(x, y + down, line, palette.bad if label == row.fault else palette.ink)
-    elif place == "snapshot" and all(not 0 < it - y < 5 for it in places.ys):
-        painting.canvas.text(places.log_x, y + 1 + places.edge, label, palette.ink)
+            painting.canvas.text(x, y + down, line, ink)
+    elif place == "snapshot":
+        painting.canvas.text(places.log_x, y + 1 + places.edge, label, ink)
     elif row.remark and row.role != "follower" and painting.client is None:
         left = places.leader_x - 2 - cells(label)
         if left >= 0 and painting.canvas.is_free(0, y, places.leader_x):
