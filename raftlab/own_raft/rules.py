@@ -60,8 +60,8 @@ _KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it mu
 _COMMAND_ARRIVES: Final = tr(
     "Check that the whole command arrives. In Go, the name of each field in an RPC must start with a capital letter."
 )
-_NO_COMMAND: Final = ("`nil`", "`None`", "`null`", "`_`")
-"""A proof quotes a missing command like this. Older Go recorders write `_`."""
+_NO_COMMAND: Final = ("nil", "None", "null", "_")
+"""The recorders write a missing command like this. Older Go recorders write `_`."""
 
 RULES: Final = {
     "Vote Once": RuleTexts(
@@ -344,8 +344,8 @@ def texts_for(
         return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
     if invariant == "Log Matching" and "Same Index" in all_broken:
         return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))
-    if invariant == "Log Matching" and "`" in (proof := broken.proofs[-1][1]):  # The proof quotes a different command.
-        tips, is_missing = RULES[invariant].checklist, any(it in proof for it in _NO_COMMAND)
+    if broken.different_command is not None:
+        tips, is_missing = RULES[invariant].checklist, broken.different_command in _NO_COMMAND
         tips = (_COMMAND_ARRIVES, *tips) if is_missing else (*tips, _COMMAND_ARRIVES)
         return replace(RULES[invariant], checklist=tips)
     if invariant == "Saved Before Seen" and broken.index:  # Only a leader's commit of an unsaved entry has an index.

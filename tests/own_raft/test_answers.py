@@ -1374,11 +1374,27 @@ def test_the_answer_has_the_fact_that_explains_its_headline(path, changes, words
     assert words in said(path, changes)
 
 
-@pytest.mark.parametrize(("command", "place"), [("nil", 0), ("_", 0), ("None", 0), ("y", -1)])
+@pytest.mark.parametrize(("command", "place"), [("nil", 0), ("_", 0), ("None", 0), ("y", -1), ("say`nil`", -1)])
 def test_a_different_command_may_not_have_arrived(path, command, place):
     path.write_text(recording(f"{ELECTED}; a log=1; b log=1 command={command}"))
 
     assert "capital letter" in check(path).first.rule.checklist[place]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "has_tip"),
+    [("`nil`", "nothing", True), (',"different_command":"nil"', "", False)],
+    ids=["other words", "older trace"],
+)
+def test_the_advice_for_a_trace_does_not_depend_on_the_words_of_its_proof(path, old, new, has_tip):
+    path.write_text(recording(f"{ELECTED}; a log=1; b log=1 command=nil"))
+    run("import", path, "-o", trace := path.with_name("trace.jsonl"))
+    trace.write_text(trace.read_text().replace(old, new))
+
+    text = " ".join(run("diagnose", trace).stdout.split())
+
+    assert "two different commands" in text
+    assert ("capital letter" in text) == has_tip
 
 
 def test_a_kept_entry_names_the_two_logs_of_the_rule(path):

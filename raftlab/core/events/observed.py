@@ -89,6 +89,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     For Log Matching, it is the index of an entry that the node replaces, although the node keeps entry `index`.
     `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
     `late_step_down` has advice if the wrong entry can come from an old leader that has stepped down late.
+    If two copies of an entry have different commands, `different_command` is the command in the second copy.
     """
 
     weight = ALARM
@@ -104,6 +105,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     original_index: int = 0
     has_new_snapshot: bool = False
     late_step_down: str = ""
+    different_command: str | None = None
 
     @property
     def is_about_kept_entry(self) -> bool:

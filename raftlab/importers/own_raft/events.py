@@ -135,7 +135,7 @@ class _Trace:
                 index=violation.index, snapshot_term=term, lacks_own_vote=lacks_vote, voters_from_older_terms=old,
                 original_index=violation.proofs[0].index if violation.proofs[0].index != violation.index else 0,
                 has_new_snapshot=state.log.snapshot_index > state.previous.log.snapshot_index,
-                late_step_down=late_step_down(state, self._recording),
+                late_step_down=late_step_down(state, self._recording), different_command=violation.different_command,
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 

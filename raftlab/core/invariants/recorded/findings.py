@@ -39,6 +39,7 @@ class Violation(Struct, frozen=True):
     proofs: tuple[Proof, ...]
     index: int = 0
     is_harmless: bool = False  # The recording proves that this violation can do no damage.
+    different_command: str | None = None  # The node stores this command, but an earlier copy has another one.
 
     @property
     def state(self) -> State:
@@ -71,12 +72,14 @@ class Findings:
         needs: tuple[Assumption, ...] = (),
         index: int = 0,
         is_harmless: bool = False,
+        different_command: str | None = None,
     ) -> None:
         """Record a violation. `proven` returns it only if the assumptions in `needs` are true.
 
         A violation with an `index` also needs Assumption.ENTRIES. A harmful violation replaces a harmless one.
         """
-        violation = Violation(invariant, text, tuple(it for it in proofs if it.state.line), index, is_harmless)
+        with_line = tuple(it for it in proofs if it.state.line)
+        violation = Violation(invariant, text, with_line, index, is_harmless, different_command)
         key = invariant, (*needs, Assumption.ENTRIES) if index else needs
         if key in self._found and self._found[key].is_harmless and not is_harmless:
             del self._found[key]  # The violations must stay in the order of their lines.

@@ -169,7 +169,7 @@ class Logs:
                     "Entry {index} from term {term} has two different commands.", index=entry.index, term=entry.term
                 )
                 proofs = _stores_command(first.state, first.entry), _stores_command(state, entry)
-                self._found.add("Log Matching", text, *proofs, index=entry.index)
+                self._found.add("Log Matching", text, *proofs, index=entry.index, different_command=entry.text)
             if entry.term < state.term == state.previous.term and not state.restarted:
                 self._check_older_entry(state, entry, first.state)
             term_before = entry.term
