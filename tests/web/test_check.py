@@ -6,6 +6,9 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.own_raft.go_output import Panic
+from raftlab.own_raft.results import write_results
+from raftlab.own_raft.runs import RESULTS, Run
 from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, STORED, recording
 from tests.web.reader import Reader
 
@@ -120,3 +123,50 @@ def test_advice_about_the_end_of_a_recording_opens_at_its_last_line(tmp_path):
 
 def test_a_recording_with_advice_opens_before_a_recording_without_advice(tmp_path):
     assert "nextIndex" in page_of(tmp_path, good=STORED, slow=BEHIND).text
+
+
+def save(folder, changes, **result):
+    (path := folder / "run.jsonl").write_text(recording(changes))
+    write_results([Run("TestRejoin", stem=str(folder / "run"), output="no agreement", **result).read(path)], folder)
+
+
+def dropped(folder):
+    reader = Reader("#/")
+    reader.send({"dropped": True, "with": [[str(it) for it in folder.iterdir()]]})
+    return reader.view.text
+
+
+@pytest.mark.parametrize(
+    ("changes", "result", "pattern"),
+    [
+        (BEHIND, "failed", r"finds a possible bug\.\s*TestRejoin has failed.*no agreement.*nextIndex"),
+        (ELECTED, "timeout", r"TestRejoin didn't end in time.*no agreement"),
+        (DOUBLE_VOTE, "passed", r"votes twice.*TestRejoin has passed"),
+    ],
+)
+def test_the_page_shows_the_saved_result_of_a_test(tmp_path, changes, result, pattern):
+    save(tmp_path, changes, result=result)
+
+    assert re.search(pattern, dropped(tmp_path), re.DOTALL)
+
+
+def test_a_panic_opens_first_and_gets_no_advice_about_missing_progress(tmp_path):
+    save(tmp_path, BEHIND, result="failed", panic=Panic("raft.go:12", False))
+    (tmp_path / "other.jsonl").write_text(recording(BEHIND))
+
+    text = dropped(tmp_path)
+
+    assert re.search(r"run\s+failed, no rule broken\s*other\s+no rule broken.*panics at raft.go:12", text, re.DOTALL)
+    assert "nextIndex" not in text
+
+
+@pytest.mark.parametrize(("name", "error"), [("run.jsonl", "run.jsonl has changed"), (RESULTS, f"read {RESULTS}")])
+def test_a_recording_opens_without_a_result_that_raftlab_cannot_use(tmp_path, name, error):
+    save(tmp_path, BEHIND, result="failed")
+    (tmp_path / name).write_text(recording(STORED))
+
+    text = dropped(tmp_path)
+
+    assert error in text
+    assert "finds no broken rule" in text
+    assert "has failed" not in text

@@ -14,9 +14,10 @@ from raftlab.content import RECORDERS, data_path
 from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
-from raftlab.language import shown, tr, tr_count
+from raftlab.language import sentences, shown, tr, tr_as, tr_count
 from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
 from raftlab.own_raft.proof_lines import ProofLine
+from raftlab.own_raft.results import SavedResults
 from raftlab.own_raft.runs import RESULTS, Run, unbroken_words
 from raftlab.scene.scene import Scene
 from raftlab.session import open_traces
@@ -32,6 +33,11 @@ from raftlab.web.stage import Stage
 
 _LEAST_LINES_FOR_PROGRESS: Final = 5_000
 _MOST_ERRORS: Final = 3
+_RESULT_TEXTS: Final = {
+    "passed": tr("{test} has passed in this run."),
+    "failed": tr("{test} has failed in this run."),
+    "timeout": tr("{test} didn't end in time. Look for a deadlock, or give the test more time with --timeout."),
+}
 
 
 def open_page(browser: Browser, address: Address) -> Page:
@@ -65,6 +71,7 @@ class Check(Page):
         self.link = "#/check"
         self._browser, self._reading = browser, ""
         self._answers: list[Answer] = []
+        self._runs: dict[str, Run] = {}  # The key is the first file of an answer.
         self._errors: list[str] = []
         self._chosen: _Chosen | None = None
 
@@ -96,9 +103,17 @@ class Check(Page):
             except MemoryError:
                 text = tr("The browser has too little memory for {path}. Use `raftlab check` in a terminal.")
                 self._errors.append(text.format(path=_name(path)))
-        self._answers = sorted(join_nodes(answers), key=_rank)
+        self._add_results(answers)
         if self._answers:
             self._choose(self._answers[0])
+
+    def _add_results(self, answers: list[Answer]) -> None:
+        """List the answers with the saved results of their tests. Only files without a result can form one cluster."""
+        saved = SavedResults()
+        tested = {it.file: it for it in answers if (run := saved.find(it.file)) and run.result}
+        answers = [*tested.values(), *join_nodes([it for it in answers if it.file not in tested])]
+        self._runs = {it.file: saved.add_to(Run(it.file, it)) for it in answers}
+        self._answers = sorted(answers, key=lambda it: _rank(it, self._runs[it.file]))
 
     def _show_progress(self, path: str) -> None:
         self._reading = path
@@ -114,7 +129,8 @@ class Check(Page):
         if not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
-        start = leaders[0] if leaders and not answer.advice else answer.events - 1
+        is_about_end = answer.advice or self._runs[answer.file].failed
+        start = leaders[0] if leaders and not is_about_end else answer.events - 1
         problems = answer.broken or answer.hints
         stepper.cursor.seek(problems[0].event if problems else start)
         self._chosen = _Chosen(answer, stepper)
@@ -133,16 +149,18 @@ class Check(Page):
             "span.muted", tr("{count} nodes, {lines:,} lines", count=len(answer.nodes), lines=answer.lines)
         )
         other = tag("nav", chooser("label", tr("Open other files"), self.take_files))
-        main, rest = answer.paragraphs(with_facts=True)
+        run = self._runs[answer.file]
+        result = _test_result(run, Path(answer.file).parent)
+        main, rest = answer.paragraphs(with_facts=run.needs_facts or not run.result, has_failed=run.failed)
         remarks = _paragraphs("p.effect", main, answer.file) + _paragraphs("p.remarks", rest, answer.file)
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
-            texts: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps
-        elif answer.hints:
-            texts = headline(tr("raftlab finds a possible bug.")), remarks, errors
+            texts: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps, result
+        elif run.has_possible_bug:
+            texts = headline(tr("raftlab finds a possible bug.")), result, remarks, errors
         else:
-            more = tag("p.remarks", limits(self._answers))
-            texts = headline(tr("raftlab finds no broken rule.")), remarks, more, errors
+            more = not run.failed and tag("p.remarks", limits(self._answers))
+            texts = headline(tr("raftlab finds no broken rule.")), result, remarks, more, errors
         finding = tag("section.finding", tag("div", texts), _rule(first, remarks) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
         listing = len(self._answers) > 1 and self._list()
@@ -199,13 +217,17 @@ class Check(Page):
         def row(it: Answer) -> Element:
             is_ambiguous = names[_name(it.file)] > 1
             name = tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file)), is_ambiguous and f" ({_difference(it)})")
-            words = shown(it.first.invariant) if it.first else unbroken_words([Run("", it)])
-            result = tag("b" if it.first or it.hints else "span.muted", words)
+            run = self._runs[it.file]
+            words = shown(it.first.invariant) if it.first else unbroken_words([run])
+            if run.failed:
+                words = tr_as("list", ", ").join((tr_as("test", "failed"), words))
+            result = tag("b" if it.first or it.hints or run.failed else "span.muted", words)
             current = self._chosen is not None and it is self._chosen.answer and "true"
             return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)
 
         title = tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
-        limit = tag("p.muted", tr("A recording doesn't show whether its test has failed."))
+        lacks_result = not all(it.result for it in self._runs.values())
+        limit = lacks_result and tag("p.muted", tr("A recording doesn't show whether its test has failed."))
         return tag("nav.recordings", tag("b", title), limit, map(row, self._answers), aria_label=tr("Recordings"))
 
 
@@ -213,9 +235,20 @@ def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:
     return [tag(kind, marked(screen_text(it.replace(path, Path(path).name)))) for it in texts]
 
 
-def _rank(answer: Answer) -> tuple[list[bool], str]:
-    """Return a key that sorts broken rules first, then possible bugs, advice and notes."""
-    kinds = answer.broken, answer.hints, answer.advice, answer.broken or answer.notes
+def _test_result(run: Run, folder: Path) -> Child:
+    """Return how the test has ended. If no broken rule explains a failure, add the saved part of the test's output."""
+    if run.result_error:  # The reader doesn't know the folder in which the browser keeps the files.
+        return tag("p.remarks", marked(screen_text(run.result_error.replace(f"{folder}/", ""))))
+    if run.result not in _RESULT_TEXTS:
+        return None
+    text = sentences(_RESULT_TEXTS[run.result].format(test=run.test), run.panic.sentence() if run.panic else "")
+    output = "\n".join(map(screen_text, run.output.expandtabs(4).splitlines())) if run.failed and not run.first else ""
+    return tag("div.test-result", tag("b", screen_text(text)), tag("pre", output) if output else None)
+
+
+def _rank(answer: Answer, run: Run) -> tuple[list[bool], str]:
+    """Return a key that sorts broken rules first, then failed tests, possible bugs, advice and notes."""
+    kinds = answer.broken, run.failed, run.has_possible_bug, answer.advice, answer.broken or answer.notes
     return [not it for it in kinds], _name(answer.file)
 
 
