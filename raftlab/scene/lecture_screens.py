@@ -44,7 +44,7 @@ class LectureScreen(Struct, frozen=True):
         node: The row of this node is highlighted.
         cut: The teacher is about to cut the network above this row.
         keys: These hints appear at the bottom.
-        rules: The summary lists these sentences. Each one is the rule of a scene.
+        rules: The summary lists these rules, each with the number of its scene.
     """
 
     scene: Scene | None = None
@@ -62,7 +62,7 @@ class LectureScreen(Struct, frozen=True):
     node: str | None = None
     cut: int | None = None
     keys: tuple[Key, ...] = ()
-    rules: tuple[str, ...] = ()
+    rules: tuple[tuple[int, str], ...] = ()
     message: str = ""
 
 
@@ -235,7 +235,7 @@ class LectureDrawing:
             Text("sentence", 1, MARGIN, 590, title, size, self.theme.ink, bold=True),
         ]
 
-    def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
+    def _rules(self, rules: tuple[tuple[int, str], ...]) -> list[Shape]:
         """Draw the summary at the end of a lecture: Raft's promise, a numbered list of the rules, and the paper."""
         theme = self.theme
         step = min(96.0, 690 / len(rules))
@@ -247,9 +247,9 @@ class LectureDrawing:
             Text("reason", 1, MARGIN, 188, promise, 52, theme.gold, bold=True),
             Text("paper", 1, MARGIN, 974, paper, size_to_fit(paper, 38, TEXT_WIDTH), theme.gold),
         ]
-        size = min(size_to_fit(it, min(56.0, step * 0.7), WIDTH - MARGIN - 168) for it in rules)
-        for place, rule in enumerate(rules):
+        size = min(size_to_fit(it, min(56.0, step * 0.7), WIDTH - MARGIN - 168) for _, it in rules)
+        for place, (number, rule) in enumerate(rules):
             y = 272 + place * step
-            found.append(Text(f"rule {place} number", 1, MARGIN, y, str(place + 1), size, theme.gold, bold=True))
+            found.append(Text(f"rule {place} number", 1, MARGIN, y, str(number), size, theme.gold, bold=True))
             found.append(Text(f"rule {place}", 1, 168, y, rule, size, theme.ink))
         return found

@@ -74,7 +74,7 @@ def storyboard_pages(parts: Sequence[Part], theme: Theme, *, is_one_page: bool) 
             section.extend(rows([LectureScreen(slide=part.title_slide(parts)), *_steps(part)]))
     else:
         main += rows([view for part in parts for view in _steps(part)])
-    rules = tuple(it.rule for it in parts if it.rule and not it.is_extra)
+    rules = tuple((number, it.rule) for number, it in enumerate(parts, 1) if it.rule and not it.is_extra)
     summary = rows([LectureScreen(rules=rules)], _ROW_WIDTH) if rules else []
     if is_one_page:
         all_rows = main + summary + extra

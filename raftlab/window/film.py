@@ -17,8 +17,9 @@ from raftlab.core.errors import RaftlabError
 from raftlab.files import Mark, whole_file
 from raftlab.language import tr
 from raftlab.scene.slide_drawing import SlideDrawing
-from raftlab.session.handout import DOTS_PER_MM, Page, storyboard_pages
+from raftlab.session.handout import Page, storyboard_pages
 from raftlab.window.paint import Painter
+from raftlab.window.pdf import write_pdf
 
 # This variable lets pygame work without a display. We must set it before pygame starts.
 os.environ.setdefault("SDL_VIDEODRIVER", "dummy")
@@ -197,13 +198,11 @@ def storyboard(parts: Sequence[Part], path: Path, theme: Theme) -> None:
 
 def write_pages(pages: Sequence[Page], path: Path) -> None:
     """Write pages to a .pdf file, or one page to a .png file. Raise RaftlabError if the file can't be written."""
-    first, *others = map(_painted, pages)
     with _new_file(path) as file:
         if path.suffix.lower() == ".pdf":
-            dpi = DOTS_PER_MM * 25.4
-            first.save(file, "PDF", save_all=True, append_images=others, resolution=dpi, creator=_MARK.encode())
+            write_pdf(pages, _painted, file, _MARK)
         else:
-            _write_png(first, file)
+            _write_png(_painted(pages[0]), file)
 
 
 def _painted(page: Page) -> Image.Image:

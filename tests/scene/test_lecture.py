@@ -191,6 +191,26 @@ def test_the_word_deleted_is_not_below_an_entry_that_stays() -> None:
     assert shapes["n1 deleted index"].text == "entry 2"
 
 
+def test_the_word_deleted_is_not_directly_above_a_crown() -> None:
+    (step,) = steps(scene(7), "log.drop")
+    keys = {it.key for it in Drawing(DARK).painting(scene(7).act(step).end).shapes()}
+    assert keys >= {"n1 deleted", "n2 deleted 2", "n3 crown"}
+    assert not keys & {"n2 deleted", "n2 deleted index"}
+
+
+@pytest.mark.parametrize("number", [7, 8])
+def test_a_flying_answer_never_covers_its_request(number: int) -> None:
+    show = scene(number)
+    frames = (show.scene(step, at) for step in range(len(show.beats)) for at in range(0, show.result_ms(step), 40))
+    pairs = [it for it in frames if [one.flight.is_paired for one in it.flying] == [True, True]]
+    assert pairs
+    for frame in pairs:
+        shapes = {it.key: it for it in Drawing(DARK).nodes(frame).moving}
+        a, b = (shapes[it.flight.name] for it in frame.flying)
+        assert not (-b.width < b.x - a.x < a.width and -b.height < b.y - a.y < a.height and a.opacity * b.opacity)
+        assert a.opacity == 1 or frame.flying[1].progress < 0.75
+
+
 def test_each_sale_shows_its_term() -> None:
     ends = [scene(6).act(step).end for step in range(len(scene(6).beats))]
     assert all(cell.starts_term for end in ends for row in end.rows for cell in row.log)

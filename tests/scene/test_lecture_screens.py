@@ -14,7 +14,8 @@ def test_many_hints_for_keys_get_smaller_and_all_fit() -> None:
 
 
 def test_the_last_slide_has_the_promise_and_the_command_for_the_lessons() -> None:
-    texts = " ".join(it.text for it in LectureDrawing(DARK).frame(LectureScreen(rules=("A rule.",))).moving)
+    texts = " ".join(it.text for it in LectureDrawing(DARK).frame(LectureScreen(rules=((8, "A rule."),))).moving)
+    assert "8 A rule." in texts
 
     assert "Once Raft commits an entry, every later leader has it." in texts
     assert "raftlab learn" in texts

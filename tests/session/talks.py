@@ -37,7 +37,7 @@ def seen(it: Presenter) -> str:
     if view.black:
         return "black"
     if view.rules:
-        return " ".join(view.rules)
+        return " ".join(rule for _, rule in view.rules)
     if view.scene is None:
         titles = [f"[{title}]" if number == view.chosen else title for number, title in enumerate(view.titles)]
         return " ".join([f"{view.typed!r}:", *titles])

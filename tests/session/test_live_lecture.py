@@ -852,7 +852,7 @@ def test_the_last_picture_has_no_rule_of_a_later_scene(keys: list[str]) -> None:
     it.player.go(len(it.player.show.beats) - 1)
     press(it, *keys)
 
-    assert it.view().rules == tuple(part.rule for part in it.parts[:9])
+    assert it.view().rules == tuple(enumerate((part.rule for part in it.parts[:9]), 1))
 
 
 @pytest.mark.parametrize("start", [1, 10])
@@ -1562,7 +1562,7 @@ def test_the_last_slide_leaves_out_skipped_scenes_and_offers_the_next_extra_scen
     it.show_title()
     press(it, "s", "7", "pagedown", "s", "8", "s", "1", "0", "pagedown", "end")
 
-    assert it.view().rules == tuple(part.rule for part in (*it.parts[:7], it.parts[9]))
+    assert it.view().rules == tuple((number, it.parts[number - 1].rule) for number in (1, 2, 3, 4, 5, 6, 7, 10))
     assert it.view().keys == (("s", "extra scenes, from scene 11 on"),)
 
 

@@ -9,16 +9,18 @@ from pathlib import Path
 
 import pygame
 import pytest
-from PIL import Image, ImageSequence
+from PIL import Image, ImageSequence, PdfParser
 
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK, rgb
+from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite, tell
 from raftlab.session import Lane
+from raftlab.session.handout import Page, Tile
 from raftlab.session.part import Part
 from raftlab.session.parts import lecture_parts
 from raftlab.session.player import Player
@@ -81,6 +83,23 @@ def test_a_storyboard_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -
         assert board.getpixel((50, 50)) == board.getpixel((1050, 50)) == rgb(DARK.ground)
     pages = (tmp_path / "board.pdf").read_bytes().count(b"/Type /Page\n")
     assert pages == -(-5 * len(short.beats) // 10)
+
+
+def test_a_pdf_has_its_text_at_the_painted_place(tmp_path: Path) -> None:
+    chinese = "".join(map(chr, range(0x4E00, 0x4F00)))  # These characters need several alphabets.
+    text = Text("text", 1, 220, 440, f"n1 (“leader”) has `x=1` {chinese}", 10, DARK.ink)
+    tile = Tile(Frame([Text("hidden", 0, 0, 0, "secret", 10, DARK.ink)], [text]), width=960)
+    film.write_pages([Page((1100, 1100), [(tile, (110, 110))])], tmp_path / "a.pdf")
+
+    pdf = PdfParser.PdfParser(buf=(tmp_path / "a.pdf").read_bytes())
+    page, copied = pdf.read_indirect(pdf.pages[0]), ""
+    words = re.findall(rb"/(F\d+) .* (\S+) (\S+) Tm <(\w+)>", pdf.read_indirect(page.Contents).decode())
+    for font, _, _, letters in words:
+        table = pdf.read_indirect(pdf.read_indirect(page.Resources.Font[font]).ToUnicode).decode()
+        meanings = dict(re.findall(rb"<(\w+)> <(\w+)>", table))
+        copied += "".join(chr(int(meanings[it], 16)) for it in re.findall(b"..", letters))
+    assert copied == text.text.replace("`", "")
+    assert [round(float(it) * 25.4 / 72) for it in words[0][1:3]] == [20, 70]  # in mm from the lower left corner
 
 
 def test_a_storyboard_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path: Path) -> None:

@@ -71,13 +71,12 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
     fits = start >= places.margin and left >= free
     if not fits or is_taken or has_client:
         return []
-    middle = y - 38 if start < free else y  # Beside a wide entry, the words must stay above a crown.
-    label = Text(f"{row.name} deleted", 1, start, middle + 13, word, SMALLEST, layout.theme.bad)
-    found: list[Shape] = [label] if start >= free or layout.has_wide_entries else []
+    label = Text(f"{row.name} deleted", 1, start, y + 13, word, SMALLEST, layout.theme.bad)
+    found: list[Shape] = [label] if start >= free else []  # Above a crown, it would seem to label the leader.
     if found and len(cells) == 1 and layout.cell_height >= WITH_STRIPE:  # The entry is far from its column.
         words = tr("entry {index}", index=cells[0].index)
-        index = Text(f"{row.name} deleted index", 1, left - 12, middle + 32, words, SMALLEST, layout.theme.bad, "end")
-        found = [replace(label, y=middle - 6), index]
+        index = Text(f"{row.name} deleted index", 1, left - 12, y + 32, words, SMALLEST, layout.theme.bad, "end")
+        found = [replace(label, y=y - 6), index]
     for place, cell in enumerate(cells):
         key = f"{row.name} deleted {cell.index}"  # not translated
         found += draw_crossed_out(layout, key, cell, left + place * places.column, y, layout.cell_height)

@@ -11,6 +11,7 @@ from raftlab.scene.drawing.caption import draw_caption, draw_progress
 from raftlab.scene.drawing.messages import draw_arrived, draw_flying, is_trail
 from raftlab.scene.drawing.options import draw_options_at_left, draw_options_below, has_room_at_left, options_top
 from raftlab.scene.drawing.painting import Painting
+from raftlab.scene.movement import ease
 from raftlab.scene.places import Places, wide
 from raftlab.scene.scene import Flying
 from raftlab.scene.shapes import Shape, between, faded
@@ -85,16 +86,19 @@ class Drawing:
 
     def _flying(self, flying: Flying, scene: Scene) -> list[Shape]:
         """Draw a message. If it stays in the picture, its arrow follows a node that moves to the other column."""
-        if not (flying.flight.stays and 0 < scene.change < 1):
-            return draw_flying(self.painting(scene.nearer), flying)
-        before, after = (draw_flying(self.painting(it), flying) for it in (scene.before, scene.after))
-        shapes = between(before, after, scene.change)
-        old, new = scene.before.row(flying.flight.target), scene.after.row(flying.flight.target)
-        if old and new and old.role != new.role == "follower":
-            # The receiver steps back through the message. So the message is visible only at the start and at the end.
-            opacity = max(0.0, 1 - 8 * min(scene.change, 1 - scene.change))
-            return [it if is_trail(it) else faded(it, opacity) for it in shapes]
-        return shapes
+        # An answer starts where its request lies. So the request is hidden until the answer has left this place.
+        answers = (it for it in scene.flying if it.flight.is_paired and it.flight.after_ms > flying.flight.after_ms)
+        opacity = min((ease(4 * (it.progress - 0.5)) for it in answers if flying.flight.is_paired), default=1)
+        if flying.flight.stays and 0 < scene.change < 1:
+            before, after = (draw_flying(self.painting(it), flying) for it in (scene.before, scene.after))
+            shapes = between(before, after, scene.change)
+            old, new = scene.before.row(flying.flight.target), scene.after.row(flying.flight.target)
+            if old and new and old.role != new.role == "follower":
+                # The receiver steps back through the message. So the message is visible only at the start and the end.
+                opacity *= max(0.0, 1 - 8 * min(scene.change, 1 - scene.change))
+        else:
+            shapes = draw_flying(self.painting(scene.nearer), flying)
+        return [it if is_trail(it) else faded(it, opacity) for it in shapes]
 
     def painting(self, picture: Picture, later: Picture | None = None) -> Painting:
         """Return the `Painting` that lays out and draws a picture. `later` is the picture that comes next."""

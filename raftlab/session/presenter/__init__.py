@@ -85,19 +85,19 @@ class Presenter:
         return Offers(self.part, self.player)
 
     @property
-    def rules(self) -> tuple[str, ...]:
-        """Return the rules that the students should remember."""
-        return tuple(part.rule for part in self.parts if part.rule)
+    def rules(self) -> tuple[tuple[int, str], ...]:
+        """Return the rules that the students should remember, each with the number of its part."""
+        return tuple((number, part.rule) for number, part in enumerate(self.planned, 1) if part.rule)
 
     @property
-    def taught_rules(self) -> tuple[str, ...]:
+    def taught_rules(self) -> tuple[tuple[int, str], ...]:
         """Return the rules up to the current part, except those of parts that the teacher has jumped over.
 
         If the teacher starts in the middle, we assume that the class saw the earlier parts on another day.
         """
-        rules = [part.rule for part in self.parts[: self.at + 1] if part.rule]
-        first = next((at for at, rule in enumerate(rules) if rule in self._begun), len(rules))
-        return tuple(rule for at, rule in enumerate(rules) if at < first or rule in self._begun)
+        rules = self.rules[: sum(bool(part.rule) for part in self.parts[: self.at + 1])]
+        first = next((number for number, rule in rules if rule in self._begun), len(self.planned) + 1)
+        return tuple((number, rule) for number, rule in rules if number < first or rule in self._begun)
 
     @property
     def part_with_rule(self) -> Part | None:
