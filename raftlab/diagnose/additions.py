@@ -154,6 +154,21 @@ def with_lost_majority(known: Evidence, finding: Finding) -> Finding:
     return finding.with_steps(steps[:MOST_STEPS])
 
 
+def with_restart_warning(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+    """If two nodes can't reach each other's new addresses, add a warning to the first of their findings."""
+    text = tr(
+        "{node} and {other} can't open a connection to each other, because both new addresses fail. "
+        "A restart closes their old connections, and then they can't vote for each other. "
+        "So don't restart a running node before you correct the addresses."
+    )
+    cases = [it for it in known.outcomes if it.addresses.also_wrong and not it.has("corrected")]
+    for finding in findings:
+        if case := next((it for it in cases if it.kind == finding.kind and it.node in finding.nodes), None):
+            effect = sentences(finding.effect, fill(text, {"node": case.node, "other": case.addresses.also_wrong}))
+            return tuple(replace(it, effect=effect) if it is finding else it for it in findings)
+    return findings
+
+
 def with_other_stop(known: Evidence, main: Finding) -> Finding:
     """If nobody can write, and the first action starts another node, add a step for the stop of this node."""
     nodes = (node for it in main.do_first[:1] for node in it.starts if node not in main.nodes)

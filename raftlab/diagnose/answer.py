@@ -13,6 +13,7 @@ from raftlab.diagnose.additions import (
     with_nodes_to_start,
     with_other_failed_starts,
     with_other_stop,
+    with_restart_warning,
 )
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.advice.completion import completed
@@ -114,7 +115,7 @@ def _diagnosis(timeline: Timeline, name: str, history: ClusterHistory) -> Diagno
     if timeline.header.has_unreliable_times:
         return _with_time_warning(findings, known)
     if findings:
-        return _with_findings(known, _with_name_notes(findings, known))
+        return _with_findings(known, _with_name_notes(with_restart_warning(known, findings), known))
     found = without_findings(known)
     return replace(found, headline=sentences(found.headline, _group_note(timeline.header.group, ())))
 

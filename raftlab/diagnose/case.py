@@ -238,6 +238,13 @@ def _first_election(history: ClusterHistory, new: Sign, start_us: int) -> Sign |
 
 def is_handover(history: ClusterHistory, new: Sign) -> bool:
     """Return whether the old leader transferred its leadership to the new leader on purpose."""
+    return handover_proof(history, new) is not None
+
+
+def handover_proof(history: ClusterHistory, new: Sign) -> Sign | None:
+    """Return the event that shows a leadership transfer to the new leader, or None."""
     asked = history.last("handover", new.peer, new.at_us - ELECTION_TIMEOUT, new.at_us + SLACK)
+    if asked and asked.peer == new.node:
+        return asked
     election = history.last("election", new.node, end_us=new.at_us)
-    return bool((asked and asked.peer == new.node) or (election and election.planned))
+    return election if election and election.planned else None

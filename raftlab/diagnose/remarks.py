@@ -10,7 +10,7 @@ from typing import Final
 from msgspec.structs import asdict
 
 from raftlab.core.model import is_etcd_id
-from raftlab.diagnose.case import is_handover
+from raftlab.diagnose.case import handover_proof, is_handover
 from raftlab.diagnose.changes import has_returned
 from raftlab.diagnose.ending.sentences import SAME_TERM
 from raftlab.diagnose.ending.splits import shared_term
@@ -85,11 +85,24 @@ def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:
         one = tr("Before this trouble, at {time}, {old} transferred its leadership to {new}.")
     several = tr(
         "The files show {count} leadership transfers that no shutdown explains. "
-        "The first was at {time}: {old} transferred its leadership to {new}. The last was at {last}. "
+        "The first was at {time} ({line}): {old} transferred its leadership to {new}. "
+        "The last was at {last} ({last_line}). "
         "If you didn't expect these transfers, find out who or what asked for them."
     )
     values = {"count": len(found), "time": known.time(found[0].at_us), "old": found[0].peer, "new": found[0].node}
-    return fill(several if len(found) > 1 else one, values | {"last": known.time(found[-1].at_us)})
+    if len(found) == 1:
+        return fill(one, values)
+    (time, line), (last, last_line) = (_cited(known, handover_proof(history, it) or it) for it in (found[0], found[-1]))
+    return fill(several, values | {"time": time, "line": line, "last": last, "last_line": last_line})
+
+
+def _cited(known: Evidence, sign: Sign) -> tuple[str, str]:
+    """Return the time of an event, and its "file:line". Include the folder only if two files have the same name."""
+    step = known.step("", sign, sign.at_us)
+    name = PurePath(step.file).name
+    others = {known.history.file_of(known.history.last("line", it)) for it in known.history.files} - {step.file}
+    file = step.file if any(PurePath(it).name == name for it in others) else name
+    return known.time(sign.at_us), f"{file}:{step.line}"
 
 
 def last_stop(known: Evidence) -> str:

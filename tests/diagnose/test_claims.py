@@ -390,7 +390,7 @@ def test_of_several_transfers_the_diagnosis_names_the_first_and_the_last(tmp_pat
     remarks = diagnosed(tmp_path / "logs").remarks
 
     assert "2 leadership transfers that no shutdown explains. The first was at 02:00:10" in remarks
-    assert "The last was at 02:00:20." in remarks
+    assert re.search(r"The last was at 02:00:20 \(b.log:\d+\)\.", remarks)
 
 
 def test_rare_heartbeats_explain_why_this_leader_steps_down(tmp_path: Path) -> None:
@@ -566,3 +566,38 @@ def test_two_clusters_get_no_write_test_on_any_node() -> None:
 
     assert "separate cluster" in found.ending
     assert not found.write_test
+
+
+@pytest.mark.parametrize("file", ["{}.log", "{}/etcd.log"])
+def test_the_first_and_the_last_transfer_cite_their_log_lines(file: str, tmp_path: Path) -> None:
+    write_logs("healthy; 20 a hands-over b; 21 b leads 3; 23 b hands-over c; 24 c leads 4", tmp_path / "logs")
+    paths = [tmp_path / file.format(node) for node in "abc"]
+    for node, path in zip("abc", paths, strict=True):
+        path.parent.mkdir(exist_ok=True)
+        (tmp_path / "logs" / f"{node}.log").rename(path)
+
+    headline = diagnose(open_traces([*map(str, paths)]).timeline).headline
+
+    places = re.findall(r"at (\S+) \((\S+):(\d+)\)", headline)
+    assert [tmp_path / name for _, name, _ in places] == paths[:2]
+    for time, name, line in places:
+        assert re.search(f"{time}.*transfer", (tmp_path / name).read_text("utf-8").splitlines()[int(line) - 1])
+
+
+@pytest.mark.parametrize(
+    ("outage", "headline"),
+    [
+        ("20 a fails out of memory; 21 b leads 3", "Leader a could not get enough memory, and b replaced it."),
+        ("20 a fails out of memory", "Leader a could not get enough memory."),
+        ("20 c fails out of memory; 21 b leads 3", "c could not get enough memory."),
+        ("19 a gives-up 2; 20 a fails out of memory; 21 b leads 3", "a could not get enough memory."),
+        ("18 a stops; 19 a starts 2; 20 a fails out of memory; 21 b leads 3", "a could not get enough memory."),
+    ],
+)
+def test_a_node_without_memory_is_called_the_leader_if_it_led(outage: str, headline: str, tmp_path: Path) -> None:
+    write_logs(f"healthy; {outage}", tmp_path / "logs")
+
+    found = next(it for it in diagnosed(tmp_path / "logs").findings if it.kind == "no-memory")
+
+    assert found.headline == headline
+    assert "replaced" not in headline or found.steps[-1].text == "b leads term 3."

@@ -68,3 +68,11 @@ def test_three_nodes_without_names_share_one_phrase(tmp_path: Path) -> None:
     write_logs("1 a fails x; 2 b fails y; 3 c fails z", tmp_path / "logs")
 
     assert "the nodes in a.log, b.log and c.log" in diagnosed(tmp_path / "logs").ending
+
+
+@pytest.mark.parametrize("name", ["two-urls", "two-urls-restart"])
+def test_two_wrong_addresses_share_one_warning_in_the_first_finding(name: str) -> None:
+    text = as_text(diagnosed(RESTARTS / name), 900)
+
+    assert text.count("don't restart a running node") == text.count("can't open a connection") == 1
+    assert "don't restart a running node" in diagnosed(RESTARTS / name).findings[0].effect

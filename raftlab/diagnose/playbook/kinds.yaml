@@ -731,10 +731,13 @@ file-limit:
   steps: {<<: *line-steps, first: ["{?first.fatal}{first} stops with this message: `{text}`.", *logs], new_leader: *leads}
 no-memory:
   traits: [stops-again]
-  headline: "{node} could not get enough memory."
+  headline:
+    - "{?was_leader}Leader {node} could not get enough memory, and {new_leader} replaced it."
+    - "{?was_leader}Leader {node} could not get enough memory."
+    - "{node} could not get enough memory."
   together: "{nodes} could not get enough memory."
   effect: *can-be-fatal
-  steps: *line-steps
+  steps: {<<: *line-steps, new_leader: *leads}
 memory-fault:
   until: works-again
   headline: "{node} crashed with a memory fault. A damaged database file can cause this."
@@ -1012,8 +1015,7 @@ updated-address:
   effect:
     - "At {corrected.time}, somebody corrected the stored address."
     - "{?is_last_update}The address changes at {update.time}. At {snapshot.time}, {node} is behind and needs a snapshot, but the snapshot doesn't reach it. Without this snapshot, {node} can't catch up."
-    - "The address changes at {update.time}. Somebody also changed {also_wrong}'s address, and that address fails too. So {node} and {also_wrong} can't open a connection to each other. A restart closes their old connections, and then they can't vote for each other. So don't restart a running node before you correct the addresses."
-    - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
+    - "{?is_last_update}{?!also_wrong}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
   steps:
     update: "The cluster stores the new address of {node}."
