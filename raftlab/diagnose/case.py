@@ -164,7 +164,9 @@ class Case:
         # But if a node wins after it was down, its trouble is already over. So that win doesn't count.
         if self.first.name != "down" and (won := self.history.last("leads", old, at_us, replaced_us)):
             at_us = won.at_us + 1
-        return not self.history.has_stepped_down(old, at_us)
+        won = self.history.last("leads", old, end_us=at_us)
+        has_restarted = won and self.history.first("started", old, won.at_us + 1, at_us - 1)
+        return not (has_restarted or self.history.has_stepped_down(old, at_us))
 
     def warning(self) -> Sign | None:
         """Return the warning just before a fatal error, if this warning names a path or an address that failed."""

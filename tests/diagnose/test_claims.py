@@ -601,3 +601,11 @@ def test_a_node_without_memory_is_called_the_leader_if_it_led(outage: str, headl
 
     assert found.headline == headline
     assert "replaced" not in headline or found.steps[-1].text == "b leads term 3."
+
+
+def test_a_restarted_leader_with_a_disk_error_is_not_called_the_leader(tmp_path: Path) -> None:
+    write_logs("healthy; 18 a stops; 19 a starts 2; 20 a fails input/output error; 21 b leads 3", tmp_path / "logs")
+
+    found = next(it for it in diagnosed(tmp_path / "logs").findings if it.kind == "disk-error")
+
+    assert found.headline == "a could not write or read a file."
