@@ -22,12 +22,13 @@ from raftlab.own_raft.answer import Answer, Finding, check
 from raftlab.own_raft.go_output import Panic, go_panic, go_timeout
 from raftlab.own_raft.notes import NO_LEADER
 from raftlab.own_raft.processes import Process, last_lines
-from raftlab.own_raft.suites import Tests, was_skipped
+from raftlab.own_raft.suites import Tests, reported_result
 from raftlab.signals import without_signals
 
 RECORDING, OUTPUT, PORCUPINE = ".jsonl", ".txt", ".porcupine.html"
 RESULTS, RUNNING = "raftlab-results.json", "raftlab-is-running"
 _ENDINGS: Final = (RECORDING, OUTPUT, PORCUPINE)
+_SEARCHED_BYTES: Final = 1_000_000
 
 
 class Run(Struct):
@@ -174,8 +175,9 @@ def _finish(run: Run, result: str) -> Run:
     if result == "timeout":
         run.output, goroutines = go_timeout(Path(run.stem + OUTPUT))
         run.waits_for_lock = any(it.waits_for_lock for it in goroutines)
-    if result == "passed" and was_skipped(run.test, last_lines(Path(run.stem + OUTPUT), count=1000)):
-        run.result = "skipped"
+    if result == "passed":
+        output = last_lines(Path(run.stem + OUTPUT), count=_SEARCHED_BYTES, most_bytes=_SEARCHED_BYTES)
+        run.result = reported_result(run.test, output)
     if (recording := Path(run.stem + RECORDING)).is_file() and recording.stat().st_size:
         run.read(str(recording))
     if not run.went_wrong:

@@ -23,7 +23,13 @@ _BUILD_TIMEOUT_S: Final = 600
 _PYTEST_OPTIONS_WITH_A_VALUE: Final = (
     "-c", "-k", "-m", "-p", "--ignore", "--deselect", "--rootdir", "--basetemp", "--junitxml", "--log-file", "--cov",
 )  # fmt: skip
-_PYTEST_SKIPPED: Final = re.compile(r"(?m)^(=+ )?\d+ skipped\b.* in [\d.]+s|^s+ +\[100%\]$")
+_REPORTS: Final = (
+    ("skipped", r"^(=+ )?\d+ (deselected, \d+ )?(skipped|xfailed)\b.* in [\d.]+s|^[sx]+ +\[100%\]$"),
+    ("passed", r"(?<!    )--- PASS: |[1-9]\d* x?passed"),
+    ("skipped", r"(?<!    )--- SKIP: |testing: warning: no tests to run|^test result: ok\. 0 passed"),
+    ("failed", r"^=== RUN |^=+ test session starts"),
+)  # not translated
+"""Go, pytest and Cargo report these results. The first match counts. Go indents the lines of subtests."""
 _PORTS_OR_FILES: Final = re.compile(
     rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
     rb"|os\.Create\(|OpenFile|WriteFile|\.Open\("
@@ -33,13 +39,16 @@ _PORTS_OR_FILES: Final = re.compile(
 def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tests:
     """Return the tests of a command, or raise RaftlabError if it has none. An unknown command counts as one test."""
     start = [Path(it).name for it in command[:3]]
+    options = []
+    if "pytest" in start and "--" not in command and not any(it.startswith(("-v", "--verbos")) for it in command):
+        options = ["--verbosity=0"]  # With `-qq`, pytest doesn't say whether it has skipped a test.
     if names:
         if not any("{}" in it for it in command):
             raise RaftlabError(
                 tr("--test needs `{}` in your command. raftlab replaces `{}` with the name of each test")
             )
         if start[:2] == ["go", "test"]:
-            command = [*command, "-test.v"]
+            options = ["-test.v"]
         tests = {name: [it.replace("{}", name) for it in command] for name in names}
     elif start[:2] == ["go", "test"]:
         tests = _go(command, scratch)
@@ -55,13 +64,15 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
         raise RaftlabError(
             tr("`{command}` finds no test. Check the folder and the names of the tests", command=shlex.join(command))
         )
-    return tests
+    return {name: [*words, *options] for name, words in tests.items()}
 
 
-def was_skipped(name: str, output: str) -> bool:
-    """Return whether Go (only with `-test.v`) or pytest says that it skipped the test. Both then exit with code 0."""
+def reported_result(name: str, output: str) -> str:
+    """Return the result of a command with exit code 0. Its test can be skipped or missing, or can call `exit(0)`."""
     plain = re.sub(r"\x1b\[[\d;]*m", "", output)
-    return f"--- SKIP: {name} (" in plain or bool(_PYTEST_SKIPPED.search(plain))
+    if f"--- SKIP: {name} (" in plain:
+        return "skipped"
+    return next((result for result, pattern in _REPORTS if re.search(pattern, plain, re.MULTILINE)), "passed")
 
 
 def why_not_together(command: list[str]) -> str:
@@ -87,16 +98,31 @@ def _go(command: list[str], scratch: Path) -> Tests:
             flags[found[1]] = next(words, "") if found[2] is None else found[2]
         else:
             others.append(word)
-    pattern, slash, subtests = flags["run"].partition("/")
     start = [*command[:2], "-count=1"]  # Make Go run the tests, and not reuse cached results.
     if set(others) <= {"-race", "-v", "-vet=off", "."}:  # With these options, one build serves all runs.
         start = [str(scratch / "tests")]
         _output([*command[:2], "-c", "-o", *start, *others], scratch)
-        others = []
+        others = ["-test.paniconexit0"]  # `go test` adds this option, too.
         if not os.path.exists(start[0]):
             return {}
-    names = re.findall(r"(?m)^Test\w*$", _output([*start, f"-test.list={pattern or '.'}", *others], scratch))
-    return {name: [*start, f"-test.run=^{name}${slash}{subtests}", "-test.v", *others] for name in names}
+    filters: dict[str, list[str]] = {}
+    for choice in _alternatives(flags["run"]):
+        pattern, slash, subtests = choice.partition("/")
+        listed = _output([*start, f"-test.list={pattern or '.'}", *others], scratch)
+        for name in re.findall(r"(?m)^Test(?![a-z])\w*$", listed):
+            filters.setdefault(name, []).append(f"^{name}${slash}{subtests}")
+    return {name: [*start, "-test.run=" + "|".join(each), "-test.v", *others] for name, each in filters.items()}
+
+
+def _alternatives(pattern: str) -> list[str]:
+    """Split a filter with subtests, such as `A/one|B`, at each `|` outside brackets. Go does the same."""
+    parts: list[str] = []
+    for part in pattern.split("|") if "/" in pattern else [pattern]:
+        if parts and sum(map(parts[-1].count, "([")) > sum(map(parts[-1].count, ")]")):
+            parts[-1] += "|" + part
+        else:
+            parts.append(part)
+    return parts
 
 
 def _cargo(command: list[str], scratch: Path) -> Tests:

@@ -191,3 +191,10 @@ def test_raftlab_warns_of_old_points_if_it_cannot_write_the_new_ones(way: str, m
 
 def test_an_error_does_not_begin_with_raftlabs_name_twice() -> None:
     assert raftlab(f"check --gradescope {RUNNING} -- true").stderr.startswith("raftlab needs")
+
+
+def test_a_changed_first_line_costs_the_point() -> None:
+    write_results([passed_run()], Path("out"))
+    Path("out/A.jsonl").write_text(recording(UNREST).replace("{", "{ ", 1))
+
+    assert points("out") == {"A": 0}
