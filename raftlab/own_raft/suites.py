@@ -26,9 +26,9 @@ _PYTEST_OPTIONS_WITH_A_VALUE: Final = (
 _REPORTS: Final = (
     ("skipped", r"^(=+ )?\d+ (deselected, \d+ )?(skipped|xfailed)\b.* in [\d.]+s|^[sx]+ +\[100%\]$"),
     ("passed", r"(?<!    )--- PASS: |[1-9]\d* x?passed"),
-    ("skipped", r"(?<!    )--- SKIP: |testing: warning: no tests to run|^test result: ok\. 0 passed"),
-    ("failed", r"^=== RUN |^=+ test session starts"),
-)  # not translated
+    ("skipped", r"(?<!    )--- SKIP: |testing: warning: no tests to run|^test result: ok\. 0 passed"),  # not translated
+    ("failed", r"^=== RUN |^=+ test session starts"),  # not translated
+)
 """Go, pytest and Cargo report these results. The first match counts. Go indents the lines of subtests."""
 _PORTS_OR_FILES: Final = re.compile(
     rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
