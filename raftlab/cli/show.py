@@ -92,7 +92,7 @@ def command(
 
             check_display()  # If no window can open, fail before the slow work starts.
             presenter = _presenter(what, kind, first, last, short=short)
-        Window(presenter, THEMES[theme], pixels, full=fullscreen, on_new_scene=partial(_print_notes, presenter)).run()
+        Window(presenter, THEMES[theme], pixels, full=fullscreen, on_new_part=partial(_print_notes, presenter)).run()
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 

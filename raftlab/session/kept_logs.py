@@ -206,6 +206,7 @@ class KeptLogs:
         """Insert a rotated file where its times fit, or else after the previous file. Return whether this worked.
 
         After two quick rotations, raftlab has seen no line of the file in the middle.
+        For example, the copy has the lines A B E F, and B is in `_ends`. n1.log.1 has C D, so they go after B.
         """
         log = unrotated(path)
         if not (copy := self._growing.get(log)):

@@ -62,7 +62,7 @@ class Window:
     """The lecture window and its event loop.
 
     Args:
-        on_new_scene: After the first frame of a scene, the window calls this function with the scene's number.
+        on_new_part: After the first frame of a `Part`, the window calls this function with the part's number.
     """
 
     def __init__(
@@ -72,13 +72,13 @@ class Window:
         size: tuple[int, int] = (1920, 1080),
         *,
         full: bool = False,
-        on_new_scene: Callable[[int], None] | None = None,
+        on_new_part: Callable[[int], None] | None = None,
     ) -> None:
         self.presenter = presenter
         self.open = True
         self.frames = 0
         self._drawing = LectureDrawing(theme)
-        self._on_new_scene = on_new_scene
+        self._on_new_part = on_new_part
         self._part = -1
         pygame.display.init()
         pygame.display.set_caption("raftlab")
@@ -135,8 +135,8 @@ class Window:
         self.frames += 1
         if self.presenter.at != self._part:
             self._part = self.presenter.at
-            if self._on_new_scene is not None:
-                self._on_new_scene(self._part)
+            if self._on_new_part is not None:
+                self._on_new_part(self._part)
 
     def handle(self, event: pygame.event.Event) -> bool:
         """Handle one pygame event. Return whether the window must be drawn again."""

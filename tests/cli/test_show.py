@@ -20,8 +20,8 @@ from tests.cli.test_contract import raftlab
 class FirstSceneBegins:
     """In place of a window: the first scene begins, and the teacher closes the window."""
 
-    def __init__(self, *_: Any, on_new_scene: Callable[[int], None], **__: Any) -> None:
-        on_new_scene(0)
+    def __init__(self, *_: Any, on_new_part: Callable[[int], None], **__: Any) -> None:
+        on_new_part(0)
 
     def run(self) -> None:
         pass

@@ -80,7 +80,7 @@ def test_a_black_screen_is_black(window: Window) -> None:
 def test_the_notes_of_each_scene_are_told_once() -> None:
     told: list[int] = []
     parts = [scenario_part("healthy-cluster"), scenario_part("leader-crash")]
-    window = Window(Presenter(parts), DARK, (640, 360), on_new_scene=told.append)
+    window = Window(Presenter(parts), DARK, (640, 360), on_new_part=told.append)
     window.draw()
     window.draw()
     window.presenter.go(1)

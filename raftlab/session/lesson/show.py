@@ -340,7 +340,9 @@ class LessonShow:
             return
         outlook = look_ahead(self.play, self._first_positions(), last_command)
         if outlook.is_solved and "disks" in self._tables.kinds:
-            self.watch()  # The picture must stop while the disks still write. The next beat would come too late.
+            # A task with this table is about unsaved entries. Its last picture must show the exact moment of the goal.
+            # An animation of the future can stop only after a whole beat, when the disks have saved these entries.
+            self.watch()
         else:
             self._begin(outlook.shows, is_ahead=True, stop_us=outlook.stop_us)
 
