@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.boards.board import Board, Key
 from raftlab.core.errors import CommandError
-from raftlab.language import tr
+from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Box, Sheet
 
 if TYPE_CHECKING:
@@ -59,22 +59,29 @@ class Repair(Board, frozen=True):
         ]
         if any(it.look == "bad" for it in original):
             original.append(Box(tr("× = deleted"), "muted"))
+        index, reason = self.sent or len(self.leader), self.answer
+        checked = index - 1 if self.sent else index
+        parts = {checked: tr_as("message", "check"), self.sent: tr_as("message", "send")}
+        message = (Box(parts.get(it, "")) for it in self._indices)
         rows = (
             (Box(tr("entry"), "muted"), *(Box(str(it), "muted") for it in self._indices)),
             (Box(tr("you"), "strong"), *own),
+            (Box(tr("message"), "muted"), *message),
             (Box(tr("follower"), "strong"), *own[: self.confirmed], *unknown[self.confirmed :]),
             *([(Box(tr("its old log"), "muted"), *original)] if self.confirmed == len(self.leader) else []),
             (Box(tr("Messages sent: {count}", count=self.messages), "muted"),),
         )
         if self.sent == 0:
-            sentence = tr("Your heartbeat has checked entry {index}.", index=len(self.leader))
+            sentence = tr("Your heartbeat has checked entry {index}.", index=index)
+            if index > 1:
+                reason = tr(
+                    "If you send entry {index}, your message checks entry {before}.", index=index, before=index - 1
+                )
         elif self.sent == 1:
             sentence = tr("You send entry 1. It needs no check.")
         else:
-            sentence = tr(
-                "You send entry {index}, with a check of entry {before}.", index=self.sent, before=self.sent - 1
-            )
-        return Sheet(sentence, self.answer, rows)
+            sentence = tr("You send entry {index}, with a check of entry {before}.", index=index, before=index - 1)
+        return Sheet(sentence, reason, rows)
 
     def facts(self) -> dict[str, object]:
         repeats = len(self.refused) - len(set(self.refused))

@@ -9,7 +9,7 @@ from textual.content import Content
 
 from raftlab.core.widths import cells
 from raftlab.language import tr
-from raftlab.scene.cells.places import HALF_WIDTH, has_only_nodes, roomiest_height
+from raftlab.scene.cells.places import HALF_WIDTH, fits_half_width, roomiest_height
 from raftlab.scene.sheet import Sheet
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
@@ -44,11 +44,12 @@ class LessonPictures:
 
     @property
     def are_side_by_side(self) -> bool:
-        """Whether a small window shows both clusters of an open question. An animation needs the full width."""
+        """Whether a small window shows both clusters of a question or a result. An animation needs the full width."""
         screen, players = self._screen, self._screen.show.players
         has_room = screen.text.with_picture and not screen.beside and screen.size.width >= 2 * HALF_WIDTH
-        compares = len(players) == 2 and screen.controls.asks and not screen.show.is_playing
-        return has_room and compares and all(has_only_nodes(it.scene().after) for it in players)
+        compares = len(players) == 2 and (screen.controls.asks or screen.play.verdict is not None)
+        fits = (fits_half_width(it.scene().after) for it in players)
+        return has_room and compares and not screen.show.is_playing and all(fits)
 
     @property
     def _has_labels(self) -> bool:
@@ -70,6 +71,8 @@ class LessonPictures:
         """Return the results of two compared clusters if only one picture fits. The hidden cluster comes first."""
         play, show = self._screen.play, self._screen.show
         if len(show.players) != 2 or show.shows_both or show.is_playing or play.verdict is None or not play.step.goal:
+            return []
+        if self.are_side_by_side:
             return []
         forms = {1 - show.front: "{} (tab) · {}", show.front: "▸ {} · {}"}
         titles = [play.words.clusters[it] for it in play.step.show]

@@ -1308,7 +1308,7 @@ def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
     show.finish()
 
     for picture in (before, show.players[0].scene().after):
-        assert [row.group for row in picture.rows] == ["n1 was removed", "n2 was removed", "", "", ""]
+        assert [row.group for row in picture.rows] == ["n1: removed", "n2: removed", "", "", ""]
 
 
 @pytest.mark.parametrize(("step", "shows_term"), [(6, False), (7, True)])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raftlab.core.commands import Partition, Restart, SetTimer
+from raftlab.scene.cells.canvas import CROWN
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.task import step_parts
 from tests.tui.screens import SMALL, picture_on, showing, words_in, words_on
@@ -363,6 +364,12 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("odd-node-sizing", 7, "1 enter", ["s solution", "b back"]),
         ("log-replication", 11, "h h h t", ["solution", "b back", "q quit"]),
         ("reads", 7, "n", ["×"]),
+        ("split-votes", 4, "2 enter n", ["still has no leader.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),
+        ("cost", 12, "", ["┃ at 30 ms"]),
+        ("log-replication", 5, "2 enter", ["The right move is to check entry 3."]),
+        ("log-replication", 11, "", ["If you send entry 7, your message checks entry 6."]),
+        ("joint-consensus", 11, "", [CROWN]),
+        ("reads", 5, "2 enter n", ["Bob has the answer"]),
     ],
 )
 async def test_the_screen_keeps_what_the_learner_needs(lesson: str, step: int, keys: str, texts: list[str]) -> None:

@@ -220,7 +220,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
     ("name", "number", "keys", "words"),
     [
         ("odd-node-sizing", 5, "1 enter n", "2 of 4 confirmed"),
-        ("split-votes", 4, "1 enter n", "1 of 3 votes each"),
+        ("split-votes", 4, "1 enter n", "1 of 3 votes"),
         ("log-replication", 11, "s n", "its old log"),
         ("snapshots", 4, "s n", "n3 installs the snapshot."),
         ("reads", 3, "s n", "This value is old."),

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells.painting import Painting
     from raftlab.scene.picture import Client
 
-_LEAST_WAY: Final = 10
+_LEAST_WAY: Final = 9
 """Normally, this many columns stay free between a client's text and its node, so that a request can fly there."""
 
 
@@ -24,7 +24,7 @@ def client_with_room(painting: Painting) -> Client | None:
     if client is None or client.node not in painting.rows or painting.picture.bars:
         return None
     name = cells(client.name)
-    way = _LEAST_WAY - min(3, BAR - painting.places.bar)  # If bars are short, leave only enough room for a request.
+    way = _LEAST_WAY - min(2, BAR - painting.places.bar)  # If bars are short, leave only enough room for a request.
     room = painting.x(painting.rows[client.node]) - 1 - (MARGIN + 1) - way
     if room <= name + 1:
         return None

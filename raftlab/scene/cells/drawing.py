@@ -13,7 +13,7 @@ from raftlab.scene.cells.nodes import paint_node
 from raftlab.scene.cells.options import paint_options
 from raftlab.scene.cells.painting import Painting
 from raftlab.scene.cells.palette import hue, palette
-from raftlab.scene.cells.places import MARGIN, ROOMY, places
+from raftlab.scene.cells.places import LEAST_WIDTH, MARGIN, ROOMY, places
 from raftlab.scene.cells.ways import paint_arrows, paint_flights, paint_links
 
 if TYPE_CHECKING:
@@ -60,7 +60,7 @@ class CellDrawing:
         is_sliding = part not in (0, 1) and _sliding(before, after)
         if not (scene.flying or is_sliding or scene.question):  # All of these would cover the lines.
             paint_labels_beside_nodes(painting)
-            if paint_links(painting):
+            if paint_links(painting) and self.width >= LEAST_WIDTH:
                 paint_arrows(painting)
         elif painting.picture.broken and not (is_sliding or scene.question):  # A message covers only a part of a link.
             paint_links(painting)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 MARGIN: Final = 2
 LEAST_WIDTH: Final = 60
-"""A narrower picture has no room for bars and messages."""
+"""A narrower picture has no room for entries and messages."""
 HALF_WIDTH: Final = 40
 BAR: Final = 28
 """A majority bar normally has this width, even with 9 voters. So "more than half" always looks about the same."""
@@ -93,8 +93,9 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     from_bar, entry_count, entry_width = _share_room(picture, room, is_narrow=is_narrow)
     leader_x -= from_bar
     message_room = min(MOST_MESSAGE_ROOM, room + from_bar - entry_count * entry_width + 1)
-    if width < LEAST_WIDTH and has_only_nodes(picture):
-        leader_x, message_room, flat = MARGIN, 1, True  # Two clusters side by side must have the same shapes.
+    if width < LEAST_WIDTH and fits_half_width(picture):
+        from_bar, message_room, flat = BAR - LEAST_BAR, 1, True  # Two clusters side by side must have the same shapes.
+        leader_x = MARGIN + (LEAST_BAR + gap if picture.bars else 0)
     follower_x = leader_x + leader_width + 1 + message_room
     high_spacing = None if flat else _high_spacing(picture, height)
     ys, cuts = _row_and_cut_lines(picture, high_spacing or _flat_spacing(picture, height))
@@ -115,9 +116,9 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     )
 
 
-def has_only_nodes(picture: Picture) -> bool:
-    """Return whether a still picture has nothing but nodes and their labels. It then fits into `HALF_WIDTH`."""
-    has_more = picture.bars or picture.client or picture.cuts or picture.broken or picture.arrows()
+def fits_half_width(picture: Picture) -> bool:
+    """Return whether a still picture fits into `HALF_WIDTH`: it has only nodes, labels, and short bars."""
+    has_more = picture.client or picture.cuts or picture.broken or any(len(it.voters) > 3 for it in picture.bars)
     return not (has_more or any(row.log or row.snapshot or row.last for row in picture.rows))
 
 

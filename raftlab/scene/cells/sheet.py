@@ -83,7 +83,11 @@ class _Table:
         elif box.look == "bar" and box.part > 0:
             start, end = (round(min(1.0, it) * (room - self.bar_words - 2)) for it in (box.start, box.start + box.part))
             x, length = x + start, max(1, end - start)
-            if lines == 1:
+            if box.start and box.part <= 0.01:  # Such a short bar marks a moment.
+                x, length = x - start + end - 1, 1
+                for line in (y - 1, y, y + 1) if high else (y,):
+                    canvas.text(x, line, "┃", palette.lines[colour])
+            elif lines == 1:
                 canvas.text(x, y, "━" * length, palette.lines[colour])
             else:
                 canvas.block(x, y, length, palette.fills[colour], high=high)

@@ -36,9 +36,7 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
         with_committed_list = [it for it in nodes if 0 < it.config_index <= it.commit_index]
         removed = {node.name for node in nodes if any(_is_removed_by(node, it) for it in with_committed_list)}
         return picture.with_each_row(
-            lambda it: (
-                replace(it, group=tr("{node} was removed", node=it.name)) if it.name in removed and it.log else it
-            )
+            lambda it: replace(it, group=tr("{node}: removed", node=it.name)) if it.name in removed and it.log else it
         )
 
     return act.changed(labelled)
