@@ -33,8 +33,8 @@ NOTHING_RECORDED: Final = tr(
 FAILED_UNRECORDED: Final = tr(
     "the tests failed and recorded nothing, so no rule was checked.\n"
     "  1. Run your command without raftlab, and check that it starts your nodes.\n"
-    "  2. If the nodes start, check that each node starts the recorder. `raftlab adapter --help` shows "
-    "how."
+    "  2. If the tests fail only with raftlab, check the code that gives your state to the recorder.\n"
+    "  3. Check that each node starts the recorder. `raftlab adapter --help` shows how."
 )
 
 

@@ -38,7 +38,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     """Read the logs of a cluster, and say what went wrong.
 
     raftlab names the problem, explains how it happened, and cites log lines as proof. Then raftlab says what to do
-    first. raftlab also tells you if nothing went wrong, or if the files don't show the cause.
+    first. raftlab also tells you if it finds no trouble, or if the files don't show the cause.
 
     You can also give a trace. Then the line numbers refer to the trace file. The first line of this file is a header,
     so event 0 is on line 2.

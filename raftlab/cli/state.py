@@ -23,7 +23,12 @@ _MOST_OF_A_LINE = 200
 """Read at most this many characters of a line in `--times`. Otherwise /dev/zero would be one endless line."""
 _MOST_ENTRIES = 12
 """The table shows at most this many entries of each log."""
-_STATUS = {"up": tr_as("status", "up"), "crashed": tr("crashed"), "paused": tr("paused"), "removed": tr("removed")}
+_STATUS = {
+    "up": tr_as("status", "up"),
+    "crashed": tr_as("field", "down"),
+    "paused": tr("paused"),
+    "removed": tr("removed"),
+}
 _HEADINGS = (
     tr("node"),
     tr("status"),

@@ -249,7 +249,7 @@ RULES: Final = {
         _FOLLOWER_COMMIT,
         tr(
             "The follower must compare `leaderCommit` with the index of the last new entry. The lower number is "
-            "the new commit index."
+            "the new commit index. But never lower the commit index."
         ),
     ),
     "Monotonic Commit": RuleTexts(

@@ -305,3 +305,9 @@ def test_a_scenario_with_mistakes_names_every_place(tmp_path: Path) -> None:
     for place in ("bad.yaml:2:1: unknown key 'sed'. Did you mean 'seed'?", "bad.yaml:4:5: there is no node 'n9'",
                   "bad.yaml:5:10:"):  # fmt: skip
         assert place in output
+
+
+def test_the_table_does_not_call_a_stopped_node_crashed() -> None:
+    table = raftlab("state", Path(__file__).parents[1] / "data/etcd/part_leader3-zap").stdout
+
+    assert table.count(" down ") == 3

@@ -139,7 +139,7 @@ def dropped(folder):
 @pytest.mark.parametrize(
     ("changes", "result", "pattern"),
     [
-        (BEHIND, "failed", r"finds a possible bug\.\s*TestRejoin has failed.*no agreement.*nextIndex"),
+        (BEHIND, "failed", r"finds a possible bug\.\s*The test TestRejoin has failed.*no agreement.*nextIndex"),
         (ELECTED, "timeout", r"TestRejoin didn't end in time.*no agreement"),
         (DOUBLE_VOTE, "passed", r"votes twice.*TestRejoin has passed"),
     ],

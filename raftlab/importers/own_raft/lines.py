@@ -31,15 +31,16 @@ FIELD_HINTS: Final = {
     ),
     "vote": tr("`vote` must be the name of a node, or null if the node has not voted"),
     "commit": tr(
-        "`commit` must be the commit index: 0 or higher. If your first entry has index 0, add 1 to each index"
+        "`commit` must be the commit index: 0 or higher. If your first entry has index 0, record each index + 1"
     ),
     "last": tr(
-        "`last` must be the last index of the log: 0 or higher. If your first entry has index 0, add 1 to each index"
+        "`last` must be the last index of the log: 0 or higher. If your first entry has index 0, record each index + 1"
     ),
     "first": tr("`first` must be the first index after the snapshot. It can't be higher than `last` + 1"),
     "log": tr(
-        "an entry in `log` has the wrong form. Give the Python recorder only pairs: `(term, command)`, not a dict. "
-        'The term must be a whole number. If you write the lines yourself, write an entry like this: [8,3,"x=1"]'
+        "an entry in `log` has the wrong form. Give the Python recorder pairs `(term, command)` in this order, "
+        "not a dict. "
+        'The term must be a whole number. If you write the lines yourself, write index, term and command: [8,3,"x=1"]'
     ),
     "t": tr("`t` must be a number: the seconds since 1970"),
 }

@@ -34,8 +34,8 @@ from raftlab.web.stage import Stage
 _LEAST_LINES_FOR_PROGRESS: Final = 5_000
 _MOST_ERRORS: Final = 3
 _RESULT_TEXTS: Final = {
-    "passed": tr("{test} has passed in this run."),
-    "failed": tr("{test} has failed in this run."),
+    "passed": tr("The test {test} has passed in this run."),
+    "failed": tr("The test {test} has failed in this run."),
     "timeout": tr("{test} didn't end in time. Look for a deadlock, or give the test more time with --timeout."),
 }
 
@@ -226,6 +226,7 @@ class Check(Page):
             return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)
 
         title = tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
+        title = title if broken else tr("raftlab finds no broken rule.")
         lacks_result = not all(it.result for it in self._runs.values())
         limit = lacks_result and tag("p.muted", tr("A recording doesn't show whether its test has failed."))
         return tag("nav.recordings", tag("b", title), limit, map(row, self._answers), aria_label=tr("Recordings"))
