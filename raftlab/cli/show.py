@@ -161,7 +161,10 @@ def _print_notes(presenter: Presenter, number: int) -> None:
     """Print the teacher's notes for a scene in the terminal, if it has any."""
     if (part := presenter.parts[number]).notes:
         width = min(100, get_terminal_size().columns)
-        notes = (wrap(it, width, initial_indent="- ", subsequent_indent="  ") for it in part.notes.splitlines())
+        notes = (
+            wrap(it, width, initial_indent="  " if it.split(". ")[0].isdecimal() else "- ", subsequent_indent="  ")
+            for it in part.notes.splitlines()
+        )
         title = part.title
         if part.minutes and part.is_extra:
             title = tr("{title} ({minutes:g} min)", title=title, minutes=part.minutes)

@@ -128,7 +128,7 @@ class BeatActs:
             act = detail(act, beat, self._timeline)
         if self._lecture and beat.is_about("message"):
             act = with_check_answer(act)
-        if self.details and number and beat.is_about("entry.yes", "stays", *COMMIT_KINDS):
+        if self.details and not self._lecture and number and beat.is_about("entry.yes", "stays", *COMMIT_KINDS):
             # A lesson's text can be about a deletion, so the last picture must still show it.
             act = act.changed(lambda it: replace(it, deleted=self.act(number - 1).end.deleted))
         return act

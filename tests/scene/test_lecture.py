@@ -6,7 +6,6 @@ import gzip
 import re
 from functools import cache
 from itertools import pairwise
-from math import ceil
 
 import pytest
 from msgspec.structs import replace
@@ -970,7 +969,7 @@ def test_only_the_step_that_defines_a_newer_log_has_examples() -> None:
 def test_the_checkpoints_in_the_notes_agree_with_the_plan() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
     for before in (4, 7):
-        assert f"should begin at minute {ceil(sum(it.minutes for it in parts[:before]))}." in parts[before].notes
+        assert f"should begin at minute {sum(it.minutes for it in parts[:before]):.0f}." in parts[before].notes
 
 
 def test_no_buyer_appears_just_before_the_leader_crashes() -> None:

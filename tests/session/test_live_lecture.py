@@ -17,6 +17,7 @@ from raftlab.scene.colours import DARK, text_on_term
 from raftlab.scene.drawing.arrows import draw_refusal
 from raftlab.scene.drawing.deleted import draw_deleted
 from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.drawing.messages import is_trail
 from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
 from raftlab.scene.picture import YES
 from raftlab.scene.shapes import Box, Path, Text, between
@@ -1089,7 +1090,7 @@ def test_an_election_that_a_crash_interrupts_gets_its_result() -> None:
 
     result = it.player.show.beats[1]
     assert result.sentence == "Nobody wins term 1."
-    assert result.reason == "n1 has 2 of 4 votes. n4 has 2 of 4 votes. Nobody has a majority."
+    assert result.reason == "n1 has 2 of 4 votes. n4 has 2 of 4 votes. n2 voted before it crashed."
 
 
 def false_confirmations(show: Show) -> list[tuple[str, str]]:
@@ -1580,3 +1581,45 @@ def test_a_membership_change_shows_both_lists(scene: int) -> None:
 def test_a_name_never_gets_the_brightness_of_its_node_while_the_node_fades() -> None:
     dark, light = (Text("n3 name", 1, 0, 0, "n3", 40, it) for it in (text_on_term(2), DARK.ink))
     assert {between([dark], [light], it / 10)[0] for it in range(11)} == {dark, light}
+
+
+def test_no_remark_covers_a_deleted_entry() -> None:
+    keys = {it.key for it in Drawing(DARK).nodes(scene_of(acted(3, 9, "1/w1c..1rx....."))).still}
+
+    assert "n1 deleted" in keys
+    assert "n1 remark" not in keys
+
+
+def test_the_trail_of_a_slow_entry_crosses_no_remark() -> None:
+    frame = Drawing(DARK).nodes(scene_of(acted(3, 9, "1/w1c..1rx....")))
+
+    assert "n2 remark" in {it.key for it in frame.still}
+    assert frame.moving
+    assert not any(map(is_trail, frame.moving))
+
+
+def test_only_the_step_of_a_deletion_shows_the_deleted_entry() -> None:
+    show = acted(3, 1, "1/w1c..1rx....").player.show
+
+    assert [it.kind for at, it in enumerate(show.beats) if show.act(at).end.deleted] == ["log.drop"]
+
+
+def test_a_buyer_must_ask_again_only_after_the_crown_is_gone() -> None:
+    it = at_first("two-leaders", "custom")
+    press(it, "4", "c", "pagedown", "x")
+    show = it.player.show
+    step = [beat.kind for beat in show.beats].index("down.term")
+
+    assert not show.scene(step, show.reading_ms(step)).reason
+    assert show.scene(step, show.result_ms(step)).reason == "n1 no longer leads, so Bob must ask again."
+
+
+def test_a_lost_election_explains_the_vote_of_a_crashed_node() -> None:
+    it = acted(5, 1, "4c.2c.1c......5c.")
+
+    assert scene_of(it).reason == "n3 has 2 of 5 votes. n5 voted before it crashed."
+
+
+def test_a_series_of_actions_keeps_saying_that_the_leader_had_sent_its_entry() -> None:
+    assert acted(3, 1, "1/w1c").view().message == "Earlier: n1 stores x=Ann with term 1, and sends this entry."
+    assert not acted(3, 1, "1/w1c..1r").view().message

@@ -142,3 +142,9 @@ def test_keys_reach_the_presenter_under_their_plain_names(window: Window) -> Non
 
     assert [it.args[0] for it in pressed.call_args_list] == ["b", "down"]
     assert window.handle(pygame.event.Event(pygame.WINDOWEXPOSED))
+
+
+def test_a_numbered_step_in_the_notes_gets_no_dash(capsys: pytest.CaptureFixture[str]) -> None:
+    _print_notes(Presenter(find_parts("lecture", None, None, None, short=True)), 2)
+
+    assert "\n  1. Cut n1 off" in capsys.readouterr().out

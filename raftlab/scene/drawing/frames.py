@@ -14,7 +14,7 @@ from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.movement import ease
 from raftlab.scene.places import Places, wide
 from raftlab.scene.scene import Flying
-from raftlab.scene.shapes import Shape, between, faded
+from raftlab.scene.shapes import Shape, Text, between, faded
 from raftlab.scene.tickets import draw_tickets
 
 if TYPE_CHECKING:
@@ -77,6 +77,10 @@ class Drawing:
             before = self._picture(scene.before, scene.after)
             still = before if scene.change <= 0 else between(before, after, scene.change)
         moving = [shape for it in scene.flying for shape in self._flying(it, scene)]
+        if moving and all(it.flight.kind == "entry" for it in scene.flying):
+            nodes_x = self._places(len(scene.after.columns)).follower_x
+            if any(isinstance(it, Text) and it.key.endswith("remark") and it.x < nodes_x for it in still):
+                moving = [it for it in moving if not is_trail(it)]  # A trail would cross these words.
         for flight, opacity in scene.fading:  # If the receiver moves, the message must not jump after it.
             moving += (faded(it, opacity) for it in draw_flying(self.painting(scene.before), Flying(flight, 1)))
         for flight in scene.arrived:

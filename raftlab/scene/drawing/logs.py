@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.language import listed, tr
 from raftlab.scene.colours import term_line
-from raftlab.scene.drawing.deleted import has_deleted_below
+from raftlab.scene.drawing.deleted import draw_deleted, has_deleted_below
 from raftlab.scene.drawing.layout import ENTRY_GAP, Layout
 from raftlab.scene.drawing.nodes import draw_beside
 from raftlab.scene.drawing.parts import draw_label
@@ -76,6 +76,8 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
     if row.role == "follower" and any(size_to_fit(it, 30, room) < _SMALLEST_REMARK for it in two_lines(row.remark)):
         if row.name in layout.picture.refused or layout.picture.arrows() or layout.picture.is_cut(row):
             return []  # A vote or a broken link needs the room at the left.
+        if draw_deleted(layout, row, y) and not has_deleted_below(layout, row):
+            return []  # A deleted entry is at the left.
         room = min(220, layout.places.follower_x - layout.radius - 32)  # A long log leaves room only at the left.
         x = layout.places.follower_x - layout.radius - 16 - room
     lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)

@@ -29,8 +29,8 @@ def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> 
         if isinstance(beat, Fault):
             text = _left_by_fault(timeline, before, beat) or _just_answered(timeline, before, beat)
             beat.reason = text or beat.reason
-        elif beat.is_about("down."):
-            beat.reason = _left_by_step_down(timeline, beat) or beat.reason
+        elif beat.is_about("down.") and (text := _left_by_step_down(timeline, beat)):
+            beat.reason, beat.wording.reason_waits = text, True
         elif beat.is_about("stays") and sentence_count(beat.reason) < _MOST_SENTENCES:
             beat.reason = sentences(beat.reason, _who_still_waits(timeline.state(beat.position)))
         before = beat.position

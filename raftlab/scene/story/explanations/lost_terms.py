@@ -197,6 +197,15 @@ def _why_nobody_wins(timeline: Timeline, term: int, end: int) -> str:
     unasked = [it for it in members(cluster) if runs(cluster, it) and it not in asked]
     if unasked and has_majority(cluster):
         return tr("The vote requests never reached {nodes}.", nodes=list_or_count(unasked))
+    candidates = (it for it in cluster.nodes.values() if it.role is CANDIDATE and it.current_term == term)
+    voters = {name for it in candidates for name in counted_voters(it)}
+    if crashed := [name for name, it in cluster.nodes.items() if name in voters and it.status is CRASHED]:
+        return tr_count(
+            "{nodes} voted before it crashed.",
+            "{nodes} voted before they crashed.",
+            len(crashed),
+            nodes=listed(crashed),
+        )
     return tr("Nobody has a majority.")
 
 
