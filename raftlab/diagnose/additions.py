@@ -155,7 +155,7 @@ def with_lost_majority(known: Evidence, finding: Finding) -> Finding:
 
 
 def with_restart_warning(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
-    """If two nodes can't reach each other's new addresses, add a warning to the first of their findings."""
+    """If two nodes can't reach each other's new addresses, put a warning and all corrections in one finding."""
     text = tr(
         "{node} and {other} can't open a connection to each other, because both new addresses fail. "
         "A restart closes their old connections, and then they can't vote for each other. "
@@ -165,8 +165,20 @@ def with_restart_warning(known: Evidence, findings: tuple[Finding, ...]) -> tupl
     for finding in findings:
         if case := next((it for it in cases if it.kind == finding.kind and it.node in finding.nodes), None):
             effect = sentences(finding.effect, fill(text, {"node": case.node, "other": case.addresses.also_wrong}))
-            return tuple(replace(it, effect=effect) if it is finding else it for it in findings)
+            moved = [do for it in findings if it is not finding and it.kind == finding.kind for do in _updates(it)]
+            # An update needs a majority, so the actions before the finding's own update stay first.
+            actions = finding.do_first
+            place = max((actions.index(it) + 1 for it in _updates(finding)), default=len(actions))
+            first = replace(finding, effect=effect, do_first=(*actions[:place], *moved, *actions[place:]))
+            return tuple(
+                first if it is finding else replace(it, do_first=tuple(do for do in it.do_first if do not in moved))
+                for it in findings
+            )
     return findings
+
+
+def _updates(finding: Finding) -> list[Action]:
+    return [it for it in finding.do_first if "member update" in it.command]  # not translated
 
 
 def with_other_stop(known: Evidence, main: Finding) -> Finding:

@@ -148,7 +148,9 @@ class Case:
         if cause_us is not None and self._has_hit_leader(old, cause_us, new.at_us):
             self.mark("new_leader", new)
             self.mark("election", _first_election(history, new, start_us))
-            self.mark("step_down", history.first("higher-term", old, new.at_us - SLACK, end_us))
+            higher = history.first("higher-term", old, new.at_us - SLACK, end_us)
+            if higher and _can_still_lead(history, old, higher.at_us):
+                self.mark("step_down", higher)
 
     def _cause_us(self, new: Sign, start_us: int) -> int | None:
         """Return the start of the trouble that can explain the `new` leader, or None. Usually, this is `start_us`."""
@@ -164,9 +166,7 @@ class Case:
         # But if a node wins after it was down, its trouble is already over. So that win doesn't count.
         if self.first.name != "down" and (won := self.history.last("leads", old, at_us, replaced_us)):
             at_us = won.at_us + 1
-        won = self.history.last("leads", old, end_us=at_us)
-        has_restarted = won and self.history.first("started", old, won.at_us + 1, at_us - 1)
-        return not (has_restarted or self.history.has_stepped_down(old, at_us))
+        return _can_still_lead(self.history, old, at_us)
 
     def warning(self) -> Sign | None:
         """Return the warning just before a fatal error, if this warning names a path or an address that failed."""
@@ -221,6 +221,13 @@ def election_before(history: ClusterHistory, new: Sign, start_us: int = -EVER) -
     """Return the new leader's last election. Return None if this election has a higher term than the win."""
     election = history.last("election", new.node, start_us, new.at_us)
     return None if election and new.term and (election.term or 0) > new.term else election
+
+
+def _can_still_lead(history: ClusterHistory, node: str, at_us: int) -> bool:
+    """Return whether the node has neither restarted nor stepped down between its last win and this time."""
+    won = history.last("leads", node, end_us=at_us)
+    has_restarted = won and history.first("started", node, won.at_us + 1, at_us - 1)
+    return not (has_restarted or history.has_stepped_down(node, at_us))
 
 
 def _replacement(history: ClusterHistory, old: str, start_us: int, end_us: int) -> Sign | None:

@@ -73,6 +73,7 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
         return "", ""
     ending, writes = known.ending, _writes(known, findings)
     values = ending.values() | {"down": _nodes_down(known, findings), "region": known.region}
+    values["all_blocked"] = all(known.history.waits_for_a_lock(it, known.history.end_us) for it in ending.down)
     later_win = _later_win(known, findings[0])
     if known.shows_majority():
         leads = fill(texts.LEADS, values | {"time": known.time(known.history.end_us)})

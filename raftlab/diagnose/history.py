@@ -142,6 +142,13 @@ class ClusterHistory:
         down = self.last("down", node)
         return None if not down or down.is_back else down
 
+    def waits_for_a_lock(self, node: str, at_us: int) -> bool:
+        """Return whether the node has logged that it waits for its database file, and no start or end since then."""
+        if not (wait := self.last("already-running", node, end_us=at_us)):
+            return False
+        lines = self.all("line", node, wait.at_us, at_us - 1)
+        return not any(it.logged.fatal or it.name in ("flags", "started", "signal") for it in lines)
+
     def picture_names(self) -> dict[str, str]:
         """Return the name in the trace, such as "unnamed-1", for each node such as "the node in a.log"."""
         lines = (self.first("line", it) for it in self.files if it.startswith(UNNAMED))

@@ -13,7 +13,7 @@ from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import periods
 from raftlab.session import open_traces
 from tests.diagnose.test_outages import OUTAGES, diagnosed
-from tests.diagnose.test_short_outages import write_logs
+from tests.diagnose.test_short_outages import BOTH_LOCKED, write_logs
 
 
 def files(pattern: str) -> list[Path]:
@@ -141,3 +141,39 @@ def test_a_voter_that_stays_disconnected_is_no_all_clear(later: str, is_reported
 
     assert headline.startswith("a lost its connection to c at 02:00:09") == is_reported
     assert ("no trouble" in headline) != is_reported
+
+
+LEADS = "0 a voters 10 11 12; 1 a leads 2"
+CRASHES = f"{LEADS}; 20 a is-refused b; 25 a starts 2"
+
+
+@pytest.mark.parametrize(
+    ("outage", "right", "wrong"),
+    [
+        (f"{CRASHES}; 26 a follows c 3", "c replaced it", "Later, c"),
+        (f"{CRASHES}; 26 a follows c 4", "Later, c was the leader", "replaced"),
+        (f"{LEADS}; 25 a is-slow 5s; 26 a follows c 4", "disk was slow", "replaced"),
+        (f"{LEADS}; 25 a is-slow 5s; 26 a follows c 3; 28 a is-asked b 4", "c replaced it", "steps down"),
+        (f"{LEADS}; 20 a is-refused b; 22 a follows c 3; 40 a is-refused c", "not reach b", "not reach b and c"),
+    ],
+)
+def test_one_file_shows_only_a_part_of_a_leader_change(outage: str, right: str, wrong: str, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "logs")
+
+    text = as_text(diagnosed(tmp_path / "logs"), 500)
+
+    assert right in text
+    assert wrong not in text
+
+
+def test_a_crashed_leader_is_not_also_reported_as_cut_off() -> None:
+    assert "mute-leader" not in {it.kind for it in diagnosed(*files("movethenkill-35/n2.*")).findings}
+
+
+def test_the_answer_says_that_blocked_nodes_wait(tmp_path: Path) -> None:
+    write_logs(BOTH_LOCKED, tmp_path / "logs")
+
+    text = as_text(diagnosed(tmp_path / "logs"), 500)
+
+    assert "b and c seem to wait for a file lock" in text
+    assert "continues by itself" in text

@@ -39,7 +39,7 @@ def test_the_final_state_comes_after_the_earlier_periods(render: Callable[[Diagn
 
 
 @pytest.mark.parametrize(
-    "words", ["got an answer to PreVote", "got an answer to RequestVote for term 2", "n1's commit index or log end."]
+    "words", ["sent an answer to PreVote", "sent an answer to RequestVote for term 2", "n1's commit index or log end."]
 )
 def test_the_debugger_says_what_the_files_leave_open(words: str) -> None:
     timeline = open_traces([str(OUTAGES / "addrepair-35")]).timeline
@@ -55,3 +55,13 @@ def test_an_earlier_refused_connection_does_not_show_a_wrong_id(tmp_path: Path) 
 
     assert main.nodes == ("b", "c")
     assert ":17." in main.effect
+
+
+def test_the_advice_first_corrects_both_wrong_addresses(tmp_path: Path) -> None:
+    fails = "25 b is-refused c; 25 c is-refused b"
+    write_logs(f"healthy; 20 abc updates b b; 20 abc updates c c; {fails}", tmp_path / "logs")
+
+    main, other = diagnosed(tmp_path / "logs").findings
+
+    assert all("member update" in it.command for it in main.do_first[:2])
+    assert not other.has_command("member update")

@@ -73,3 +73,11 @@ def test_a_request_that_arrives_later_was_not_the_ignored_one() -> None:
 
     ignored = [it for it in events if isinstance(it, VoteRefused) and it.reason == "lease" and it.node == "n2"]
     assert [it.term for it in ignored] == [3, 3]
+
+
+def test_a_follower_that_answers_no_has_not_ignored_the_request(tmp_path: Path) -> None:
+    refusal = f"{A} [logterm: 1, index: 3, vote: 0] rejected MsgVote from {B} [logterm: 1, index: 3] at term 2"
+    lines = f"raft.node: {A} elected leader {B} at term 2", refusal
+    (tmp_path / "a.log").write_text("".join(f"2026-03-09 02:00:00.000000 I | raft: {it}\n" for it in lines), "utf-8")
+
+    assert [it.reason for it in read([tmp_path / "a.log"]).events if isinstance(it, VoteRefused)] == ["unknown"]

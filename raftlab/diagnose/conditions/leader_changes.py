@@ -153,7 +153,12 @@ def find_replacement_of_running_leader(case: Case) -> bool:
     """Find a new leader that the other nodes elect while the old leader still runs."""
     case.start_us -= REPORT_DELAY
     case.mark_new_leader(case.node)
-    return case.has("new_leader") and not case.history.period("down", case.node, case.first.at_us, REPORT_DELAY)
+    new = case.marks.get("new_leader")
+    if not new or case.history.first("down", case.node, case.first.at_us, new.at_us):
+        return False
+    # A much later error says nothing about the node's time as the leader.
+    case.others = sorted({it.peer for it in case.signs if it.peer and it.at_us <= new.at_us + JUST_BEFORE})
+    return bool(case.others) and not case.history.period("down", case.node, case.first.at_us, REPORT_DELAY)
 
 
 def find_many_groups(case: Case) -> bool:

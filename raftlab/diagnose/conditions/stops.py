@@ -148,19 +148,11 @@ def add_reasons_of_the_stops(case: Case) -> None:
     silent = {it.node for it in others if it.how in ("sudden", "unknown")}
     case.stops.ended_without_reason = sorted(silent.difference(case.stops.ended_with_error))
     away = {it.node for it in stops if not it.is_back}.difference(history.gone())
-    case.stops.blocked = sorted(it for it in away if _waits_for_a_lock(history, it, history.end_us))
+    case.stops.blocked = sorted(it for it in away if history.waits_for_a_lock(it, history.end_us))
     never_joined = (it for it in case.stops.ended_with_error if never_answered(history, it))
     case.stops.to_restart = sorted(away.difference(case.stops.blocked, never_joined))
-    if (back := case.marks.get("back")) and _waits_for_a_lock(history, back.node, back.at_us):
+    if (back := case.marks.get("back")) and history.waits_for_a_lock(back.node, back.at_us):
         case.mark("unblocked", back)
-
-
-def _waits_for_a_lock(history: ClusterHistory, node: str, at_us: int) -> bool:
-    """Return whether the node has logged that it waits for its database file, and no start or end since then."""
-    if not (wait := history.last("already-running", node, end_us=at_us)):
-        return False
-    lines = history.all("line", node, wait.at_us, at_us - 1)
-    return not any(it.logged.fatal or it.name in ("flags", "started", "signal") for it in lines)
 
 
 def _last_fatal_error(history: ClusterHistory, node: str) -> Sign | None:

@@ -16,6 +16,10 @@ SENTENCES: Final = (
         "{?too_many_down}{?shutdown}The files end with a shutdown. "
         "Just before the shutdown, nobody can write: {down} <down:is|are> down."
     ),
+    tr(
+        "{?too_many_down}{?all_blocked}At the end of these files, nobody can write: "
+        "{down} <down:seems|seem> to wait for a file lock."
+    ),
     tr("{?too_many_down}At the end of these files, nobody can write: {down} <down:is|are> down."),
     tr(
         "{?cannot_commit}{?searching}{?shutdown}The files end with a shutdown. "

@@ -856,7 +856,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   already-running:
     - {text: "{?back}Find out what blocked {node}'s start, so that this doesn't happen again."}
     - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
-    - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it, so that {node} can start."
+    - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it. If {node} still waits for the lock, it then continues by itself. Otherwise start {node}."
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
     - text: "{?address}{?!back}If that process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
     - text: "{?address}{?is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."

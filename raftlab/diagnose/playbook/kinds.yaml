@@ -272,11 +272,11 @@ disk-error:
     - "{?full}{node}'s disk was full."
     - "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader."
     - "{?read_only}{node}'s file system was read-only."
-    - "{?write_fails}Leader {node} could not write to its disk, and {new_leader} replaced it."
+    - "{?write_fails}Leader {node} could not write to its disk, and {successor} replaced it."
     - "{?write_fails}{node} could not write to its disk."
-    - "{?size_limit}Leader {node} could not write to a file that had reached its size limit, and {new_leader} replaced it."
+    - "{?size_limit}Leader {node} could not write to a file that had reached its size limit, and {successor} replaced it."
     - "{?size_limit}{node} could not write to a file that had reached its size limit."
-    - "Leader {node} could not write or read a file, and {new_leader} replaced it."
+    - "Leader {node} could not write or read a file, and {successor} replaced it."
     - "{node} could not write or read a file."
   together: ["{?full}The disks of {nodes} were full.", "{nodes} could not write or read files."]
   effect: &can-be-fatal
@@ -717,7 +717,7 @@ file-limit:
   traits: [stops-again]
   until: works-again
   headline:
-    - "{?ran_out}Leader {node} ran out of open files, and {new_leader} replaced it."
+    - "{?ran_out}Leader {node} ran out of open files, and {successor} replaced it."
     - "{?ran_out}{?was_leader}Leader {node} ran out of open files."
     - "{?ran_out}{node} ran out of open files."
     - "{node} reported a problem with the limit for open files and connections."
@@ -732,7 +732,7 @@ file-limit:
 no-memory:
   traits: [stops-again]
   headline:
-    - "{?was_leader}Leader {node} could not get enough memory, and {new_leader} replaced it."
+    - "{?was_leader}Leader {node} could not get enough memory, and {successor} replaced it."
     - "{?was_leader}Leader {node} could not get enough memory."
     - "{node} could not get enough memory."
   together: "{nodes} could not get enough memory."
@@ -934,7 +934,7 @@ slow-disk:
   add: [add_earlier_delay]
   headline:
     - "{already_down} <already_down:was|were> down, so the cluster needed {node} for a majority. But {node}'s disk was slow."
-    - "{node}'s disk was slow, and {new_leader} replaced it as the leader."
+    - "{node}'s disk was slow, and {successor} replaced it as the leader."
     - "{node}'s disk was slow."
   effect:
     - "At {late.time}, {node} sent a heartbeat too late. From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}"
@@ -974,7 +974,7 @@ pause:
   traits: [reads-old-requests]
   each: sign
   add: [add_end_of_pause]
-  headline: ["{node} was paused, and {new_leader} replaced it as the leader.", "{node} was paused."]
+  headline: ["{node} was paused, and {successor} replaced it as the leader.", "{node} was paused."]
   effect: ["The pause lasted from {time} to {crash_in_pause.time}.", "The pause lasted from {time} to {back.time}.", "The pause begins at {time}, and lasts until the trace ends."]
   steps: {first: "{node} is paused.", back: "{node} continues.", crash_in_pause: "{node} crashes.", <<: *takeover}
 paused:
@@ -986,7 +986,7 @@ paused:
   unless: [node, paused]
   headline:
     - "{node} was probably paused for about {took}. In that time, {quiet_followers} started no election, so perhaps <quiet_followers:it was|they were> paused, too."
-    - "{node} was probably paused for about {took}, and {new_leader} replaced it as the leader."
+    - "{node} was probably paused for about {took}, and {successor} replaced it as the leader."
     - "{node} was probably paused for about {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk."
   steps:
@@ -1002,7 +1002,7 @@ paused-leader:
   each: sign
   when: [find_late_step_down]
   unless: [node]
-  headline: "{node} was probably paused, so {first} replaced it as the leader."
+  headline: ["{node} was probably paused, so {successor} replaced it as the leader.", "Leader {node} was probably paused."]
   effect: "The election was at {time}, but {node} noticed it only {length} later. If {node} had only been cut off, it would have stepped down earlier. So {node} was probably paused."
   steps: *takeover
 updated-address:
@@ -1043,7 +1043,7 @@ crashed:
   each: sign
   when: [done_by_raftlab]
   unless: [majority-lost]
-  headline: ["Leader {node} crashed, and {new_leader} replaced it.", "{node} crashed."]
+  headline: ["Leader {node} crashed, and {successor} replaced it.", "{node} crashed."]
   effect: ["{node} was down from {time} to {back.time}.", "{node} is down from {time} until the trace ends."]
   steps: {first: "{node} crashes.", new_leader: *leads, back: *restarts}
 killed:
@@ -1059,7 +1059,8 @@ killed:
     - "Leader {node} crashed or was killed, and restarted. {ignoring} ignored its vote requests, because <ignoring:this node's|their> election timeout was at least {timeout}."
     - "{?all_wait}Leader {node} probably crashed or was killed. The other nodes started no election, because their election timeout was at least {timeout}."
     - "Leader {node} probably crashed or was killed. {long_timeout} replaced it late, because {long_timeout}'s election timeout was {timeout}."
-    - "Leader {node} probably crashed or was killed, and {new_leader} replaced it."
+    - "Leader {node} probably crashed or was killed, and {successor} replaced it."
+    - "Leader {node} probably crashed or was killed. Later, {new_leader} was the leader."
     - "{?begins_later}{node} probably crashed or was killed. Perhaps an older part of its log file shows why."
     - "{?back}{?!added_again}{node} crashed or was killed, and then restarted."
     - "{node} probably crashed or was killed."
@@ -1668,7 +1669,7 @@ silent-leader:
   when: [find_unplanned_change, old_leader_stays_silent]
   add: [add_next_failed_connection]
   unless: [node]
-  headline: "Leader {node} became silent, and {first} replaced it."
+  headline: ["Leader {node} became silent, and {successor} replaced it.", "Leader {node} became silent."]
   effect: "{first} won an election at {time}, but {node}'s log file shows no reaction. Perhaps its process or machine hangs, or the file is incomplete."
   steps: {<<: *takeover, failed: "{failed} can't reach {node}."}
 leader-lost:

@@ -53,6 +53,17 @@ class CaseFacts:
         return not history.first("down", self.node, won.at_us, at_us - 1)
 
     @property
+    def successor(self) -> str:
+        """The new leader, unless a node without a log file can have led a term before it."""
+        case, history = self._case, self._history
+        if not (new := case.first if case.first.name == "new-leader" else case.marks.get("new_leader")):
+            return ""
+        old, _ = history.leaders_around(new)
+        skips_a_term = old and old.term and new.term and new.term > old.term + 1
+        sees_all = history.simulated or (case.voters and {*case.voters} <= {*history.files, self.node, new.node})
+        return new.node if sees_all or not skips_a_term else ""
+
+    @property
     def size(self) -> int:
         """The number of voters at the time of the trouble."""
         return len(self._case.voters)

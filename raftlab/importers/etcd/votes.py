@@ -44,7 +44,7 @@ def vote_cast(builder: Builder, member: Member, fact: Fact) -> None:
 def vote_refused(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit that a node refuses to vote. If the node ignores the request, it sends no answer."""
     line, answers = VoteDecision(*fact.args), fact.form == "vote_rejected"
-    reason = _reason(member, fact) if answers else fact.form.removeprefix("vote_ignored_")
+    reason = _reason(fact) if answers else fact.form.removeprefix("vote_ignored_")
     term: int | None = int(line.own_term)
     if fact.form == "vote_ignored_lease":
         if member.term is None:
@@ -83,7 +83,7 @@ def _answer(builder: Builder, member: Member, fact: Fact, cause: int, granted: b
     builder.send(member, line.candidate, reply(int(line.own_term), granted), fact, cause)
 
 
-def _reason(member: Member, fact: Fact) -> str:
+def _reason(fact: Fact) -> str:
     """Return why a node has refused to vote, as a `reason` of VoteRefused."""
     line = VoteDecision(*fact.args)
     if (int(line.last_term), int(line.last_index)) < (int(line.own_last_term), int(line.own_last_index)):
@@ -91,9 +91,7 @@ def _reason(member: Member, fact: Fact) -> str:
     if line.is_pre:
         term = _logged_request_term(fact)
         return "term" if term is not None and term < int(line.own_term) else "unknown"
-    if line.own_vote not in ("0", line.candidate):
-        return "voted"
-    return "lease" if member.leader is not None else "unknown"
+    return "unknown" if line.own_vote in ("0", line.candidate) else "voted"
 
 
 def vote_received(builder: Builder, member: Member, fact: Fact) -> None:

@@ -127,7 +127,7 @@ def words_of_event(timeline: Timeline, position: int, corrections: Corrections) 
     event = corrected_event(timeline, position, corrections)
     if isinstance(event, MessageDropped) and event.reason == "unseen" and event.cause is not None:
         message = message_name(getattr(timeline.event(event.cause), "message", None))
-        text = tr("No log line shows whether {node} got {message} from {sender}.")
+        text = tr("{sender} sent {message}. No log line shows whether {node} got it.")
         return text.format(node=event.node, message=message, sender=event.sender)
     if isinstance(event, VoteRefused) and timeline.origin(position):
         nodes = timeline.state(position).nodes

@@ -144,7 +144,7 @@ _PRE_VOTE_REFUSALS: Final = {
 }
 """Each text must be true in every run. For example, the reason "lease" also occurs when a node knows no leader."""
 _IGNORED: Final = {
-    "lease": tr("{node} ignores a vote request from {candidate}: {node} sees no need for a new leader yet"),
+    "lease": tr("{node} does not vote for {candidate}: {node} sees no need for a new leader yet"),
     "restarted": tr(
         "{node} ignores a vote request from {candidate}. "
         "{node} has just restarted, so it can't know whether a leader still has a read lease"
