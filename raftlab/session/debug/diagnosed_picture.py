@@ -1,4 +1,4 @@
-"""Add what only the diagnosis knows about a node's process to the picture of a debugger."""
+"""Build the picture of both debuggers. It includes what only the diagnosis knows about the nodes."""
 
 from __future__ import annotations
 
@@ -8,21 +8,56 @@ from msgspec.structs import replace
 
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import NodeObserved, SourceNoted
+from raftlab.core.model import is_etcd_id, original_name
 from raftlab.language import tr
+from raftlab.scene.moment import Moments
+from raftlab.scene.reach import members
+from raftlab.session.debug.log_state import with_nodes, with_voters
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
-    from raftlab.scene.picture import Picture, Row
+    from raftlab.scene.picture import Row
+    from raftlab.scene.scene import Scene
     from raftlab.session.debug.diagnosed_run import DiagnosedRun
     from raftlab.session.debug.view import DebugView
 
 
-def with_remarks(picture: Picture, run: DiagnosedRun, view: DebugView) -> Picture:
-    """Return the picture with remarks such as "runs with n2's ID". Mark the nodes that stopped without a crash."""
-    return replace(picture, rows=tuple(_with_remark(row, run, view) for row in picture.rows))
+class Scenes:
+    """Makes the scene for any event. It keeps what all scenes of a run share, until the run changes."""
+
+    def __init__(self) -> None:
+        self._moments: Moments | None = None
+        self._key: tuple[object, ...] = ()  # `_moments` is valid while `scene_of` computes this key.
+
+    def scene_of(self, view: DebugView, reason: str, run: DiagnosedRun | None, *, has_remarks: bool = True) -> Scene:
+        """Return the picture at an event. `run` adds missing nodes, the names of restored nodes, and remarks."""
+        restored = run.restored_names if run else ()
+        key = (view.timeline, len(view.timeline), view.event_index.behind, restored)
+        if self._moments is None or self._key != key:
+            self._moments, self._key = Moments(view.timeline, view.event_index.partitions, restored), key
+        cluster = with_missing_nodes(view.cluster, run, view) if run else view.cluster
+        scene = self._moments.scene(view.position, view.sentence, reason, cluster)
+        if run is None or view.event is None or not has_remarks:
+            return scene
+        # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
+        picture = scene.after.without_pale_nodes().with_each_row(lambda row: _with_remark(row, run, view))
+        return replace(scene, before=picture, after=picture)
+
+
+def with_missing_nodes(cluster: Cluster, run: DiagnosedRun, view: DebugView) -> Cluster:
+    """Return the cluster, and add the nodes that the picture needs before their first known state."""
+    # A node such as "n1+" starts later. Until then, the picture keeps "n1" in its place.
+    later = [it for it in view.event_index.nodes if run.opened.files and original_name(it) not in members(cluster)]
+    if run.has_two_clusters:  # Each cluster has its own IDs for the same nodes.
+        later = [it for it in later if not is_etcd_id(it)]
+    cluster = with_voters(cluster, (*run.missing_in_picture, *later))
+    if not cluster.nodes and view.event and view.event.node:
+        return with_nodes(cluster, [view.event.node])  # A node logs its settings before its state.
+    return cluster
 
 
 def _with_remark(row: Row, run: DiagnosedRun, view: DebugView) -> Row:
+    """Return the row with a remark such as "runs with n2's ID". Mark a node that stopped without a crash."""
     # A remark takes the place of the text about the node's last entry.
     if row.is_removed and (founder := _founder_without(row.name, run, view.now_us)):
         # Only the new cluster has removed this node. The old cluster can still list it.

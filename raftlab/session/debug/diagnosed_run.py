@@ -81,6 +81,11 @@ class DiagnosedRun:
         return [it for it in real if it.kind in ("stopped", "down", "crashed")]
 
     @cached_property
+    def restored_names(self) -> Collection[str]:
+        """The nodes, such as "n3+", that got their ID from a restore."""
+        return self.history.restored_names()
+
+    @cached_property
     def has_two_clusters(self) -> bool:
         """Whether a finding says that a node belongs to another cluster."""
         return any(kinds()[it.kind].sign == "other-cluster" for it in self.diagnosis.findings if it.kind in kinds())

@@ -10,23 +10,19 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.events import MessageDropped, NodeObserved, SourceNoted
-from raftlab.core.model import is_etcd_id, original_name
 from raftlab.core.notes import PLACE
 from raftlab.diagnose.evidence import UNTIMED, has_whole_seconds
 from raftlab.language import tr
-from raftlab.scene.moment import Moments
 from raftlab.scene.picture import UNTOLD
-from raftlab.scene.reach import members
 from raftlab.session.clock import short_time
-from raftlab.session.debug.diagnosed_picture import with_remarks
-from raftlab.session.debug.log_state import with_nodes, with_voters, with_whole_line
+from raftlab.session.debug.diagnosed_picture import Scenes, with_missing_nodes
+from raftlab.session.debug.log_state import with_whole_line
 from raftlab.session.debug.source_lines import LONGEST_LINE, line_of
 from raftlab.session.debug.view import corrected_event, with_corrections
 from raftlab.session.places import position_at
 from raftlab.session.time_of_day import typed_time_us
 
 if TYPE_CHECKING:
-    from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.scene.scene import Scene
     from raftlab.session.debug.diagnosed_run import DiagnosedRun
@@ -53,7 +49,7 @@ class LoadedRun:
         scans.follow(self.timeline, inf)
         scans.workbench.breakpoints.set_losses(diagnosed.losses)
         self.nodes = scans.event_index.nodes
-        self._moments = Moments(self.timeline, scans.event_index.partitions, diagnosed.history.restored_names())
+        self._scenes = Scenes()
 
     # -- the state and its picture ------------------------------------------------------------------------------------
 
@@ -61,30 +57,18 @@ class LoadedRun:
         """Return the view of an event. Its cluster has all that the event's log line says, and all voters."""
         view = self.scans.view_at(self.timeline, position, self.diagnosed.corrections)
         cluster = with_whole_line(view.cluster, self.timeline, position, can_read_lines=self.has_lines)
-        return replace(view, cluster=self._with_missing_nodes(cluster, view.event))
+        return replace(view, cluster=with_missing_nodes(cluster, self.diagnosed, view))
 
     def state_before(self, view: DebugView) -> Cluster:
         """Return the cluster just before the event of `view`."""
         previous = view.position - 1
         cluster = with_corrections(self.timeline.state(previous), previous, view.corrections)
-        return self._with_missing_nodes(cluster, view.event)
-
-    def _with_missing_nodes(self, cluster: Cluster, event: Event | None) -> Cluster:
-        """Return the cluster, and add the nodes that the picture needs before their first known state."""
-        # A node such as "n1+" starts later. Until then, the picture keeps "n1" in its place.
-        later = [it for it in self.nodes if self.has_lines and original_name(it) not in members(cluster)]
-        if self.diagnosed.has_two_clusters:  # Each cluster has its own IDs for the same nodes.
-            later = [it for it in later if not is_etcd_id(it)]
-        cluster = with_voters(cluster, (*self.diagnosed.missing_in_picture, *later))
-        if not cluster.nodes and event and event.node:
-            return with_nodes(cluster, [event.node])  # A node logs its settings before its state.
-        return cluster
+        return with_missing_nodes(cluster, self.diagnosed, view)
 
     def scene_of(self, view: DebugView) -> Scene:
         """Return the picture of an event, with the event's own sentence and time."""
-        scene = self._moments.scene(view.position, view.sentence, self._time_and_number(view.position), view.cluster)
-        # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
-        picture = with_remarks(scene.after.without_pale_nodes(), self.diagnosed, view)
+        scene = self._scenes.scene_of(view, self._time_and_number(view.position), self.diagnosed)
+        picture = scene.after
         if all(row.role != "candidate" for row in picture.rows):  # An unknown last entry matters only in an election.
             rows = (replace(it, last=None) if it.last == UNTOLD else it for it in picture.rows)
             picture = replace(picture, rows=tuple(rows))

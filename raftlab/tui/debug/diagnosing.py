@@ -25,7 +25,7 @@ class Diagnosing:
 
     @property
     def for_picture(self) -> DiagnosedRun | None:
-        """The diagnosis if it can add facts to the picture, or else None. It must be about the log files on the screen.
+        """The diagnosis if it can add crashes and remarks, or else None. It must be about the log files on the screen.
 
         After log files have grown, the old diagnosis stays for a moment. But its positions can be wrong.
         """

@@ -16,6 +16,7 @@ from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.language import tr, tr_count
 from raftlab.session.debug.breakpoints import example_node
 from raftlab.session.debug.criteria import Criteria, parse_criteria
+from raftlab.session.debug.diagnosed_picture import Scenes
 from raftlab.session.debug.scans import Scans
 from raftlab.session.debug.view import FILTERS, DebugView
 from raftlab.session.debug.workbench import Workbench
@@ -29,7 +30,7 @@ from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS, NEXT_BROKEN_RULE, NEXT_FAULT, ONLY_IN_WIDE_WINDOW
 from raftlab.tui.debug.moves import Moves
 from raftlab.tui.debug.notes import NoteKeys
-from raftlab.tui.debug.picture import ClusterView, Scenes
+from raftlab.tui.debug.picture import ClusterView, second_line
 from raftlab.tui.debug.searches import Searches
 from raftlab.tui.debug.tabs import Tabs
 from raftlab.tui.debug.time_scale import TimeScale
@@ -256,7 +257,8 @@ class DebugScreen(Screen[None]):
         self.playing.follow()
 
     def _scene(self, view: DebugView) -> Scene:
-        return self._scenes.scene_of(view, self.diagnosing.for_picture)
+        has_remarks = self.diagnosing.for_picture is not None
+        return self._scenes.scene_of(view, second_line(view), self.diagnosing.run, has_remarks=has_remarks)
 
     def _keep_up(self) -> None:
         """Scan new events. If the session has another timeline now, start again with that timeline."""
