@@ -76,7 +76,6 @@ class Window:
     ) -> None:
         self.presenter = presenter
         self.open = True
-        self.frames = 0
         self._drawing = LectureDrawing(theme)
         self._on_new_part = on_new_part
         self._part = -1
@@ -132,7 +131,6 @@ class Window:
         else:
             self._painter.paint(self._drawing.frame(view), self._surface)
         pygame.display.flip()
-        self.frames += 1
         if self.presenter.at != self._part:
             self._part = self.presenter.at
             if self._on_new_part is not None:

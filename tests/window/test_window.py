@@ -104,9 +104,10 @@ def test_the_loop_ends_when_the_window_is_closed(window: Window) -> None:
     pygame.event.post(pygame.event.Event(pygame.KEYDOWN, key=pygame.K_PAGEDOWN, unicode="", mod=0))
     pygame.event.post(pygame.event.Event(pygame.QUIT))
 
-    window.run()
+    with patch.object(window, "draw", wraps=window.draw) as draw:
+        window.run()
 
-    assert window.frames == 1
+    assert draw.call_count == 1
     assert window.presenter.player.moving
 
 
