@@ -28,6 +28,9 @@ from raftlab.scene.shapes import Shape
 from raftlab.scene.show import Show
 
 _PAGE: Final = Path(__file__).parent / "page"
+_FIELDS: Final = {kind.__name__: kind.__struct_fields__[2:] for kind in Shape.__subclasses__()}
+PAINTER: Final = f"const KINDS={msgspec.json.encode(_FIELDS).decode()};\n{(_PAGE / 'painter.js').read_text('utf-8')}"
+"""This script paints the shapes, in an exported page and on the site."""
 _COLOURS: Final = ("fill", "line", "colour")
 _WORDS: Final = {
     "ANSWERS": tr("Answers"),
@@ -78,7 +81,7 @@ def page(
         "colours": list(colours.indices), "layouts": layouts, "beats": beats, "flight": FLIGHT_MS, "change": CHANGE_MS,
         "words": _WORDS, "start": len(beats) if opens_at_end else 1,
     }  # fmt: skip
-    script = "\n".join((_PAGE / name).read_text("utf-8") for name in ("painter.js", "page.js"))
+    script = PAINTER + (_PAGE / "page.js").read_text("utf-8")
     parts = _WORDS | {
         "LANGUAGE": LANGUAGE,
         "TITLE": escape(title),

@@ -29,6 +29,7 @@ from platformdirs import user_cache_path
 
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
+from raftlab.exports.html import PAINTER
 from raftlab.files import Mark
 from raftlab.language import LANGUAGE, LANGUAGES, compiled
 from raftlab.scene.colours import DARK, LIGHT, Theme
@@ -80,8 +81,7 @@ def _write_static(parts: Path) -> None:
     shutil.copytree(_HERE / "static", parts, ignore=shutil.ignore_patterns("*.css"))
     shutil.copytree(data_path("assets", "fonts"), parts / "fonts", ignore=shutil.ignore_patterns("*.py", "*.md"))
     shutil.copytree(data_path("lessons"), parts / "lessons")
-    painter = (_HERE.parent / "exports" / "page" / "painter.js").read_bytes()
-    (parts / "painter.js").write_bytes(painter + b"export { KINDS, paint };\n")
+    (parts / "painter.js").write_bytes(PAINTER.encode() + b"export { KINDS, paint };\n")
     colours = f"{_colours(LIGHT)}\n@media (prefers-color-scheme: dark) {{ {_colours(DARK)} }}\n"
     styles = [path.read_bytes() for path in sorted((_HERE / "static").glob("*.css"))]
     (parts / "style.css").write_bytes(b"".join([colours.encode(), *styles]))

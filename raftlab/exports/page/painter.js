@@ -1,10 +1,5 @@
 // Paints shapes on a canvas, and finds the shapes between two pictures. A shape is an array: kind, key, opacity, ...
-const KINDS = {
-  Box: ["x", "y", "width", "height", "radius", "fill", "line", "lineWidth", "style"],
-  Circle: ["x", "y", "radius", "fill", "line", "lineWidth", "style"],
-  Path: ["points", "line", "lineWidth", "style", "fill"],
-  Text: ["x", "y", "text", "size", "colour", "align", "bold", "mono"],
-};
+// `PAINTER` in html.py defines KINDS, which names the other fields of each kind.
 const COLOURS = new Set(["fill", "line", "colour"]);
 
 // Colours come as pairs for a dark and a light page.
@@ -50,9 +45,9 @@ function between(before, after, part) {
 }
 
 function stroke(context, shape) {
-  if (!shape.line || !shape.lineWidth) return;
+  if (!shape.line || !shape.line_width) return;
   context.strokeStyle = shape.line;
-  context.lineWidth = shape.lineWidth;
+  context.lineWidth = shape.line_width;
   context.lineCap = shape.style === 1 ? "butt" : "round";
   context.setLineDash(shape.style === 1 ? [11, 8] : shape.style === 2 ? [0.1, 14] : []);
   context.stroke();
@@ -107,7 +102,7 @@ function pointOf(way, part) {
 function flying(flight, part, shapes) {
   const [x, y] = pointOf(flight.way, part);
   const points = Array.from({ length: 25 }, (_, at) => pointOf(flight.way, (part * at) / 24)).flat();
-  const trail = { kind: "Path", key: "", opacity: 0.7, points, line: flight.colour, lineWidth: 6, style: 0, fill: "" };
+  const trail = { kind: "Path", key: "", opacity: 0.7, points, line: flight.colour, line_width: 6, style: 0, fill: "" };
   const moved = shapes.map((it) =>
     it.points ? { ...it, points: it.points.map((value, at) => value + (at % 2 ? y : x)) } : { ...it, x: it.x + x, y: it.y + y },
   );
