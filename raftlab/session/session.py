@@ -1,7 +1,6 @@
 """A session shows runs (`Lane`) side by side, all at the same simulated time.
 
-The run in focus moves event by event, and the other runs follow its time. The playing speed doesn't depend on the frame
-rate, because the display says how much real time has passed.
+The run in focus moves event by event, and the other runs follow its time.
 """
 
 from __future__ import annotations
@@ -18,22 +17,16 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.trace import Timeline
 
-SPEEDS = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
-"""A speed is the number of simulated seconds per real second."""
-
 
 class Session:
     """The runs on the screen.
 
-    `now_us` is the simulated time that the user sees. Steps and commands go to `lanes[focus]`. While `playing` is true,
-    `advance` moves the time forward at `speed`.
+    `now_us` is the simulated time that the user sees. Steps and commands go to `lanes[focus]`.
     """
 
-    def __init__(self, lanes: Sequence[Lane], *, speed: float = 1 / 4) -> None:
+    def __init__(self, lanes: Sequence[Lane]) -> None:
         self.lanes = list(lanes)
         self.focus = 0
-        self.playing = False
-        self.speed = speed
         self.now_us = 0  # Some steps of a lesson have no cluster.
         if lanes:
             self.now_us = max(lane.now_us for lane in lanes) if lanes[0].live else lanes[0].timeline.time_of(0)
@@ -65,13 +58,6 @@ class Session:
 
     # -- moving ----------------------------------------------------------------------------------------------
 
-    def advance(self, elapsed_us: int) -> None:
-        """If the session is playing, move the simulated time forward by `elapsed_us` times `speed`."""
-        if self.playing:
-            self.move_to(self.now_us + int(elapsed_us * self.speed))
-            if all(lane.live is None and lane.at_end for lane in self.lanes):
-                self.playing = False
-
     def move_to(self, time_us: int) -> None:
         """Move all runs to a time. Simulate each live cluster up to this time."""
         for lane in self.lanes:
@@ -94,12 +80,6 @@ class Session:
         """Go to an event of the run in focus. The position -1 is before the first event."""
         self.lane.position = max(-1, min(position, len(self.timeline) - 1))
         self._follow()
-
-    def faster(self) -> None:
-        self.speed = next((speed for speed in SPEEDS if speed > self.speed), SPEEDS[-1])
-
-    def slower(self) -> None:
-        self.speed = next((speed for speed in reversed(SPEEDS) if speed < self.speed), SPEEDS[0])
 
     # -- acting ----------------------------------------------------------------------------------------------
 

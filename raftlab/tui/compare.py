@@ -56,10 +56,10 @@ class CompareScreen(Screen[None]):
     ]
     HORIZONTAL_BREAKPOINTS = [(0, "-narrow"), (132, "-wide")]
 
-    def __init__(self, session: Session) -> None:
+    def __init__(self, session: Session, speed: float) -> None:
         super().__init__()
         self.session = session
-        self.playing = Playing(self, session, self.update_views)
+        self.playing = Playing(self, session, self.update_views, speed)
         self._scans = [Scans(Workbench(lane.timeline)) for lane in session.lanes]
         self._moments = [Moments(lane.timeline) for lane in session.lanes]
         self._first_difference = first_difference(session.lanes[0].timeline, session.lanes[1].timeline)
@@ -107,13 +107,13 @@ class CompareScreen(Screen[None]):
         self.playing.follow()
 
     def action_step(self, way: int) -> None:
-        self.session.playing = False
+        self.playing.is_on = False
         if not (self.session.step() if way > 0 else self.session.step_back()):
             self.app.bell()
         self.update_views()
 
     def action_play(self) -> None:
-        self.session.playing = not self.session.playing
+        self.playing.is_on = not self.playing.is_on
         self.update_views()
 
     def action_turn(self) -> None:
@@ -123,7 +123,7 @@ class CompareScreen(Screen[None]):
 
     def _seek(self, position: int | None) -> None:
         if position is not None:
-            self.session.playing = False
+            self.playing.is_on = False
             self.session.seek(position)
             self.update_views()
 

@@ -19,6 +19,8 @@ FRAMES: Final = 15
 """Frames per second."""
 LONGEST_MS: Final = 200
 """One tick advances an animation by at most this time. So the animation doesn't jump if the computer is busy."""
+SPEEDS: Final = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
+"""A speed is the number of simulated seconds per real second."""
 STEPS_PER_S: Final = 6
 """How many events play in a second, if the trace has no times."""
 
@@ -53,35 +55,41 @@ class Clock:
 
 
 class Playing(Clock):
-    """A clock that plays the events of a session. It calls `moved` after each tick."""
+    """A clock that plays the events of a session while `is_on` is true. It calls `moved` after each tick."""
 
-    def __init__(self, owner: MessagePump, session: Session, moved: Callable[[], None]) -> None:
+    def __init__(self, owner: MessagePump, session: Session, moved: Callable[[], None], speed: float) -> None:
         def move(elapsed_ms: float) -> None:
             self.advance(int(elapsed_ms * 1000))
             moved()
 
-        super().__init__(owner, lambda: session.playing, move)
-        self._session = session
+        super().__init__(owner, lambda: self.is_on, move)
+        self._session, self.speed, self.is_on = session, speed, False
         self._due_events = 0.0  # In a trace without times, this part of an event is due, but has not played yet.
 
     @property
     def words(self) -> str:
         """The speed as a text, such as "plays at 1/4 of normal speed"."""
-        speed = self._session.speed
+        speed = self.speed
         if speed == 1:
             return tr("plays at normal speed")
         if speed > 1:
             return tr("plays at {speed:g} times normal speed", speed=speed)
         return tr("plays at 1/{factor} of normal speed", factor=round(1 / speed))
 
+    def change_speed(self, way: int) -> None:
+        """Choose the next higher (`way` = 1) or lower (-1) of the `SPEEDS`, if there is one."""
+        self.speed = SPEEDS[max(0, min(SPEEDS.index(self.speed) + way, len(SPEEDS) - 1))]
+
     def advance(self, elapsed_us: int) -> None:
-        """Advance the session by `elapsed_us` times its speed. `elapsed_us` is the real time that has passed."""
+        """Advance the session by `elapsed_us` times `speed`. `elapsed_us` is the real time that has passed."""
         session = self._session
         if session.timeline.header.unit != "step":
-            session.advance(elapsed_us)
+            if self.is_on:
+                session.move_to(session.now_us + int(elapsed_us * self.speed))
+                self.is_on = not all(lane.live is None and lane.at_end for lane in session.lanes)
             return
-        self._due_events += elapsed_us * session.speed * STEPS_PER_S / 1_000_000
+        self._due_events += elapsed_us * self.speed * STEPS_PER_S / 1_000_000
         while self._due_events >= 1:
             self._due_events -= 1
             if not session.step():
-                session.playing, self._due_events = False, 0.0
+                self.is_on, self._due_events = False, 0.0

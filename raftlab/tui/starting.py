@@ -41,9 +41,9 @@ def debug_screen(opened: Opened, paths: Sequence[str], following: Following | No
 
     names = [Path(path).name for path in paths]
     title = ", ".join(names) if len(names) <= 5 else tr("{name} and {count} more", name=names[0], count=len(names) - 1)
-    session = Session([Lane(opened.timeline, title=title)], speed=1.0)
+    session = Session([Lane(opened.timeline, title=title)])
     notes = Notes(None) if "-" in paths else open_notes([*paths, *(it.file for it in opened.files)])
-    return DebugScreen(session, opened, title, notes, following)
+    return DebugScreen(session, opened, title, notes, following, speed=1.0)
 
 
 def watch_screen(scenario: Scenario) -> WatchScreen:
@@ -66,9 +66,9 @@ def follow_etcd(following: Following, unseen: Sequence[str], save: Callable[[], 
     from raftlab.tui.debug import DebugScreen
 
     def first() -> DebugScreen:
-        session = Session([Lane(following.opened.timeline)], speed=1.0)
+        session = Session([Lane(following.opened.timeline)])
         session.seek(len(session.timeline))
-        screen = DebugScreen(session, None, tr("real etcd (read only)"), following=following)
+        screen = DebugScreen(session, None, tr("real etcd (read only)"), following=following, speed=1.0)
         screen.notify(sentences(*unseen), timeout=10, markup=False)
         return screen
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -12,7 +13,8 @@ from raftlab.core.events import NodeCrashed
 from raftlab.core.model import CRASHED, UP, Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.session import Lane, Session, open_scenario, open_traces
-from raftlab.session.session import SPEEDS
+from raftlab.tui.debug import DebugScreen
+from raftlab.tui.playing import SPEEDS, Playing
 from tests.runs import BUSY_CRASH
 
 DATA = Path(__file__).parents[1] / "data" / "etcd" / "part_leader3-zap"
@@ -26,8 +28,9 @@ def test_a_live_cluster_lives_on_as_time_moves() -> None:
     session = Session([Lane.begin(three())])
     session.move_to(1_000_000)
     assert session.state().leader() is not None
-    session.playing, session.speed = True, 0.5
-    session.advance(1_000_000)
+    playing = Playing(Mock(), session, Mock(), 0.5)
+    playing.is_on = True
+    playing.advance(1_000_000)
     assert session.now_us == 1_500_000
 
 
@@ -134,19 +137,21 @@ def test_a_live_timelines_keyframes_are_the_fold_of_its_events() -> None:
 
 
 def test_a_live_session_can_play_faster() -> None:
-    session = Session([Lane.begin(open_scenario(BUSY_CRASH))], speed=1.0)
+    session = Session([Lane.begin(open_scenario(BUSY_CRASH))])
+    playing = Playing(Mock(), session, Mock(), 1.0)
 
-    session.faster()
-    assert session.speed == 2.0
+    playing.change_speed(1)
+    assert playing.speed == 2.0
 
 
 def test_the_speed_changes_by_one_notch() -> None:
-    session = Session([Lane.begin(three())], speed=1.0)
+    session = Session([Lane.begin(three())])
+    playing = Playing(Mock(), session, Mock(), 1.0)
 
-    session.slower()
-    assert session.speed == 1 / 2
-    session.faster()
-    assert session.speed == 1.0
+    playing.change_speed(-1)
+    assert playing.speed == 1 / 2
+    playing.change_speed(1)
+    assert playing.speed == 1.0
 
 
 def test_a_refused_command_leaves_the_position_in_the_past() -> None:
@@ -193,36 +198,38 @@ def test_a_session_goes_to_an_event_and_never_beyond_the_ends() -> None:
 
 
 def test_a_session_plays_until_nothing_lies_ahead() -> None:
-    session = Session([recording(), recording()], speed=2.0)
+    session = Session([recording(), recording()])
+    playing = Playing(Mock(), session, Mock(), 2.0)
     end_us = session.timeline.end_us
-    session.advance(100)
+    playing.advance(100)
     assert session.now_us == 0, "it doesn't play"
 
-    session.playing = True
-    session.advance((end_us - 1) // 2)
-    assert (session.now_us // 2, session.playing) == ((end_us - 1) // 2, True)
-    session.advance(2)
-    assert not session.playing
+    playing.is_on = True
+    playing.advance((end_us - 1) // 2)
+    assert (session.now_us // 2, playing.is_on) == ((end_us - 1) // 2, True)
+    playing.advance(2)
+    assert not playing.is_on
 
 
 def test_a_live_session_has_no_end() -> None:
-    session = Session([Lane.begin(three())], speed=1.0)
-    session.playing = True
+    session = Session([Lane.begin(three())])
+    playing = Playing(Mock(), session, Mock(), 1.0)
+    playing.is_on = True
 
-    session.advance(999)
-    assert (session.now_us, session.playing) == (999, True)
-    session.advance(999)
-    assert (session.now_us, session.playing) == (1_998, True)
+    playing.advance(999)
+    assert (session.now_us, playing.is_on) == (999, True)
+    playing.advance(999)
+    assert (session.now_us, playing.is_on) == (1_998, True)
 
 
 def test_the_speed_has_a_lowest_and_a_highest_notch() -> None:
-    session = Session([recording()])
-    assert session.speed == 1 / 4
+    playing = DebugScreen(Session([recording()])).playing
+    assert playing.speed == 1 / 4
 
-    for change, last in ((session.faster, SPEEDS[-1]), (session.slower, SPEEDS[0])):
+    for way, last in ((1, SPEEDS[-1]), (-1, SPEEDS[0])):
         for _ in SPEEDS:
-            change()
-        assert session.speed == last
+            playing.change_speed(way)
+        assert playing.speed == last
 
 
 def test_the_lane_in_focus_steps_and_the_others_follow_its_time() -> None:

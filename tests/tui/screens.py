@@ -41,7 +41,7 @@ def recorded(name: str = BUSY_CRASH, until_us: int = 6_000_000) -> Timeline:
 def debugger(timeline: Timeline | None = None, opened: Opened | None = None, title: str = "a recording") -> DebugScreen:
     """The debugger on a recording."""
     timeline = recorded() if timeline is None else timeline
-    return DebugScreen(Session([Lane(timeline)], speed=1.0), opened, title)
+    return DebugScreen(Session([Lane(timeline)]), opened, title, speed=1.0)
 
 
 def watching(at_us: int = 3_000_000) -> WatchScreen:

@@ -65,7 +65,7 @@ async def test_what_isnt_a_command_and_what_isnt_ours_say_so() -> None:
         await pilot.pause()
         assert "this event isn't a command" in words_on(app)
     opened: Opened = open_traces([str(log) for log in logs(COPY)])
-    screen = DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened)
+    screen = DebugScreen(Session([Lane(opened.timeline)]), opened, speed=1.0)
     async with showing(lambda: screen, WIDE) as (app, pilot):
         await pilot.press("n", "K")
         await pilot.pause()

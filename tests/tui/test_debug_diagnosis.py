@@ -27,7 +27,7 @@ from tests.tui.test_debug_screen import ETCD
 
 def etcd() -> DebugScreen:
     opened = open_traces([str(path) for path in ETCD])
-    return DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, "n1.log, n2.log, n3.log")
+    return DebugScreen(Session([Lane(opened.timeline)]), opened, "n1.log, n2.log, n3.log", speed=1.0)
 
 
 async def test_the_first_screen_says_what_went_wrong_and_what_to_do() -> None:
@@ -140,7 +140,7 @@ async def test_a_leader_that_ended_without_a_line_is_down() -> None:
 async def test_the_debugger_warns_if_a_process_has_the_id_of_another_node(outage: str, warns: bool, front: str) -> None:
     def screen() -> DebugScreen:
         opened = open_traces([str(OUTAGES / outage)])
-        return DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, outage)
+        return DebugScreen(Session([Lane(opened.timeline)]), opened, outage, speed=1.0)
 
     async with showing(screen, WIDE) as (app, pilot):
         app.screen.tabs.front = front  # type: ignore[attr-defined]
@@ -151,7 +151,7 @@ async def test_the_debugger_warns_if_a_process_has_the_id_of_another_node(outage
 
 async def test_the_picture_shows_a_pause_that_the_diagnosis_has_found() -> None:
     opened = open_traces([str(it) for it in sorted((OUTAGES / "pause-34").iterdir())])
-    screen = DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, "logs")
+    screen = DebugScreen(Session([Lane(opened.timeline)]), opened, "logs", speed=1.0)
     async with showing(lambda: screen, WIDE):
         assert "NodePaused" in [type(event).__name__ for event, _ in screen.view.corrections]
 

@@ -11,7 +11,7 @@ from tests.tui.screens import WIDE, recorded, showing, words_on
 
 async def test_conflicts_of_a_real_cluster() -> None:
     opened = open_traces([str(log) for log in logs(COPY)])
-    screen = DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened)
+    screen = DebugScreen(Session([Lane(opened.timeline)]), opened, speed=1.0)
     async with showing(lambda: screen, WIDE) as (app, pilot):
         await pilot.press("home", "o")
         first = screen.session.position
@@ -28,7 +28,7 @@ async def test_conflicts_of_a_real_cluster() -> None:
 async def test_what_the_checker_found_beside_a_trace() -> None:
     timeline = recorded()
     broken = [Broken("Election Safety", 70, "two"), Broken("Log Matching", 30, "differ")]
-    screen = DebugScreen(Session([Lane(timeline)], speed=1.0), Opened(timeline, [], broken))
+    screen = DebugScreen(Session([Lane(timeline)]), Opened(timeline, [], broken), speed=1.0)
     async with showing(lambda: screen, WIDE) as (_, pilot):
         await pilot.press("home")
         places = []

@@ -264,15 +264,15 @@ async def test_a_source_without_a_clock_plays_at_an_even_pace() -> None:
         timeline.append(event)
     async with showing(lambda: debugger(timeline)) as (app, pilot):
         assert isinstance(app.screen, DebugScreen)
-        app.screen.session.playing = True
+        app.screen.playing.is_on = True
         app.screen.playing.advance(1_000_000)
         await pilot.pause()
         assert app.screen.session.position == 5
 
-        app.screen.session.playing = True
+        app.screen.playing.is_on = True
         app.screen.playing.advance(60_000_000)
         assert app.screen.session.position == 49
-        assert not app.screen.session.playing
+        assert not app.screen.playing.is_on
 
 
 async def test_the_help_lists_every_key_of_the_footer() -> None:
@@ -363,13 +363,13 @@ async def test_while_it_plays_the_picture_follows_each_frame_and_the_list_follow
     async with showing(debugger) as (app, _):
         screen, session = app.screen, app.screen.session
         events, picture = words_in(app, "#events"), words_in(app, "#scene")
-        session.playing = True
+        screen.playing.is_on = True
         session.seek(900)
 
         screen.show_frame()
         assert (words_in(app, "#events") == events, words_in(app, "#scene") == picture) == (True, False)
 
-        session.playing = False
+        screen.playing.is_on = False
         screen.show_frame()
         assert words_in(app, "#events") != events
 

@@ -23,7 +23,7 @@ def stale() -> Timeline:
 
 
 def debugger(timeline: Timeline) -> DebugScreen:
-    return DebugScreen(Session([Lane(timeline)], speed=1.0), None, "a recording")
+    return DebugScreen(Session([Lane(timeline)]), None, "a recording", speed=1.0)
 
 
 def test_it_goes_on_in_slices_and_says_how_far_it_is() -> None:

@@ -165,7 +165,7 @@ def screen_of(name: str, recording: Timeline) -> DebugScreen | WatchScreen:
     title = "a recording with a long title"
     if name == "watch":
         return WatchScreen(Player(Lane(recording), Show(tell(recording))), title)
-    return DebugScreen(Session([Lane(recording)], speed=1.0), None, title)
+    return DebugScreen(Session([Lane(recording)]), None, title, speed=1.0)
 
 
 @pytest.mark.parametrize("case", [Case(name, size) for name in ("debug", "watch") for size in (WIDE, SMALL)], ids=str)

@@ -77,6 +77,7 @@ class DebugScreen(Screen[None]):
         title: str = "",
         notes: Notes | None = None,
         following: Following | None = None,
+        speed: float = 1 / 4,
     ) -> None:
         super().__init__()
         timeline = session.timeline
@@ -85,7 +86,7 @@ class DebugScreen(Screen[None]):
         self.opened, self._title = opened, title or session.lane.title
         self.workbench = Workbench(timeline, timeline.header.nodes, broken, notes)
         self.scans = Scans(self.workbench)
-        self.playing = Playing(self, session, self.show_frame)
+        self.playing = Playing(self, session, self.show_frame, speed)
         self.moves, self.searches, self.tabs = Moves(self), Searches(self), Tabs(self)
         self.breaks, self.watches, self.notes = BreakKeys(self), WatchKeys(self), NoteKeys(self)
         self.diagnosing = Diagnosing(self, self._title)
@@ -133,7 +134,7 @@ class DebugScreen(Screen[None]):
     on_screen_resume = on_resize
 
     def on_screen_suspend(self) -> None:
-        self.session.playing = False
+        self.playing.is_on = False
         self.playing.follow()
 
     def key_label(self, action: str) -> str | None:
@@ -224,7 +225,7 @@ class DebugScreen(Screen[None]):
         """Redraw the picture while the trace plays. The other widgets are slow, so redraw them only once a second."""
         self._frames += 1
         is_beside_picture = self.tabs.front != "space-time" and not self.has_class("-narrow")
-        if not (self.session.playing and is_beside_picture) or self._frames % FRAMES == 0:
+        if not (self.playing.is_on and is_beside_picture) or self._frames % FRAMES == 0:
             self.update_views()
         elif is_open(self):
             with self.catching_trace_errors():
@@ -240,7 +241,7 @@ class DebugScreen(Screen[None]):
         try:
             yield
         except TraceError as error:
-            self.session.playing = False
+            self.playing.is_on = False
             self.session.lane.position = self._drawn_position  # Don't call `seek`: it would read the changed file.
             self.say(error.message)
 
@@ -298,7 +299,7 @@ class DebugScreen(Screen[None]):
     def show_status(self) -> None:
         """Show the most important news in the last line: a search, a message, the background work, or the speed."""
         search = self.searches.search
-        speed = self.playing.words if self.session.playing else ""
+        speed = self.playing.words if self.playing.is_on else ""
         self.query_one(KeyLine).say(search.words if search else self._message or self._background.words or speed)
 
     # -- keys -----------------------------------------------------------------------------------------------------
@@ -316,35 +317,32 @@ class DebugScreen(Screen[None]):
         if abs(position - here) > 1:
             self.moves.jumped_from = here
         self._message = ""
-        self.session.playing = False
+        self.playing.is_on = False
         with self.catching_trace_errors():
             self.session.seek(position)
             self.update_views()
 
     def action_step(self, way: int) -> None:
-        self.session.playing = False
+        self.playing.is_on = False
         moved = self.session.step() if way > 0 else self.session.step_back()
         at_end = tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
         self._message = "" if moved else at_end
         self.update_views()
 
     def action_play(self) -> None:
-        self.session.playing, self._message = not self.session.playing, ""
+        self.playing.is_on, self._message = not self.playing.is_on, ""
         self.update_views()
 
     def action_speed(self, way: int) -> None:
-        if way > 0:
-            self.session.faster()
-        else:
-            self.session.slower()
+        self.playing.change_speed(way)
         self.say(self.playing.words)
 
     def action_stop(self) -> None:
         """Stop searching or playing. If neither is going on, clear the filter of the list."""
         was_searching = self.searches.stop()
-        if not (was_searching or self.session.playing):
+        if not (was_searching or self.playing.is_on):
             self.workbench.criteria = None
-        self.session.playing, self._message = False, ""
+        self.playing.is_on, self._message = False, ""
         self.update_views()
 
     # -- the list ----------------------------------------------------------------------------------------------------
@@ -381,7 +379,7 @@ class DebugScreen(Screen[None]):
         """Check the answers that clients got. If an answer is wrong, the user can jump to it."""
         from raftlab.tui.histories import HistoriesScreen
 
-        self.session.playing = False
+        self.playing.is_on = False
         HistoriesScreen(self.session.timeline).ask(self, self.seek)
 
     def action_what_if(self) -> None:
@@ -396,9 +394,9 @@ class DebugScreen(Screen[None]):
         except RaftlabError as error:
             self.say(str(error))
             return
-        both = Session([Lane(lane.timeline, title=self._title), other], speed=self.session.speed)
+        both = Session([Lane(lane.timeline, title=self._title), other])
         both.move_to(lane.now_us)
-        self.app.push_screen(CompareScreen(both))
+        self.app.push_screen(CompareScreen(both, self.playing.speed))
 
     def action_watch(self) -> None:
         """Open a screen that continues the simulation from the current event."""

@@ -45,7 +45,7 @@ class Searches:
         If the search finds no event, the screen shows the message `nothing`. After a match, it shows the result of
         `arrived(position)`.
         """
-        self.screen.session.playing = False
+        self.screen.playing.is_on = False
         self.search, self._nothing, self._arrived = search, nothing, arrived
         self.step()
         self.screen.update_views()
