@@ -104,6 +104,8 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     ending = path.suffix.lower()
     if ending in (".png", ".gif", ".mp4"):
         raise RaftlabError(tr("{file}: to write this kind of file, use `raftlab show` with `--export`", file=output))
+    if ending == ".pdf":
+        raise RaftlabError(tr("{file}: to write a PDF file, use `raftlab show` with `--storyboard`", file=output))
     if ending not in FORMATS:
         text = tr("{file}: raftlab can't write this kind of file. Use one of these endings: {endings}")
         raise RaftlabError(text.format(file=output, endings=", ".join(FORMATS)))

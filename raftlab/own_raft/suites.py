@@ -7,11 +7,12 @@ import re
 import shlex
 import time
 from contextlib import ExitStack
-from itertools import pairwise
+from itertools import chain, pairwise
 from pathlib import Path
 from typing import Final
 
 from raftlab.core.errors import RaftlabError
+from raftlab.files.walking import paths_below
 from raftlab.language import tr
 from raftlab.own_raft.processes import Process, last_lines
 from raftlab.signals import without_signals
@@ -20,16 +21,19 @@ Tests = dict[str, list[str]]
 """Maps the name of each test to the command that runs it."""
 
 _BUILD_TIMEOUT_S: Final = 600
+_NO_CACHE: Final = "-test.count=1"  # Otherwise Go can repeat an earlier result, without running the test.
 _PYTEST_OPTIONS_WITH_A_VALUE: Final = (
     "-c", "-k", "-m", "-p", "--ignore", "--deselect", "--rootdir", "--basetemp", "--junitxml", "--log-file", "--cov",
 )  # fmt: skip
 _REPORTS: Final = (
     ("skipped", r"^(=+ )?\d+ (deselected, \d+ )?(skipped|xfailed)\b.* in [\d.]+s|^[sx]+ +\[100%\]$"),
-    ("passed", r"(?<!    )--- PASS: |[1-9]\d* x?passed"),
-    ("skipped", r"(?<!    )--- SKIP: |testing: warning: no tests to run|^test result: ok\. 0 passed"),  # not translated
+    ("skipped", r"--- PASS: .*\ntesting: warning: no tests to run"),  # not translated
+    ("passed", r"--- PASS: [^/\s]+ \(|[1-9]\d* x?passed"),
+    ("skipped", r"--- SKIP: [^/\s]+ \(|testing: warning: no tests to run"),  # not translated
+    ("skipped", r"^test result: ok\. 0 passed"),  # not translated
     ("failed", r"^=== RUN |^=+ test session starts"),  # not translated
 )
-"""Go, pytest and Cargo report these results. The first match counts. Go indents the lines of subtests."""
+"""Go, pytest and Cargo report these results. The first match counts. In Go, only the name of a subtest has a "/"."""
 _PORTS_OR_FILES: Final = re.compile(
     rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
     rb"|os\.Create\(|OpenFile|WriteFile|\.Open\("
@@ -38,7 +42,7 @@ _PORTS_OR_FILES: Final = re.compile(
 
 def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tests:
     """Return the tests of a command, or raise RaftlabError if it has none. An unknown command counts as one test."""
-    start = [Path(it).name for it in command[:3]]
+    start = [Path(it).name for it in command[: 4 if command[2:3] == ["-m"] else 3]]
     options = []
     if "pytest" in start and "--" not in command and not any(it.startswith(("-v", "--verbos")) for it in command):
         options = ["--verbosity=0"]  # With `-qq`, pytest doesn't say whether it has skipped a test.
@@ -48,11 +52,11 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
                 tr("--test needs `{}` in your command. raftlab replaces `{}` with the name of each test")
             )
         if start[:2] == ["go", "test"]:
-            options = ["-test.v"]
+            options = [_NO_CACHE, "-test.v"]
         tests = {name: [it.replace("{}", name) for it in command] for name in names}
     elif start[:2] == ["go", "test"]:
         tests = _go(command, scratch)
-    elif start[:2] == ["cargo", "test"]:
+    elif [it for it in start if not it.startswith(("-", "+"))][:2] == ["cargo", "test"]:
         tests = _cargo(command, scratch)
     elif "pytest" in start:
         tests = _pytest(command, start.index("pytest") + 1, scratch)
@@ -96,9 +100,9 @@ def _go(command: list[str], scratch: Path) -> Tests:
     for word in words:
         if found := re.fullmatch(r"--?(?:test\.)?(run|count)(?:=(.*))?", word):
             flags[found[1]] = next(words, "") if found[2] is None else found[2]
-        else:
+        elif word != "-json":  # raftlab reads the plain output.
             others.append(word)
-    start = [*command[:2], "-count=1"]  # Make Go run the tests, and not reuse cached results.
+    start = [*command[:2], _NO_CACHE]
     if set(others) <= {"-race", "-v", "-vet=off", "."}:  # With these options, one build serves all runs.
         start = [str(scratch / "tests")]
         _output([*command[:2], "-c", "-o", *start, *others], scratch)
@@ -130,7 +134,7 @@ def _cargo(command: list[str], scratch: Path) -> Tests:
     names = re.findall(r"(?m)^(\S+): test$", _output([*start, "--list"], scratch))
     if not {"--ignored", "--include-ignored"} & set(start):  # An ignored test doesn't run, so it would seem to pass.
         ignored = _output([*start, "--list", "--ignored"], scratch).splitlines()
-        names = [it for it in names if f"{it}: test" not in ignored]  # not translated
+        names = [it for it in names if names.count(it) > ignored.count(f"{it}: test")]  # not translated
     exact = [it for it in start if it != "--exact"] + ["--exact"]
     # The user's filter can be the exact name of another test. Cargo would run that test too, so we skip it.
     return {name: [*exact, name, *(f"--skip={it}" for it in names if it != name and it in command)] for name in names}
@@ -141,10 +145,14 @@ def _pytest(command: list[str], first_argument: int, scratch: Path) -> Tests:
     options = [
         word
         for before, word in pairwise(command[first_argument - 1 :])
-        if before in _PYTEST_OPTIONS_WITH_A_VALUE or not os.path.exists(word.partition("::")[0])
+        if before in _PYTEST_OPTIONS_WITH_A_VALUE or not _has_python_code(word.partition("::")[0])
     ]
     # Put the test's name first. Otherwise pytest could read the name as an option's value, and run all tests.
     return {name: [*command[:first_argument], name, *options] for name in re.findall(r"(?m)^\S.*\.py::.+$", listed)}
+
+
+def _has_python_code(path: str) -> bool:
+    return os.path.exists(path) and any(it.suffix == ".py" for it in chain([Path(path)], paths_below(Path(path))))
 
 
 def _output(command: list[str], scratch: Path) -> str:

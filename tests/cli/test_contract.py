@@ -308,6 +308,6 @@ def test_a_scenario_with_mistakes_names_every_place(tmp_path: Path) -> None:
 
 
 def test_the_table_does_not_call_a_stopped_node_crashed() -> None:
-    table = raftlab("state", Path(__file__).parents[1] / "data/etcd/part_leader3-zap").stdout
+    table = raftlab("state", str(Path(__file__).parents[1] / "data/etcd/part_leader3-zap")).stdout
 
     assert table.count(" down ") == 3

@@ -81,9 +81,10 @@ def test_json_names_what_broke_in_the_range(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("arguments", "says"),
     [
+        (["-o", "story.pdf"], "`--storyboard`"),
         (
-            ["-o", "story.pdf"],
-            "story.pdf: raftlab can't write this kind of file. Use one of these endings: .mmd",
+            ["-o", "story.doc"],
+            "story.doc: raftlab can't write this kind of file. Use one of these endings: .mmd",
         ),
         (
             ["-o", "story"],

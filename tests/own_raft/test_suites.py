@@ -12,7 +12,7 @@ from raftlab.own_raft.suites import find_tests, reported_result
 GO = """package a
 import ("fmt"; "os"; "testing")
 func init() { fmt.Println("Testing"); fmt.Println("TestInvented") }
-func TestOk(t *testing.T) { fmt.Print("no new line") }
+func TestOk(t *testing.T) { fmt.Print("no new line    ") }
 func TestExit(t *testing.T) { t.Error("no leader"); os.Exit(0) }
 func TestSkip(t *testing.T) { t.Run("a", func(*testing.T) {}); t.Skip() }
 func TestParts(t *testing.T) { t.Run("a", func(*testing.T) {}); t.Run("b", func(t *testing.T) { t.Fail() }) }
@@ -46,7 +46,7 @@ def results(command: list[str], *names: str) -> str:
         ("Exit|Skip", "", "TestInvented skipped, TestExit failed, TestSkip skipped"),
         ("Parts/(a|(c))|Ok", "", "TestInvented skipped, TestParts passed, TestOk passed"),
         ("Parts/b|Parts/a", "", "TestInvented skipped, TestParts failed"),
-        ("{}$", "Skip Typo", "Skip skipped, Typo skipped"),
+        ("{}$", "Skip Typo Parts/typo", "Skip skipped, Typo skipped, Parts/typo skipped"),
     ],
 )
 def test_go_must_run_a_test_to_its_end(pattern: str, names: str, expected: str) -> None:
@@ -70,3 +70,20 @@ def test_pytest_must_run_a_test_to_its_end() -> None:
 )
 def test_the_results_of_cargo_and_of_unknown_programs(output: str, expected: str) -> None:
     assert reported_result("a", output) == expected
+
+
+@pytest.mark.parametrize("names", [(), ("TestOk",)])
+def test_go_uses_no_cached_result(names: tuple[str, ...], monkeypatch) -> None:
+    monkeypatch.setattr("raftlab.own_raft.suites._output", lambda *_: "TestOk")
+
+    assert "-test.count=1" in find_tests(["go", "test", "-run", "{}", "./..."], names, Path.cwd())["TestOk"]
+
+
+def test_an_option_of_pytest_keeps_its_file() -> None:
+    assert results([sys.executable, "-u", "-m", "pytest", "-k", "test_ok", "--junit-xml", "a.xml"]) == "test_ok passed"
+
+
+def test_an_ignored_rust_test_does_not_hide_a_test_with_the_same_name(monkeypatch) -> None:
+    monkeypatch.setattr("raftlab.own_raft.suites._output", lambda it, _: "a: test\n" * (1 if "--ignored" in it else 2))
+
+    assert list(find_tests(["cargo", "--offline", "test"], (), Path.cwd())) == ["a"]

@@ -888,7 +888,7 @@ def test_the_bars_of_a_commit_have_the_times_of_a_simulation() -> None:
     bars = {name.text: bar for name, bar in course_step("cost", "summary").board.sheet.rows}
 
     assert {name: int(it.text.split()[-2]) for name, it in bars.items()} == measured_ms
-    assert {name: round(60 * (it.start or it.part)) for name, it in bars.items()} == measured_ms
+    assert {name: round(60 * (it.start + it.part)) for name, it in bars.items()} == measured_ms
 
 
 def test_a_slow_request_waits_for_the_second_command_of_a_task() -> None:

@@ -98,6 +98,7 @@ def test_a_pdf_has_its_text_at_the_painted_place(tmp_path: Path) -> None:
         table = pdf.read_indirect(pdf.read_indirect(page.Resources.Font[font]).ToUnicode).decode()
         meanings = dict(re.findall(rb"<(\w+)> <(\w+)>", table))
         copied += "".join(chr(int(meanings[it], 16)) for it in re.findall(b"..", letters))
+    assert b" 3 Tr" in pdf.read_indirect(page.Contents).decode()  # The text is invisible.
     assert copied == text.text.replace("`", "")
     assert [round(float(it) * 25.4 / 72) for it in words[0][1:3]] == [20, 70]  # in mm from the lower left corner
 
