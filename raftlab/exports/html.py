@@ -28,7 +28,9 @@ from raftlab.scene.shapes import Shape
 from raftlab.scene.show import Show
 
 _PAGE: Final = Path(__file__).parent / "page"
-_FIELDS: Final = {kind.__name__: kind.__struct_fields__[2:] for kind in Shape.__subclasses__()}
+_FIELDS: Final = {
+    kind.__name__: kind.__struct_fields__[len(Shape.__struct_fields__) :] for kind in Shape.__subclasses__()
+}
 PAINTER: Final = f"const KINDS={msgspec.json.encode(_FIELDS).decode()};\n{(_PAGE / 'painter.js').read_text('utf-8')}"
 """This script paints the shapes, in an exported page and on the site."""
 _COLOURS: Final = ("fill", "line", "colour")

@@ -25,15 +25,8 @@ _NO_CACHE: Final = "-test.count=1"  # Otherwise Go can repeat an earlier result,
 _PYTEST_OPTIONS_WITH_A_VALUE: Final = (
     "-c", "-k", "-m", "-p", "--ignore", "--deselect", "--rootdir", "--basetemp", "--junitxml", "--log-file", "--cov",
 )  # fmt: skip
-_REPORTS: Final = (
-    ("skipped", r"^(=+ )?\d+ (deselected, \d+ )?(skipped|xfailed)\b.* in [\d.]+s|^[sx]+ +\[100%\]$"),
-    ("skipped", r"--- PASS: .*\ntesting: warning: no tests to run"),  # not translated
-    ("passed", r"--- PASS: [^/\s]+ \(|[1-9]\d* x?passed"),
-    ("skipped", r"--- SKIP: [^/\s]+ \(|testing: warning: no tests to run"),  # not translated
-    ("skipped", r"^test result: ok\. 0 passed"),  # not translated
-    ("failed", r"^=== RUN |^=+ test session starts"),  # not translated
-)
-"""Go, pytest and Cargo report these results. The first match counts. In Go, only the name of a subtest has a "/"."""
+_PYTEST_SUMMARY: Final = re.compile(r"(?m)^(?:=+ )?\d+ (x?passed|skipped|xfailed|deselected)(, [\w, ]+)? in [\d.]+s")
+_NO_GO_TEST: Final = "testing: warning: no tests to run"  # not translated
 _PORTS_OR_FILES: Final = re.compile(
     rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
     rb"|os\.Create\(|OpenFile|WriteFile|\.Open\("
@@ -43,6 +36,8 @@ _PORTS_OR_FILES: Final = re.compile(
 def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tests:
     """Return the tests of a command, or raise RaftlabError if it has none. An unknown command counts as one test."""
     start = [Path(it).name for it in command[: 4 if command[2:3] == ["-m"] else 3]]
+    if start[:2] == ["go", "test"]:
+        command = [it for it in command if it != "-json"]  # raftlab reads the plain output.
     options = []
     if "pytest" in start and "--" not in command and not any(it.startswith(("-v", "--verbos")) for it in command):
         options = ["--verbosity=0"]  # With `-qq`, pytest doesn't say whether it has skipped a test.
@@ -74,9 +69,32 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
 def reported_result(name: str, output: str) -> str:
     """Return the result of a command with exit code 0. Its test can be skipped or missing, or can call `exit(0)`."""
     plain = re.sub(r"\x1b\[[\d;]*m", "", output)
-    if f"--- SKIP: {name} (" in plain:
+    return _go_result(name, plain) or _cargo_result(plain) or _pytest_result(plain) or "passed"
+
+
+def _go_result(name: str, output: str) -> str:
+    lacks_subtest = re.search(rf"--- PASS: \S+ \S+\n{_NO_GO_TEST}", output)
+    if lacks_subtest or f"--- SKIP: {name} (" in output:
         return "skipped"
-    return next((result for result, pattern in _REPORTS if re.search(pattern, plain, re.MULTILINE)), "passed")
+    results = re.findall(r"--- (PASS|SKIP): [^/\s]+ \(", output)  # Only the name of a subtest has a "/".
+    if results or _NO_GO_TEST in output:
+        return "passed" if "PASS" in results else "skipped"
+    has_started = re.search(r"(?m)^=== RUN +Test", output)
+    return "failed" if has_started else ""
+
+
+def _cargo_result(output: str) -> str:
+    if counts := re.findall(r"(?m)^test result: ok\. (\d+) passed", output):  # not translated
+        return "skipped" if {*counts} == {"0"} else "passed"
+    return ""
+
+
+def _pytest_result(output: str) -> str:
+    if summaries := _PYTEST_SUMMARY.findall(output):
+        return "passed" if "passed" in "".join(summaries[-1]) else "skipped"
+    has_started = re.search(r"(?m)^=+ test session starts", output)  # not translated
+    has_plugins_summary = re.search(r"(?m)^Results \([\d.]+s\)", output)
+    return "failed" if has_started and not has_plugins_summary else ""
 
 
 def why_not_together(command: list[str]) -> str:
@@ -100,7 +118,7 @@ def _go(command: list[str], scratch: Path) -> Tests:
     for word in words:
         if found := re.fullmatch(r"--?(?:test\.)?(run|count)(?:=(.*))?", word):
             flags[found[1]] = next(words, "") if found[2] is None else found[2]
-        elif word != "-json":  # raftlab reads the plain output.
+        else:
             others.append(word)
     start = [*command[:2], _NO_CACHE]
     if set(others) <= {"-race", "-v", "-vet=off", "."}:  # With these options, one build serves all runs.

@@ -14,13 +14,13 @@ import ("fmt"; "os"; "testing")
 func init() { fmt.Println("Testing"); fmt.Println("TestInvented") }
 func TestOk(t *testing.T) { fmt.Print("no new line    ") }
 func TestExit(t *testing.T) { t.Error("no leader"); os.Exit(0) }
-func TestSkip(t *testing.T) { t.Run("a", func(*testing.T) {}); t.Skip() }
+func TestSkip(t *testing.T) { t.Run("a", func(*testing.T) {}); t.Skip("round 1 passed") }
 func TestParts(t *testing.T) { t.Run("a", func(*testing.T) {}); t.Run("b", func(t *testing.T) { t.Fail() }) }
 """
 PYTHON = """import atexit, os, pytest
 atexit.register(print, "noise\\n" * 2000)
-def test_ok(): pass
-def test_exit(): os._exit(0)
+def test_ok(): print("\\n3 skipped heartbeats in 0.5s")
+def test_exit(): print("step 1 passed", flush=True); os._exit(0)
 def test_skip(): pytest.skip()
 def test_expected(): pytest.xfail()
 """
@@ -50,7 +50,7 @@ def results(command: list[str], *names: str) -> str:
     ],
 )
 def test_go_must_run_a_test_to_its_end(pattern: str, names: str, expected: str) -> None:
-    assert results(["go", "test", "-vet=off", "-run", pattern], *names.split()) == expected
+    assert results(["go", "test", "-vet=off", "-json", "-run", pattern], *names.split()) == expected
 
 
 def test_pytest_must_run_a_test_to_its_end() -> None:
@@ -65,6 +65,7 @@ def test_pytest_must_run_a_test_to_its_end() -> None:
     [
         ("running 1 test\ntest result: ok. 1 passed; 0 failed\nrunning 0 tests\ntest result: ok. 0 passed;", "passed"),
         ("running 0 tests\ntest result: ok. 0 passed; 0 failed", "skipped"),
+        pytest.param("1" * 1_000_000, "passed", id="digits"),
         ("my own test program says nothing about its result", "passed"),
     ],
 )
@@ -87,3 +88,9 @@ def test_an_ignored_rust_test_does_not_hide_a_test_with_the_same_name(monkeypatc
     monkeypatch.setattr("raftlab.own_raft.suites._output", lambda it, _: "a: test\n" * (1 if "--ignored" in it else 2))
 
     assert list(find_tests(["cargo", "--offline", "test"], (), Path.cwd())) == ["a"]
+
+
+def test_an_early_exit_is_explained() -> None:
+    (run,) = run_tests({"a": ["echo", "=== RUN   TestA"]}, 1, 1, 200, Path.cwd())
+
+    assert "before the test has reported" in run.output

@@ -30,7 +30,10 @@ class Scenes:
         self._key: tuple[object, ...] = ()  # `_moments` is valid while `scene_of` computes this key.
 
     def scene_of(self, view: DebugView, reason: str, run: DiagnosedRun | None, *, has_remarks: bool = True) -> Scene:
-        """Return the picture at an event. `run` adds missing nodes, the names of restored nodes, and remarks."""
+        """Return the picture at an event. `run` adds missing nodes, the names of restored nodes, and remarks.
+
+        If `run` is out of date, set `has_remarks` to false. Then only its nodes and their names are used.
+        """
         restored = run.restored_names if run else ()
         key = (view.timeline, len(view.timeline), view.event_index.behind, restored)
         if self._moments is None or self._key != key:
