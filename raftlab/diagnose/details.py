@@ -37,6 +37,8 @@ class LostData(Struct):
     directory_flag: str = ""  # The changed flag that explains the missing data: "data-dir" or "wal-dir".
     old_wal: str = ""  # The value of `--wal-dir` before this change.
     is_etcd: bool = False  # The files come from etcd.
+    first_lost: int = 0  # The index of the first committed entry after the end of the new leader's log.
+    last_lost: int = 0  # The index of the last such entry, if there are several.
     has_data: bool = False  # The node has restarted with its old data.
     restored: bool = False  # All nodes of the case have started from a restored snapshot.
     also_restored: list[str] = []  # The nodes that were restored later, as a repair.

@@ -280,8 +280,8 @@ class Evidence:
         return any(not it.is_back and not self.outcomes[it].works_again for it in lasts.values())
 
     def lacks_old_data(self) -> bool:
-        """Return whether a majority formed an empty cluster, and the files show no attempt to repair this."""
-        cases = (it for it in self.outcomes if it.kind == "empty-majority")
+        """Return whether a leader lacks committed data, and the files show no attempt to repair this."""
+        cases = (it for it in self.outcomes if it.kind in kinds_with("loses-data"))
         last = max(cases, key=lambda it: it.start_us, default=None)
         return last is not None and self.outcomes[last].state is State.NO_SIGN_OF_AN_END
 

@@ -14,7 +14,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import Change, undoing_changes
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.names import SignName
-from raftlab.diagnose.playbook import System, kinds
+from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import REPORT_DELAY, SLACK, START_TIME
 
@@ -101,8 +101,8 @@ def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:
 
 
 def later_restore(case: Case) -> Sign | None:
-    """Return the last start from a restored snapshot after a majority has formed an empty cluster, or None."""
-    starts = case.history.all("started", start_us=case.start_us) if case.kind == "empty-majority" else []
+    """Return the last start from a restored snapshot after the cluster has lost committed data, or None."""
+    starts = case.history.all("started", start_us=case.start_us) if case.kind in kinds_with("loses-data") else []
     return next((it for it in reversed(starts) if it.restored), None)
 
 

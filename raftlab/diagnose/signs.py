@@ -32,6 +32,7 @@ _NORMAL_SPEED_PPM: Final = 1_000_000
 
 SIGN_PLACEHOLDERS: Final = (
     "peer", "term", "restored", "real", "rule", "observer", "seen", "unseen", "is_crash", "is_signal", "renamed",
+    "commit", "log_end",
 )  # fmt: skip
 """A sentence can use these attributes of a sign, and all fields of `Logged`."""
 
@@ -54,16 +55,19 @@ class Sign(Struct, eq=False):
     term: int | None = None
     logged: Logged = NOTHING_LOGGED
     renamed: Sequence[str] = ()  # In `logged`, the importer has put these names in the place of IDs.
-    proof: int | None = None  # The position of an earlier event that has a clearer log line.
+    proof: int | None = None  # The position of another event that has a clearer log line.
 
     # Each of these fields belongs only to the signs that its comment names.
     id: str = ""  # "started": the node's ID.
     restored: bool = False  # "started": the data comes from a restored snapshot.
+    commit: int = 0  # "started": the commit index, or 0 if it is unknown.
     had_data: bool = True  # "wiped": false if only a broken connection shows that the node ran before.
     already_leads: bool = False  # "follows": the node names itself as the leader, but its win is not in the files.
     real: bool = False  # "election": false for a PreVote round.
     planned: bool = False  # "election": the leader has asked for it, to transfer its leadership.
     asked: Sequence[str] = ()  # "election": these nodes get a vote request.
+    request: int | None = None  # "election": the position of a vote request.
+    log_end: int = 0  # "election": the index of the candidate's last entry, or 0 if it is unknown.
     answer: bool | None = None  # "higher-term": the term comes in an answer to a leader. None if this is unknown.
     voters: Sequence[str] = ()  # "voters"
     learners: Sequence[str] = ()  # "voters"
@@ -121,7 +125,7 @@ def _observed(event: e.NodeObserved) -> Sign | None:
     if UNKNOWN not in (event.id, event.role, event.applied, event.last_term, event.term) and event.leader is None:
         # If a node has applied entries before the first election, it was restored from a snapshot.
         restored = event.term <= 1 and event.applied > 0
-        return Sign("started", id=event.id, term=event.term, restored=restored)
+        return Sign("started", id=event.id, term=event.term, restored=restored, commit=event.commit or 0)
     if event.role is LEADER:
         return Sign("follows", peer=event.node or "", term=event.term, already_leads=True)
     if event.leader and event.leader is not UNKNOWN:
@@ -245,7 +249,8 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
         if sign := meanings[type(event)](event):
             _put_at(sign, position, event)
             if sign.name == "election":
-                sign.asked, sign.planned = _asked(timeline, position), _is_planned(timeline, event)
+                sign.planned = _is_planned(timeline, event)
+                _add_vote_requests(timeline, sign)
             signs.append(sign)
     if not timeline.postings("InvariantBroken"):
         for it in broken:
@@ -270,10 +275,14 @@ def _put_at(sign: Sign, position: int, event: e.Event) -> None:
         sign.peer = ""
 
 
-def _asked(timeline: Timeline, position: int) -> list[str]:
-    """Return the nodes that a candidate asks for votes."""
-    following = timeline.events(position, position + _MOST_EVENTS_OF_A_START)
-    return [it.to for it in following if isinstance(it, e.MessageSent) and it.cause == position]
+def _add_vote_requests(timeline: Timeline, election: Sign) -> None:
+    """Add to an election which nodes the candidate asks for votes, and where its log ends."""
+    start = election.position
+    for position, it in enumerate(timeline.events(start, start + _MOST_EVENTS_OF_A_START), start):
+        if isinstance(it, e.MessageSent) and it.cause == start:
+            election.asked = [*election.asked, it.to]
+            if isinstance(it.message, m.RequestVote):
+                election.request, election.log_end = position, it.message.last_log_index or 0
 
 
 def _is_planned(timeline: Timeline, election: e.Event) -> bool:

@@ -63,6 +63,9 @@ LINES = {
     "starts": "I | raft: newRaft {node} [peers: [], term: {0}, commit: {0}, applied: 0, lastindex: {0}, lastterm: {0}]",
     "restores": "I | raft: newRaft {node} [peers: [], term: 1, commit: 3, applied: 3, lastindex: 3, lastterm: 1]",
     "reloads": "I | raft: newRaft {node} [peers: [], term: 2, commit: 9, applied: 9, lastindex: 9, lastterm: 2]",
+    "has-committed": "I | raft: newRaft {node} [peers: [], term: {1}, commit: {0}, applied: 0, lastindex: 20, "
+    "lastterm: {1}]",
+    "sends-vote": RAFT + "[logterm: 2, index: 9] sent MsgVote request to {0} at term {1}",
     "stops": "N | pkg/osutil: received terminated signal, shutting down...",
     "removes": "I | etcdserver/membership: removed member {0} from cluster f",
     "lists": "I | etcdserver/membership: added member {0} [http://{0}:1] to cluster f",

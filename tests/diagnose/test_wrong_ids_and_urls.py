@@ -39,7 +39,13 @@ def test_the_final_state_comes_after_the_earlier_periods(render: Callable[[Diagn
 
 
 @pytest.mark.parametrize(
-    "words", ["sent an answer to PreVote", "sent an answer to RequestVote for term 2", "n1's commit index or log end."]
+    "words",
+    [
+        "sent an answer to PreVote",
+        "sent an answer to RequestVote for term 2",
+        " s ago, n",
+        "n1's commit index and log end can now change without a log line",
+    ],
 )
 def test_the_debugger_says_what_the_files_leave_open(words: str) -> None:
     timeline = open_traces([str(OUTAGES / "addrepair-35")]).timeline

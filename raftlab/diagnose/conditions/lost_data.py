@@ -5,8 +5,12 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from msgspec.structs import replace
+
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.counts import OFTEN
+from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import SAME_TROUBLE, SECOND, SLACK, START_TIME
 
@@ -51,6 +55,45 @@ def add_the_old_cluster(case: Case) -> None:
     case.end_us = history.end_us
 
 
+def find_lost_commits(case: Case) -> bool:
+    """Find a winner whose log ends before an entry that was committed in an older term. Raft forbids this (5.4)."""
+    history, win = case.history, case.first
+    election = history.last("election", win.node, end_us=win.at_us)
+    if not (history.is_etcd and election and election.log_end and election.term == win.term):
+        return False
+    starts = _starts_with_more_commits(history, election)
+    best = max(starts, key=lambda it: it.commit, default=None)
+    if not best or _can_be_two_clusters(history, max(win.at_us, best.at_us) + START_TIME):
+        return False
+    # Only the line of the vote request shows where the log ends.
+    case.marks |= {"vote_request": replace(election, proof=election.request), "start_with_old_data": best}
+    case.mark("joins", history.first_about("follows", win.node, max(win.at_us, best.at_us), by=best.node))
+    case.general.other_voters = sorted(it.node for it in starts)
+    case.lost_data.first_lost = election.log_end + 1
+    case.lost_data.last_lost = best.commit if best.commit > case.lost_data.first_lost else 0
+    case.nodes = sorted({win.node, *case.voters}.difference(case.general.other_voters))
+    case.end_us = history.end_us
+    return True
+
+
+def _starts_with_more_commits(history: ClusterHistory, election: Sign) -> list[Sign]:
+    """Return the voters' nearest starts in an older term, if their commit index is after the candidate's log end."""
+    found = []
+    for node in election.asked:
+        near = history.first("started", node, election.at_us), history.last("started", node, end_us=election.at_us)
+        start = next((it for it in near if it and it.term and it.term < (election.term or 0)), None)
+        if start and start.commit > election.log_end:
+            found.append(start)
+    return found
+
+
+def _can_be_two_clusters(history: ClusterHistory, end_us: int) -> bool:
+    """Return whether a second cluster can have begun until this time. Its terms and indexes prove nothing."""
+    names: Final = ("forced-new-cluster", "other-cluster", "stranger", "wrong-id")
+    is_restored = any(it.restored for it in history.all("started", end_us=end_us))
+    return is_restored or any(history.first(it, end_us=end_us) for it in names)
+
+
 def find_second_win_of_a_term(case: Case) -> bool:
     """Find a second election for the restarted node's old term, if the winner's log file is missing."""
     history, node, start = case.history, case.node, case.first
@@ -72,9 +115,10 @@ def find_failed_first_request(case: Case) -> bool:
     history, node, start = case.history, case.node, case.first
     follows = history.first("follows", node, start.at_us, start.at_us + SLACK)
     errors = history.all("error", node, start.at_us, start.at_us + _PUBLISH_TIMEOUT)
-    failed = next((it for it in errors if re.search("publish.*timed out", it.logged.text)), None)
-    if not (follows and failed) or follows.term != start.term:
-        return False
+    failures = [it for it in errors if re.search("publish.*timed out", it.logged.text)]
+    if not (follows and failures) or (follows.term != start.term and len(failures) < OFTEN):
+        return False  # A change of the leader can explain a failure, but not a series.
+    failed = failures[0]
     if any(history.about(it, node, start.at_us, failed.at_us) for it in ("wrong-id", "snapshot-fails")):
         return False  # The ID of another node or a missing snapshot explains the failed request.
     case.marks |= {"follows": follows, "failed": failed}

@@ -276,9 +276,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If {node} then stops with the error `tocommit`, restart the leader, and start {node} again."
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   empty-majority:
-    - text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
+    - &keep-stopped
+      text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is a key that the cluster had before the trouble. If the result is above 0, you can probably restore this key.
-    - text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
+    - &stop-and-copy
+      text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
     - text: Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore.
     - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
@@ -291,6 +293,18 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: &from-copy-risk "Risk: you lose all changes that are not in FILE."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
+  lost-commits:
+    - *keep-stopped
+    - *stop-and-copy
+    - text: "Stop the clients, and save a snapshot of {first}. Perhaps clients have written new data since {time}."
+      purpose: save-snapshot
+      command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
+    - text: Raft can't merge the two versions of the data, so choose one. Then stop all nodes, and restore each node from this version.
+      wipes: true
+      purpose: new-cluster
+      command: *restore
+      reason: *from-copy
+      risk: *from-copy-risk
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
       reason: A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.

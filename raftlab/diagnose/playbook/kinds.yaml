@@ -103,7 +103,7 @@ wrong-id:
     lost_majority: "{lost_majority} steps down, because no majority answers."
     start: "The process at {node}'s address starts."
 empty-majority:
-  traits: [data-can-differ]
+  traits: [data-can-differ, loses-data]
   until: unknown
   sign: wiped
   about: cluster
@@ -121,8 +121,25 @@ empty-majority:
     new_leader:
       - "{new_leader} leads the empty cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
       - "{new_leader} leads the empty cluster in term {new_leader.term}. Term numbers restart in a new cluster."
-    joins: "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
+    joins: &mixes "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
+lost-commits:
+  traits: [data-can-differ, loses-data]
+  until: unknown
+  sign: leads
+  about: cluster
+  each: sign
+  when: [find_lost_commits]
+  unless: [lost-commits, empty-majority]
+  headline:
+    - "{first} became the leader without the committed entries {first_lost} to {last_lost}."
+    - "{first} became the leader without the committed entry {first_lost}."
+  effect: "Perhaps the missing data is now only on {other_voters}. Other voters probably restarted with older copies of their data, or their disks lost writes."
+  steps:
+    first: "{first} becomes the leader of term {term}."
+    vote_request: "{vote_request} asks for votes. Its log ends at entry {vote_request.log_end}."
+    start_with_old_data: "{start_with_old_data} starts with data from term {start_with_old_data.term}. Its commit index is {start_with_old_data.commit}."
+    joins: *mixes
 unexpected-commit:
   until: works-again
   sign: entries-missing
@@ -1497,7 +1514,7 @@ first-request-fails:
   sign: started
   each: sign
   when: [find_failed_first_request]
-  unless: [empty-majority, term-won-twice, not-restored, slow-disk, no-space, corrupt-alarm]
+  unless: [empty-majority, lost-commits, term-won-twice, not-restored, slow-disk, no-space, corrupt-alarm]
   headline: "{node} restarted and found a leader, but its first request timed out."
   together: "{nodes} restarted and found a leader, but their first requests timed out."
   steps: {failed: "{failed} logs this message: `{failed.text}`.", first: *restarts, follows: "{node} has a leader again: {follows.peer}."}

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from raftlab.core.events import MessageDropped, NodeCrashed, NodeObserved, VoteRefused
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP, Role
+from raftlab.core.times import format_span
 from raftlab.language import sentences, tr
 from raftlab.view.describe import describe
 from raftlab.view.message_words import message_name
@@ -126,9 +127,10 @@ def words_of_event(timeline: Timeline, position: int, corrections: Corrections) 
     """Return the sentence for the event at `position`. For an "unseen" message, name the message."""
     event = corrected_event(timeline, position, corrections)
     if isinstance(event, MessageDropped) and event.reason == "unseen" and event.cause is not None:
-        message = message_name(getattr(timeline.event(event.cause), "message", None))
-        text = tr("{sender} sent {message}. No log line shows whether {node} got it.")
-        return text.format(node=event.node, message=message, sender=event.sender)
+        sent = timeline.event(event.cause)
+        message, span = message_name(getattr(sent, "message", None)), format_span(event.at_us - sent.at_us)
+        text = tr("{span} ago, {sender} sent {message}. No log line shows whether {node} got it.")
+        return text.format(node=event.node, message=message, sender=event.sender, span=span)
     if isinstance(event, VoteRefused) and timeline.origin(position):
         nodes = timeline.state(position).nodes
         winner, voter = nodes.get(event.candidate), nodes.get(event.node or "")
