@@ -249,7 +249,7 @@ def _print_text(result: Result, trace: str | None) -> None:
     if result.progress.runs is not None:
         say(tr("In total, raftlab has simulated {runs:,} runs for this search.", runs=result.progress.runs))
     elif not result.found:
-        counts = tr("In some searches, a state also includes earlier events. Then one cluster can count twice.")
+        counts = tr("If two runs lead to the same situation, some searches count it more than once.")
         say(sentences(ABOUT_STATES, counts), result.progress.words())
     if trace and not is_stream(trace):
         name = f"./{trace}" if trace.startswith(("-", "=")) else trace  # "-" begins an option, and zsh expands "=".

@@ -179,7 +179,7 @@ def _finish(run: Run, result: str) -> Run:
         output = last_lines(Path(run.stem + OUTPUT), count=_SEARCHED_BYTES, most_bytes=_SEARCHED_BYTES)
         run.result = reported_result(run.test, output)
         if run.failed:
-            run.output += "\n" + tr("raftlab: the process has ended before the test has reported a success.")
+            run.output += "\n" + tr("raftlab: the process ended before the test reported a success.")
     if (recording := Path(run.stem + RECORDING)).is_file() and recording.stat().st_size:
         run.read(str(recording))
     if not run.went_wrong:

@@ -26,6 +26,8 @@ _PYTEST_OPTIONS_WITH_A_VALUE: Final = (
     "-c", "-k", "-m", "-p", "--ignore", "--deselect", "--rootdir", "--basetemp", "--junitxml", "--log-file", "--cov",
 )  # fmt: skip
 _PYTEST_SUMMARY: Final = re.compile(r"(?m)^(?:=+ )?\d+ (x?passed|skipped|xfailed|deselected)(, [\w, ]+)? in [\d.]+s")
+_LISTED_GO_TEST: Final = re.compile(r"(?m)^(?!Benchmark|Example|Fuzz).*?(Test(?![a-z])\w{0,200})$")
+"""The user's code can print something before the first name, in the same line."""
 _NO_GO_TEST: Final = "testing: warning: no tests to run"  # not translated
 _PORTS_OR_FILES: Final = re.compile(
     rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
@@ -73,6 +75,7 @@ def reported_result(name: str, output: str) -> str:
 
 
 def _go_result(name: str, output: str) -> str:
+    name = name.replace("^", "").replace(" ", "_")  # Go prints the name in this form.
     lacks_subtest = re.search(rf"--- PASS: \S+ \S+\n{_NO_GO_TEST}", output)
     if lacks_subtest or f"--- SKIP: {name} (" in output:
         return "skipped"
@@ -131,7 +134,7 @@ def _go(command: list[str], scratch: Path) -> Tests:
     for choice in _alternatives(flags["run"]):
         pattern, slash, subtests = choice.partition("/")
         listed = _output([*start, f"-test.list={pattern or '.'}", *others], scratch)
-        for name in re.findall(r"(?m)^Test(?![a-z])\w*$", listed):
+        for name in _LISTED_GO_TEST.findall(listed):
             filters.setdefault(name, []).append(f"^{name}${slash}{subtests}")
     return {name: [*start, "-test.run=" + "|".join(each), "-test.v", *others] for name, each in filters.items()}
 

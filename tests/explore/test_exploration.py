@@ -497,7 +497,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off timeout-below-round-trip", 1, "the votes will arrive after the election has ended."),
         ("--off timeout-below-round-trip", 1, "83 terms in a row had no winner. Term 84 begins."),
         ("--reach n1.term==5 --limit terms=1", 0, "`terms=1`, no node can reach a term above 1."),
-        ("--limit terms=1", 0, "at one moment. In some searches, a state also includes earlier events"),
+        ("--limit terms=1", 0, "at one moment. If two runs lead to the same situation"),
         ("--off change-before-own-commit --property log-matching", 1, "n4 and n1 share entry 2, but they have diff"),
         (
             "--off stand-without-raising-term --property linearizable-read --limit commands=1 --limit reads=1",

@@ -93,4 +93,14 @@ def test_an_ignored_rust_test_does_not_hide_a_test_with_the_same_name(monkeypatc
 def test_an_early_exit_is_explained() -> None:
     (run,) = run_tests({"a": ["echo", "=== RUN   TestA"]}, 1, 1, 200, Path.cwd())
 
-    assert "before the test has reported" in run.output
+    assert "before the test reported" in run.output
+
+
+def test_a_print_without_a_new_line_hides_no_go_test(monkeypatch) -> None:
+    monkeypatch.setattr("raftlab.own_raft.suites._output", lambda *_: "seed 1TestA\nTestOfTestB\nBenchmarkTestC")
+
+    assert list(find_tests(["go", "test", "./..."], (), Path.cwd())) == ["TestA", "TestOfTestB"]
+
+
+def test_go_writes_the_name_of_a_subtest_without_spaces() -> None:
+    assert reported_result("TestA/^not yet", "--- PASS: TestA (0s)\n    --- SKIP: TestA/not_yet (0s)") == "skipped"

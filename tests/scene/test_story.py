@@ -433,7 +433,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         ),
         ("links", "n1 can't reach n2, n3 and n4 any more.", "The other direction still works."),
         ("links", "Some links work again.", ""),
-        ("links", "Messages between n1 and n3 take at least 0.5 ms now.", ""),
+        ("links", "The latency between n1 and n3 is now 0.5 ms.", ""),
         ("links", "All messages between n1 and n2 are lost now.", ""),
         ("learner-answers", "n1, n2 and n3 crash.", "No voter is running now."),
         (

@@ -49,9 +49,9 @@ _ON_LINKS: Final = {
         tr("Messages on {count} links no longer get lost."),
     ),
     "latency": _LinkWords(
-        tr("Messages from {sources} to {targets} take at least {value:g} ms now."),
-        tr("Messages between {sources} take at least {value:g} ms now."),
-        tr("Messages on {count} links take at least {value:g} ms now."),
+        tr("The latency from {sources} to {targets} is now {value:g} ms."),
+        tr("The latency between {sources} is now {value:g} ms."),
+        tr("The latency on {count} links is now {value:g} ms."),
     ),
 }
 
