@@ -210,3 +210,18 @@ def test_in_a_term_with_two_leaders_a_node_may_follow_the_second_one(tmp_path, c
 
     assert "Election Safety" in rules
     assert "Current Leader" not in rules
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        f"{SECOND}; a log=11; b log=11; c log=11",
+        f"{STORED}; b log=11; a commit=1; a log=111; c term=1 log=1; b term=2 role=candidate vote=b; "
+        "c term=2 vote=b; b role=leader; c log=111",
+    ],
+    ids=["the leader gives its entry an old term", "followers always append"],
+)
+def test_entries_from_the_current_leader_do_not_break_current_leader(tmp_path, changes):
+    (path := tmp_path / "run.jsonl").write_text(recording(changes))
+
+    assert "Current Leader" not in {it.invariant for it in check(path).broken}

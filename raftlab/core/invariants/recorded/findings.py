@@ -141,6 +141,8 @@ class Findings:
         """Return the first violation of each rule. Ignore violations that need a false assumption."""
         first: dict[str, Violation] = {}
         for (invariant, needs), violation in self._found.items():
+            if invariant == "Current Leader" and "Same Index" in first:
+                continue  # At a wrong index, an entry from the current leader looks like an old leader's entry.
             if self.assumptions.issuperset(needs):
                 first.setdefault(invariant, violation)
         return list(first.values())

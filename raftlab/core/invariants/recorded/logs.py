@@ -190,6 +190,8 @@ class Logs:
             )
             self._found.add("Leader Creates Entries", text, before, now, needs=(Assumption.EVERY_CHANGE,), index=index)
         elif creator.term < term and leader.node != node and term not in self._elections.terms_with_two_leaders:
+            if (copy := self._copies[index, entry.term].get(leader.node)) and (copy.term, copy.role) == (term, LEADER):
+                return  # The leader has added this entry after its election.
             text = stored(
                 "In term {term}, {node} stores an entry that leader {leader} doesn't have.",
                 term=term, node=node, leader=leader.node,
