@@ -21,7 +21,10 @@ SHOWN_BYTES: Final = 4000
 _MOST_OUTPUT_BYTES: Final = 1 << 30
 _STACKS_S: Final = 3
 """After its timeout, a Go test has this much time to print its goroutines."""
-_GUARD: Final = "import os, select; select.select([0], [], [], {timeout_s}); os.killpg({group}, 9)"  # not translated
+_GUARD: Final = (
+    "import os, select; select.select([0], [], [], {timeout_s}); os.killpg({group}, {first:d}); "  # not translated
+    "{first:d} == 9 or (os.read(0, 1), os.killpg({group}, 9))"  # not translated
+)
 """After `kill -9` or Ctrl+Z, raftlab can't stop a command. This program stops it at the timeout, or if raftlab ends."""
 
 
@@ -49,7 +52,9 @@ class Process:
                 raise RaftlabError(
                     tr("there is no program `{command}`. Check the command after `--`", command=command[0])
                 ) from None
-        guard = [sys.executable, "-ISc", _GUARD.format(timeout_s=timeout_s, group=self._process.pid)]
+        # At the timeout, raftlab can be busy with another run. A paused Go test can still print its stacks later.
+        first = signal.SIGSTOP if self._is_go_test else signal.SIGKILL
+        guard = [sys.executable, "-ISc", _GUARD.format(timeout_s=timeout_s, group=self._process.pid, first=first)]
         self._guard = subprocess.Popen(guard, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL, start_new_session=True)
 
     def result(self) -> str | None:
@@ -57,19 +62,30 @@ class Process:
         code, is_late = self._process.poll(), time.monotonic() > self._deadline
         if is_late and code in (None, -signal.SIGKILL):
             if code is None and self._is_go_test:
-                with suppress(ProcessLookupError, PermissionError, subprocess.TimeoutExpired):
-                    os.killpg(self._process.pid, signal.SIGQUIT)  # Go prints the stacks of all goroutines, and ends.
-                    self._process.wait(_STACKS_S)
+                self._ask_for_stacks()
             return "timeout"
         if code is not None:
             return "failed" if code else "passed"
         with suppress(OSError):
             if self._output.stat().st_size > _MOST_OUTPUT_BYTES:  # An endless loop could fill the disk.
-                self.stop()
-                with self._output.open("a", encoding="utf-8") as file:
-                    file.write("\n" + tr("raftlab stopped this command, because it printed more than 1 GB.") + "\n")
+                self._stop_with(tr("raftlab stopped this command, because it printed more than 1 GB."))
                 return "failed"
         return None
+
+    def _ask_for_stacks(self) -> None:
+        deadline = time.monotonic() + _STACKS_S
+        with suppress(OSError):
+            os.killpg(self._process.pid, signal.SIGQUIT)  # Go prints the stacks of all goroutines, and ends.
+            while self._process.poll() is None and time.monotonic() < deadline:
+                os.killpg(self._process.pid, signal.SIGCONT)  # The guard can also pause the test while it prints.
+                time.sleep(0.02)
+            if self._process.poll() is None:
+                self._stop_with(tr("raftlab stopped waiting for the goroutines' stacks. Some or all can be missing."))
+
+    def _stop_with(self, note: str) -> None:
+        self.stop()
+        with self._output.open("a", encoding="utf-8") as file:
+            file.write(f"\n{note}\n")
 
     def stop(self) -> None:
         """End all processes of the group. A test's nodes can still be running after the test has ended."""

@@ -1,8 +1,12 @@
 """A student's test runs in a process that raftlab ends."""
 
 import os
+import signal
 from pathlib import Path
 
+import pytest
+
+from raftlab.own_raft import processes
 from raftlab.own_raft.processes import Process
 
 
@@ -31,3 +35,23 @@ def test_a_go_test_has_time_to_print_its_goroutines_after_its_timeout(tmp_path: 
     process.stop()
 
     assert kill_after_s == 65
+
+
+@pytest.mark.parametrize(("action", "wait_s", "text"), [("echo stacks; exit 2", 60, "stacks\n"), ("", 0, "missing")])
+def test_a_go_test_is_asked_for_its_stacks_although_raftlab_is_late(tmp_path, monkeypatch, action, wait_s, text):
+    monkeypatch.chdir(tmp_path)
+    os.mkfifo("ready")
+    monkeypatch.setattr(processes, "_STACKS_S", 0)
+    monkeypatch.setattr(processes, "_GUARD", "open('ready').read(); " + processes._GUARD)
+    before = signal.signal(signal.SIGQUIT, signal.SIG_DFL)  # The tests can run in the background.
+    script = f"trap '{action}' QUIT; echo $$ > ready; while :; do :; done"
+    process = Process(["sh", "-c", script, "-test.v"], Path("output"), timeout_s=0)
+    signal.signal(signal.SIGQUIT, before)
+    os.waitpid(process._process.pid, os.WUNTRACED)  # raftlab is busy until the guard has acted.
+    monkeypatch.setattr(processes, "_STACKS_S", wait_s)
+
+    result = process.result()
+    process.stop()
+
+    assert text in Path("output").read_text()
+    assert result == "timeout"
