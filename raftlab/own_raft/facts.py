@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 _COMMITS: Final = (e.CommitAdvanced, e.SnapshotInstalled)
 _ALMOST_TOGETHER: Final = 0.05
 """Candidates start almost together if their times differ by less than this part of the time since the last term."""
+_MANY_WINS: Final = 8
 _IN_A_ROW: Final = 8
 """With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
 
@@ -30,6 +31,7 @@ def facts(
     if not wins:
         return "", ""
     commit = max((it.index for it in events if isinstance(it, _COMMITS)), default=0)
+    timers = tr("If the leader changes again and again without a crash or a partition, check your timers.")
     summary = sentences(
         tr_count(
             "raftlab sees {count} election with a winner. The winner is {node}, in term {term}.",
@@ -38,6 +40,7 @@ def facts(
             node=wins[-1].node,
             term=wins[-1].term,
         ),
+        timers if len(wins) >= _MANY_WINS else "",
         _last_terms(events, max(it.term for it in wins) + 1, sorted(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
         _last_commits(events, commits),

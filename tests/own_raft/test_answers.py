@@ -1401,3 +1401,11 @@ def test_a_kept_entry_names_the_two_logs_of_the_rule(path):
     text = said(path, f"{SECOND}; a log=111; b log=12; a term=2 role=follower vote=none; a log=121")
 
     assert "the old log and the new log of a both have entry 3" in text
+
+
+@pytest.mark.parametrize("wins", [7, 8])
+def test_many_elections_with_a_winner_point_to_the_timers(path, wins):
+    terms = range(1, wins + 1)
+    changes = (f"a term={it} role=candidate vote=a; b term={it} vote=a; a role=leader; a role=follower" for it in terms)
+
+    assert ("or a partition, check your timers" in said(path, ";".join(changes))) == (wins == 8)

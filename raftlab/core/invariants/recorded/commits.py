@@ -103,7 +103,7 @@ class Commits:
         if is_harmless:
             words = stored(
                 "{node} commits this entry before it commits an entry from its own term {term}. This time the "
-                "commit is safe, because all nodes have the entry. If your code doesn't check that, it has a bug.",
+                "commit is safe, because all nodes have the entry. But that can be just luck.",
                 node=node,
                 term=leader.term,
             )
