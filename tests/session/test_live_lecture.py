@@ -1257,7 +1257,7 @@ def test_the_frame_of_a_crashed_leader_has_a_label_if_a_buyer_waits_in_another_r
 
 
 def test_a_slow_message_is_gone_when_its_receiver_has_the_entry() -> None:
-    scene = after(5, 1, "1 c > > > w > > / l w > > > > x > > > > >")
+    scene = after(5, 1, "1 c > > > w > > / L w > > > > x > > > > >")
 
     assert (scene.sentence, scene.flying) == ("n4 deletes Mia's entry.", ())
 

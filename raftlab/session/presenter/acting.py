@@ -143,7 +143,7 @@ class PlannedCut(Layer):
                 self._chosen = [it for it in names if it in chosen]
             return
         self.close()
-        if key == "l" and (leader := offers.leader()):
+        if key in ("l", "L") and (leader := offers.leader()):
             self._action.give(offers.partition((leader,)))
         elif key == "enter":
             self._action.give(offers.partition(self._chosen or names[: self._above_line]))
