@@ -1378,7 +1378,7 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
     ],
 )
 def test_a_lease_lasts_too_long_only_on_a_slow_clock(node: str, percent: int, times: str, mistake: str) -> None:
-    show = at("reads", 10)
+    show = at("reads", 9)
 
     show.do(SetClock(node, percent * 10_000))
     show.finish()
@@ -1486,7 +1486,7 @@ def test_a_pre_vote_does_not_look_like_a_vote() -> None:
     assert [it.text for it in act.flights] == [it.label for it in act.end.arrows()] == ["pre-vote?"]
 
 
-@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 9, "250 ms left")])
+@pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 8, "250 ms left")])
 def test_a_small_terminal_keeps_the_label_of_a_leader(name: str, step: int, label: str) -> None:
     assert label in small_picture(at(name, step).players[0].scene())
 
@@ -1595,7 +1595,7 @@ def test_figure_8_has_no_test_of_the_new_entry_if_n5_restarts_first() -> None:
 
 
 def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
-    list(results(show := at("reads", 10)))
+    list(results(show := at("reads", 9)))
     slow, fast, limit = (box for row in show.tables(headings=True) for box in row if box.look == "bar")
 
     assert limit.text == "300 ms"

@@ -163,7 +163,7 @@ async def test_paxos_has_a_proposer_and_no_candidate() -> None:
 
 
 async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
-    screen = screen_at("final-exam", 21)
+    screen = screen_at("final-exam", 23)
     async with showing(lambda: screen, SMALL) as (_, pilot):
         await pilot.press("3", "enter", "4", "enter", "1", "enter", "3", "enter")
         assert not screen.play.passed
@@ -276,7 +276,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· deleted"),
         ("joint-consensus", 9, "s n", "(n4)"),
-        ("reads", 8, "", "n3 can't win"),
+        ("reads", 7, "", "n3 can't win"),
         ("raft-and-paxos", 8, "", "3 of 5 promised ballot 4"),
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
     ],
@@ -363,13 +363,13 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("tuning", 4, "", ["b back", "q quit"]),
         ("odd-node-sizing", 7, "1 enter", ["s solution", "b back"]),
         ("log-replication", 11, "h h h t", ["solution", "b back", "q quit"]),
-        ("reads", 7, "n", ["×"]),
+        ("reads", 6, "n", ["×"]),
         ("split-votes", 4, "2 enter n", ["still has no leader.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),
         ("cost", 12, "", ["┃ at 30 ms"]),
         ("log-replication", 5, "2 enter", ["The right move is to check entry 3."]),
         ("log-replication", 11, "", ["If you send entry 7, your message checks entry 6."]),
         ("joint-consensus", 11, "", [CROWN]),
-        ("reads", 5, "2 enter n", ["Bob has the answer"]),
+        ("reads", 4, "2 enter n", ["Bob has the answer"]),
     ],
 )
 async def test_the_screen_keeps_what_the_learner_needs(lesson: str, step: int, keys: str, texts: list[str]) -> None:
