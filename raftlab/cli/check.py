@@ -22,7 +22,7 @@ from raftlab.cli.check_text import offer_debugger, print_answer, print_limits, w
 from raftlab.cli.errors import ENDED_BY_SIGNAL, MISTAKE, with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
-from raftlab.cli.output import print_json, say
+from raftlab.cli.output import beside_output, print_json, say
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import Mark, check_readable, is_stream, problem_text, refuse_input
 from raftlab.importers.own_raft import porcupine
@@ -127,6 +127,8 @@ def command(
                 "For a recording, leave these options out"
             )
         )
+    if names and not any("{}" in it for it in test_command):
+        raise RaftlabError(tr("--test needs `{}` in your command. raftlab replaces `{}` with the name of each test"))
     _check_report_names(gradescope, html, files)
     students, stop_code = None, 0
     try:
@@ -155,6 +157,7 @@ def command(
     try:
         if gradescope and not stop_code:
             _grade(gradescope, runs, strict)
+        click.get_current_context().with_resource(beside_output(str(gradescope)))  # This lasts until the command ends.
         if html and runs:
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.

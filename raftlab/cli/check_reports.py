@@ -22,7 +22,7 @@ from raftlab.files import Mark, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
-from raftlab.own_raft.runs import RUNNING, Run, by_test, recorded_only_starts, unbroken_words
+from raftlab.own_raft.runs import RUNNING, Run, by_test, failure_words, recorded_only_starts, unbroken_words
 
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
@@ -39,11 +39,9 @@ def _test_words(runs: list[Run]) -> str:
         return tr("the check has not finished") if unknown.endswith(RUNNING) else tr("can't read the test results")
     if any(it.result_error for it in runs):
         return tr("can't use the test's result")
-    failed, skipped, total = sum(it.failed for it in runs), sum(it.result == "skipped" for it in runs), len(runs)
-    if failed and total > 1:
-        return tr("failed in {failed} of {total} runs", failed=failed, total=total)
-    if failed:
-        return tr_as("test", "failed")
+    if any(it.failed for it in runs):
+        return failure_words(runs)
+    skipped, total = sum(it.result == "skipped" for it in runs), len(runs)
     if skipped == total:
         return tr_as("test", "skipped")
     if skipped:

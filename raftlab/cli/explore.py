@@ -15,7 +15,7 @@ from raftlab.cli.errors import with_verdict
 from raftlab.cli.explore_work import Resources, memory_limit, work
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
-from raftlab.cli.output import beside_trace, print_json, say
+from raftlab.cli.output import beside_output, print_json, say
 from raftlab.files import Mark, check_writable, is_stream, refuse_input, whole_file
 from raftlab.language import listed, sentences, tr, tr_count
 
@@ -163,7 +163,7 @@ def command(
                     writer.append(event)
             written = trace
     finally:  # Print the result of the search even if the trace can't be written.
-        with beside_trace(trace):
+        with beside_output(trace):
             (_print_document if form == "json" else _print_text)(result, written)
     if trace and not written:
         say(tr("The search found no run, so raftlab did not write {trace}.", trace=trace), err=True)

@@ -12,7 +12,7 @@ from raftlab.cli.edited_outputs import keep_old_trace
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, kind_option, named, trace_option
-from raftlab.cli.output import beside_trace, print_json, progress_bar, say_note
+from raftlab.cli.output import beside_output, print_json, progress_bar, say_note
 from raftlab.cli.summary import Summary, print_summary
 from raftlab.exports.json_ import broken_documents
 from raftlab.files import refuse_input
@@ -73,7 +73,7 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
     clocks = clock_sentences(timeline.header)
     if form == "json" and clocks:
         say_note(sentences(*clocks))
-    with beside_trace(trace):
+    with beside_output(trace):
         if form == "json":
             print_json(document)
         else:

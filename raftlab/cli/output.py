@@ -76,9 +76,9 @@ def print_json(document: Any) -> None:
     click.echo(re.sub(rb"\xc2([\x80-\x9f])", lambda it: b"\\u%04x" % it[1][0], msgspec.json.encode(document)))
 
 
-def beside_trace(trace: str | None) -> AbstractContextManager[object]:
-    """If the trace goes to standard output, redirect printed text to standard error during the `with` block."""
-    return redirect_stdout(sys.stderr) if trace in STANDARD_OUTPUT else nullcontext()
+def beside_output(path: str | None) -> AbstractContextManager[object]:
+    """If `path` names standard output, redirect printed text to standard error during the `with` block."""
+    return redirect_stdout(sys.stderr) if path in STANDARD_OUTPUT else nullcontext()
 
 
 def json_time(time_us: int, unit: str) -> int | str | None:

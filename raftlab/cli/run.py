@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, off_option, trace_option
-from raftlab.cli.output import beside_trace, print_json, say
+from raftlab.cli.output import beside_output, print_json, say
 from raftlab.core.times import format_us, parse_duration
 from raftlab.files import refuse_input
 from raftlab.language import shown, tr
@@ -117,7 +117,7 @@ def command(
     document = summary.document(
         trace, seed=scenario.seed, modified=list(scenario.off), knows=list(header.knows), files=[], unparsed=0
     )
-    with beside_trace(trace):
+    with beside_output(trace):
         if form == "json":
             print_json(document)
             for doubt in checks.doubts():

@@ -17,7 +17,7 @@ from typing import Any, Final
 from msgspec import Struct, field
 
 from raftlab.core.errors import TraceError
-from raftlab.language import tr
+from raftlab.language import tr, tr_as
 from raftlab.own_raft.answer import Answer, Finding, check
 from raftlab.own_raft.go_output import Panic, go_panic, go_timeout
 from raftlab.own_raft.notes import NO_LEADER
@@ -214,6 +214,17 @@ def keep(runs: list[Run], folder: Path) -> None:
 def recorded_only_starts(runs: list[Run]) -> bool:
     """Return whether there are recordings, but all of them show the nodes only when they start or crash."""
     return any(it.answer for it in runs) and all(it.answer.has_only_starts for it in runs if it.answer)
+
+
+def failure_words(runs: list[Run]) -> str:
+    """Return in a few words how many runs have failed or timed out. There must be such a run."""
+    failed, late = (sum(it.result == result for it in runs) for result in ("failed", "timeout"))
+    if len(runs) == 1:
+        return tr_as("test", "failed") if failed else tr_as("test", "timed out")
+    text = tr("failed in {failed} of {total} runs") if failed else tr("timed out in {late} of {total} runs")
+    if failed and late:
+        text = tr("failed in {failed}, timed out in {late} of {total} runs")
+    return text.format(failed=failed, late=late, total=len(runs))
 
 
 def unbroken_words(runs: list[Run]) -> str:

@@ -44,10 +44,6 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
     if "pytest" in start and "--" not in command and not any(it.startswith(("-v", "--verbos")) for it in command):
         options = ["--verbosity=0"]  # With `-qq`, pytest doesn't say whether it has skipped a test.
     if names:
-        if not any("{}" in it for it in command):
-            raise RaftlabError(
-                tr("--test needs `{}` in your command. raftlab replaces `{}` with the name of each test")
-            )
         if start[:2] == ["go", "test"]:
             options = [_NO_CACHE, "-test.v"]
         tests = {name: [it.replace("{}", name) for it in command] for name in names}

@@ -21,6 +21,7 @@ from raftlab.web.pages import PAGES
 WORDS_MS: Final = 100
 """During an animation, the text of the page is updated only once in this many milliseconds."""
 _DEBUG: Final = "#/debug"
+_WITH_FILES: Final = (_DEBUG, "#/check")
 _FILES: Final = "on-files "
 
 
@@ -36,8 +37,8 @@ class Host:
     def __init__(self, send: Callable[[str], object] = lambda answer: None) -> None:
         self.browser = Browser(show_now=self._show_now, go=self._go)
         self.page: Page = Problem("")
-        # An address can't store the reader's files. So Back and Forward need the debug page that the reader has left.
-        self._debug_page: Page | None = None
+        # An address can't store the reader's files. So Back and Forward need the pages that the reader has left.
+        self._left: dict[str, Page] = {}
         self._send = send
         self._actions: dict[str, Callable[..., Any]] = {}
         self._sent: dict[str, Any] = {}
@@ -83,11 +84,10 @@ class Host:
         next(fields, partial(self._go, _DEBUG))(paths)
 
     def _open(self, address: Address, *, is_return: bool = False) -> Page:
-        if self.page.address() == _DEBUG:
-            self._debug_page = self.page
-        if address == Address.read(_DEBUG):
-            kept, self._debug_page = self._debug_page, None
-            if kept and is_return:
+        if (left := self.page.address()) in _WITH_FILES:
+            self._left[left] = self.page
+        for link in _WITH_FILES:
+            if address == Address.read(link) and (kept := self._left.pop(link, None)) and is_return:
                 return kept
         if address.page not in PAGES:
             return Problem(tr("raftlab has no page with this address."))

@@ -13,6 +13,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.cli.check_reports import print_groups
 from raftlab.core.errors import RaftlabError
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.go_output import Panic
@@ -411,7 +412,8 @@ def test_a_problem_stays_with_its_test_if_the_recording_is_compressed_or_deleted
 def test_each_kind_of_failed_run_is_kept(option: str, script: str) -> None:
     ran = raftlab(f"check -o out {option} -- sh -c", script)
 
-    assert ("   failed   " in ran.stdout, len(list(Path("out").glob("*.txt")))) == (True, 1)
+    words = "timed out" if "--timeout" in option else "failed"
+    assert (f"   {words}   " in ran.stdout, len(list(Path("out").glob("*.txt")))) == (True, 1)
 
 
 def test_after_kill_9_the_next_check_says_where_the_runs_are(tmp_path) -> None:
@@ -963,3 +965,35 @@ def test_a_stopped_check_warns_of_old_points(monkeypatch, finished: int) -> None
 
     assert "old.json still has the points" in raftlab("check -n 2 --gradescope old.json -- true").stderr
     assert "points" not in raftlab("check -n 2 --gradescope new.json -- true").stderr
+
+
+@pytest.mark.parametrize("words", ["a.jsonl", "a.jsonl --format json", "a.jsonl --html no/a.html", "-- false"])
+def test_points_on_standard_output_are_valid_json(words: str) -> None:
+    record("a.jsonl", "S1", "S2")
+
+    ran = raftlab(f"check --gradescope - {words}")
+
+    assert json.loads(ran.stdout)["tests"][0]["name"] in ran.stderr
+
+
+def test_a_command_without_a_place_for_the_name_of_the_test_keeps_the_old_points() -> None:
+    raftlab("check --gradescope r -- true")
+
+    ran = raftlab("check --gradescope r --test A -- true")
+
+    assert (ran.exit_code, "--test needs `{}`" in ran.stderr, score()) == (2, True, 1)
+
+
+@pytest.mark.parametrize(
+    ("results", "words"),
+    [
+        ("timeout", "timed out"),
+        ("timeout passed timeout", "timed out in 2 of 3 runs"),
+        ("timeout failed passed timeout", "failed in 1, timed out in 2 of 4 runs"),
+        ("failed passed", "failed in 1 of 2 runs"),
+    ],
+)
+def test_the_table_tells_timeouts_from_failures(results: str, words: str, capsys) -> None:
+    print_groups({"A": [Run("A", result=it) for it in results.split()]})
+
+    assert f"A   {words}   " in capsys.readouterr().out

@@ -1,9 +1,11 @@
 """Each bug breaks its rule, and correct code breaks none."""
 
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
+from raftlab.core.invariants.recorded.findings import Findings
 from raftlab.diagnose import diagnose
 from raftlab.importers.own_raft.lines import Line
 from raftlab.own_raft.answer import check
@@ -225,3 +227,24 @@ def test_entries_from_the_current_leader_do_not_break_current_leader(tmp_path, c
     (path := tmp_path / "run.jsonl").write_text(recording(changes))
 
     assert "Current Leader" not in {it.invariant for it in check(path).broken}
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        f"{STORED}; b log=1MANY; a commit=1",
+        f"{ELECTED}; a log=MANY; b log=MANY command=y",
+        f"{SECOND}; c log=1; c log=1MANY",
+        f"{SECOND}; a log=1MANY; c log=1MANY",
+        f"{SECOND}; b log=12MANY",
+    ],
+)
+def test_more_wrong_entries_need_no_more_proofs(changes, tmp_path):
+    counts = []
+    for entries in (10, 100):
+        (tmp_path / "run.jsonl").write_text(recording(changes.replace("MANY", "1" * entries)))
+        with patch.object(Findings, "add", autospec=True, side_effect=Findings.add) as add:
+            assert check(tmp_path / "run.jsonl").broken
+        counts.append(add.call_count)
+
+    assert counts[0] == counts[1]

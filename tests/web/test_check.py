@@ -170,3 +170,24 @@ def test_a_recording_opens_without_a_result_that_raftlab_cannot_use(tmp_path, na
     assert error in text
     assert "finds no broken rule" in text
     assert "has failed" not in text
+
+
+@pytest.mark.parametrize("other", ["#/", "#/debug", "#/check/example"])
+@pytest.mark.parametrize("is_return", [True, False])
+def test_back_returns_to_the_results_but_a_link_opens_an_empty_page(files, other, is_return):
+    reader = Reader("#/check")
+    reader.use("Choose recordings", "files", files)
+    reader.send({"open": other})
+
+    reader.send({"open": "#/check", "is_return": is_return})
+
+    assert ("1 of 2 recordings" in reader.view.text) == is_return
+
+
+def test_the_list_names_a_timeout(files, tmp_path):
+    write_results([Run("A", result="timeout", stem=str(tmp_path / "good"))], tmp_path)
+    reader = Reader("#/check")
+
+    reader.use("Choose recordings", "files", files)
+
+    assert "timed out, no rule broken" in reader.view.text

@@ -18,7 +18,7 @@ from raftlab.language import sentences, shown, tr, tr_as, tr_count
 from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
 from raftlab.own_raft.proof_lines import ProofLine
 from raftlab.own_raft.results import SavedResults
-from raftlab.own_raft.runs import RESULTS, Run, unbroken_words
+from raftlab.own_raft.runs import RESULTS, Run, failure_words, unbroken_words
 from raftlab.scene.scene import Scene
 from raftlab.session import open_traces
 from raftlab.session.clock import short_time
@@ -220,7 +220,7 @@ class Check(Page):
             run = self._runs[it.file]
             words = shown(it.first.invariant) if it.first else unbroken_words([run])
             if run.failed:
-                words = tr_as("list", ", ").join((tr_as("test", "failed"), words))
+                words = tr_as("list", ", ").join((failure_words([run]), words))
             result = tag("b" if it.first or it.hints or run.failed else "span.muted", words)
             current = self._chosen is not None and it is self._chosen.answer and "true"
             return tag("button.recording", name, " ", result, on_click=partial(self._choose, it), aria_current=current)

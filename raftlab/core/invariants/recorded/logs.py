@@ -160,19 +160,29 @@ class Logs:
             first = self._first_copies.setdefault((entry.index, entry.term), _FirstCopy(entry, term_before, state))
             original = self._commands.setdefault((entry.term, entry.text), first)
             if first.state is state and state.role is not LEADER:
-                self._check_creator(state, entry, original)
-                self._check_index(state, entry, original)
-            if term_before and first.term_before and term_before != first.term_before:
-                self._report_different_starts(first, state, entry)
-            elif entry.text != first.entry.text and commands_differ(entry.text, first.entry.text):
-                text = stored(
-                    "Entry {index} from term {term} has two different commands.", index=entry.index, term=entry.term
-                )
-                proofs = _stores_command(first.state, first.entry), _stores_command(state, entry)
-                self._found.add("Log Matching", text, *proofs, index=entry.index, different_command=entry.text)
+                if entry.term == state.term:
+                    self._check_creator(state, entry, original)
+                if self._is_new("Same Index"):
+                    self._check_index(state, entry, original)
+            if (term_before != first.term_before or entry.text != first.entry.text) and self._is_new("Log Matching"):
+                self._compare_copies(first, state, entry, term_before)
             if entry.term < state.term == state.previous.term and not state.restarted:
                 self._check_older_entry(state, entry, first.state)
             term_before = entry.term
+
+    def _is_new(self, rule: str, *needs: Assumption) -> bool:
+        """Return whether a violation still needs a proof. One bug can repeat in a million entries."""
+        return not self._found.has(rule, (*needs, Assumption.ENTRIES))
+
+    def _compare_copies(self, first: _FirstCopy, state: State, entry: Entry, term_before: int | None) -> None:
+        if term_before and first.term_before and term_before != first.term_before:
+            self._report_different_starts(first, state, entry)
+        elif commands_differ(entry.text, first.entry.text):
+            text = stored(
+                "Entry {index} from term {term} has two different commands.", index=entry.index, term=entry.term
+            )
+            proofs = _stores_command(first.state, first.entry), _stores_command(state, entry)
+            self._found.add("Log Matching", text, *proofs, index=entry.index, different_command=entry.text)
 
     def _check_older_entry(self, state: State, entry: Entry, creator: State) -> None:
         """Check a new entry from an older term. The leader of the node's term must have had it since its election."""
@@ -180,8 +190,8 @@ class Logs:
         leader = self._elections.leaders.get(term)
         if leader is None or not leader.lacks(entry) or self._copies[index, entry.term][node] is not state:
             return
-        before, now = in_term(state.previous), stores(state, entry)
-        if creator is state and state.stays_leader:
+        if creator is state and state.stays_leader and self._is_new("Leader Creates Entries", Assumption.EVERY_CHANGE):
+            before, now = in_term(state.previous), stores(state, entry)
             text = stored(
                 "{node} leads term {term}, but gives its new entry {index} an older term.",
                 node=node,
@@ -189,7 +199,9 @@ class Logs:
                 index=index,
             )
             self._found.add("Leader Creates Entries", text, before, now, needs=(Assumption.EVERY_CHANGE,), index=index)
-        elif creator.term < term and leader.node != node and term not in self._elections.terms_with_two_leaders:
+        elif creator.term < term and leader.node != node and self._is_new("Current Leader"):
+            if term in self._elections.terms_with_two_leaders:
+                return
             if (copy := self._copies[index, entry.term].get(leader.node)) and (copy.term, copy.role) == (term, LEADER):
                 return  # The leader has added this entry after its election.
             text = stored(
@@ -200,7 +212,7 @@ class Logs:
                 "{node} leads term {term}, and doesn't have entry {index} from term {entry_term}.",
                 node=leader.node, term=term, index=index, entry_term=entry.term,
             )  # fmt: skip
-            proofs = *by_time([before, Proof(leader, "role", lacks)]), now
+            proofs = *by_time([in_term(state.previous), Proof(leader, "role", lacks)]), stores(state, entry)
             self._found.add("Current Leader", text, *proofs, index=index)
 
     def _report_different_starts(self, first: _FirstCopy, state: State, entry: Entry) -> None:
@@ -239,16 +251,19 @@ class Logs:
         self._found.add("Log Matching", headline, *proofs, index=index)
 
     def _check_creator(self, state: State, entry: Entry, original: _FirstCopy) -> None:
-        """Check an entry that appears first on a node that is not the leader. `original` has the same command."""
+        """Check an entry of the node's term that no leader has shown yet. `original` has the same command."""
         old, node, index, term = state.previous, state.node, entry.index, entry.term
         winner = self._elections.winner(term)
-        if term != state.term or winner == node:
+        if winner == node:
             return
         creates = stored("{node} creates entry {index}, but it is not the leader.", node=node, index=index)
         if winner is None and term not in self._elections.leaders and state.role is old.role is CANDIDATE:
             self._found.add(
                 "Leader Creates Entries", creates, in_term(old), stores(state, entry), needs=_ALL_VOTES, index=index
             )
+        needs = Assumption.EVERY_CHANGE, Assumption.VOTERS
+        if not self._is_new("Leader Creates Entries" if original.entry.index == index else "Same Index", *needs):
+            return
         # The leader may have sent the entry just before it wrote its line. But then its next line has the entry.
         later = next((it for it in self._found.next_states(state) if it.node == winner), None)
         if later is None or later.term > term or later.restarted:
@@ -269,7 +284,7 @@ class Logs:
         text = text.format(
             winner=winner, node=node, index=index, term=term, other=later.log.term_at(index), line=later.line
         )
-        proof, needs = Proof(state, "log", text), (Assumption.EVERY_CHANGE, Assumption.VOTERS)
+        proof = Proof(state, "log", text)
         if original.entry.index == index:
             self._found.add("Leader Creates Entries", creates, in_term(old), proof, needs=needs, index=index)
         elif entry.text and original.state.node == winner:
