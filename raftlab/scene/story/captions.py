@@ -5,8 +5,10 @@ A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there 
 1. The observer that creates a beat writes its `Beat.draft`. It knows the events, but not which beats the story keeps.
 2. An author can set the sentence or the reason directly (`story.lines`). The draft never overwrites these words.
 3. `write_captions` adapts each draft to the kept beats and to the run, and copies it into the caption.
-4. The story's user can change the caption. The last change wins. To follow the changes, begin at these places:
-   - a lesson: `session.lesson.details.add_details`, `session.lesson.playlist`, and `session.lesson.show`
+4. The story's user can change the caption. The new words are mostly in `story.explanations` and `scene.audience`.
+   The last change wins. To follow the changes, begin at these places:
+   - a lesson: `session.lesson.show`, which calls `adapt_beats` and then `add_details`
+   - a running etcd or a random run: the end of `story.choose.tell`
    - a live action in a lecture or a scenario: `session.action_effects.ActionEffects.show`, and `session.live_questions`
    - the game: `session.room.secret_run.SecretRun`, and `session.room.trial`
 

@@ -6,6 +6,7 @@ command happens at the time of the current beat. So while the learner can act, t
 
 from __future__ import annotations
 
+from enum import Enum, auto
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -42,6 +43,15 @@ _SAME_MOMENT_US: Final = 1000
 """Beats of two clusters count as one moment if they are closer than this."""
 
 
+class _Phase(Enum):
+    """What the clusters' picture shows."""
+
+    BEAT = auto()  # A beat plays.
+    LEARNERS_TURN = auto()  # A task waits for the next action.
+    RESULT = auto()  # A task's last beat stays, beside the verdict or the board's animation.
+    STILL = auto()  # The step has just begun, or its story has ended.
+
+
 class LessonShow:
     """Controls the picture beside a lesson's text. It has a player for each cluster, and animates the board.
 
@@ -57,12 +67,6 @@ class LessonShow:
 
     The states of a story or a prediction:  still → `is_playing` → verdict
     The states of a task:                   still → `is_playing` ⇄ `learners_turn`, and `is_playing` → verdict
-
-    The playlist's `is_ahead` says where its beats come from, and never changes. Its `now` says whether a beat plays:
-
-                        `now` is a beat                   `now` is None
-        not `is_ahead`  The past plays.                   The picture is still.
-        `is_ahead`      The future of a task plays.       It is the `learners_turn`, or the task has a verdict.
 
     `paused` only stops the clock of the animation, whatever the playlist is.
     """
@@ -82,6 +86,14 @@ class LessonShow:
         self.show_still()
 
     @property
+    def _phase(self) -> _Phase:
+        if self._playlist.now is not None:
+            return _Phase.BEAT
+        if not self._playlist.is_ahead:
+            return _Phase.STILL
+        return _Phase.RESULT if self.board_is_playing or self.play.verdict is not None else _Phase.LEARNERS_TURN
+
+    @property
     def is_playing(self) -> bool:
         """Return whether the animation is still playing. The screen shows the verdict only after the animation."""
         return self._playlist.now is not None or self.board_is_playing
@@ -89,7 +101,7 @@ class LessonShow:
     @property
     def learners_turn(self) -> bool:
         """Return whether the picture has shown the result of the last action, and the task needs another action."""
-        return self._playlist.is_ahead and not self.is_playing and self.play.verdict is None
+        return self._phase is _Phase.LEARNERS_TURN
 
     @property
     def stops_early(self) -> bool:
@@ -138,18 +150,18 @@ class LessonShow:
         return player.show.timeline, position if self._playlist.is_ahead else min(position, lane.position)
 
     def _tables_follow_picture(self) -> bool:
-        """Return whether the tables stay at the picture's moment. The cluster can be further than its last beat.
+        """Return whether the tables show the picture's moment. Otherwise they show the cluster, which can be further.
 
         Timers change all the time, so even a few milliseconds would make them contradict the picture.
         """
         has_timers = "timers" in self._tables.kinds
-        if self._playlist.now or self.stops_early:
-            return True
-        if self.learners_turn:
-            return has_timers  # The next command acts on the present. Only timers must match the picture's clock.
-        if self._playlist.is_ahead:
-            return True  # The task has a verdict, and this verdict is about the picture.
-        return has_timers and len(self.players) > 1  # One cluster has run on while the other one finished.
+        follows = {
+            _Phase.BEAT: True,
+            _Phase.RESULT: True,
+            _Phase.LEARNERS_TURN: has_timers,  # The next command acts on the cluster, so the learner must see it.
+            _Phase.STILL: has_timers and len(self.players) > 1,  # One cluster has run on while the other one finished.
+        }
+        return self.stops_early or follows[self._phase]
 
     def labelled_scene(self, cluster: int) -> Scene:
         """Return a cluster's scene. If `has_table_in_picture` is true, each node shows its time from the table."""
