@@ -115,6 +115,8 @@ class ActOrder:
             return Stop(replace(act, end=replace(act.end, rows=rows)), last, max(shown, before_step))
         if following.position > last or KINDS[beat.kind].sends:
             return None
+        if self._is_lecture and beat.is_about("client.ask") and KINDS[following.kind].sends:
+            return None  # The leader stores the entry in this beat. So a teacher can act before any follower has it.
         # Two beats share the step, such as the last vote and the win. This matters only if the rest changes a node.
         shown = max(shown, min(act.end.position, before_step))
         end = self._not_before(act.end, shown)

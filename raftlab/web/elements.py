@@ -128,6 +128,6 @@ def menu(current: str = "") -> Element:
 def lecture_links(long_tag: str, short_tag: str) -> list[Element]:
     """Return the links to both versions of the lecture. A test compares their minutes with the lecture's plan."""
     return [
-        tag(long_tag, tr("Lecture (40 minutes)"), href="#/present/lecture"),
-        tag(short_tag, tr("Short version (25 minutes)"), href="#/present/short-lecture"),
+        tag(long_tag, tr("Lecture (41 minutes)"), href="#/present/lecture"),
+        tag(short_tag, tr("Short version (26 minutes)"), href="#/present/short-lecture"),
     ]

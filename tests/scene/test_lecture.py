@@ -525,7 +525,7 @@ def test_a_reader_takes_the_place_of_no_buyer() -> None:
     assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
 
 
-@pytest.mark.parametrize(("number", "step"), [(3, 6), (4, 3), (12, 13)])
+@pytest.mark.parametrize(("number", "step"), [(3, 7), (4, 3), (12, 13)])
 def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> None:
     assert "n4 and n5" in scene(number).beats[step - 1].reason
     assert not {"n4", "n5"} & {row.name for row in scene(number).act(step - 1).end.rows if row.is_dim}
@@ -725,10 +725,10 @@ def test_each_scene_ends_with_a_rule() -> None:
     assert all(part.rule for part in lecture_parts(data_path("lessons", "lecture", "lecture.yaml")))
 
 
-def test_the_notes_say_how_to_finish_in_40_minutes() -> None:
+def test_the_notes_say_how_to_finish_in_41_minutes() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
-    assert "Scenes 1 to 9 take about 40 minutes" in parts[0].notes
-    assert sum(it.minutes for it in parts if not it.is_extra) == 40
+    assert "Scenes 1 to 9 take about 41 minutes" in parts[0].notes
+    assert sum(it.minutes for it in parts if not it.is_extra) == 41
 
 
 def test_the_term_of_a_node_is_as_large_as_other_labels() -> None:

@@ -97,3 +97,8 @@ def test_the_lists_of_voters_keep_away_from_the_lowest_bar(pages: list[Page]) ->
 
     label, voters = texts["3 of 3 new voters confirmed"], texts["old list: n1 n2 n3"]
     assert voters.y - label.y > 1.3 * voters.size
+
+
+@pytest.mark.parametrize("name", ["RequestVote", "AppendEntries", "Log Matching", "Leader Completeness"])
+def test_the_handout_has_the_names_that_students_need_for_the_paper(pages: list[Page], name: str) -> None:
+    assert any(name in words(it) for it in pages)

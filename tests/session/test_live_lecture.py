@@ -104,7 +104,7 @@ def nodes_in(picture: Picture, other: Picture) -> dict[str, object]:
 
 
 def test_an_action_keeps_the_label_of_followers_that_have_not_heard_of_the_commit() -> None:
-    it = at_step(parts()["3-ann-buys"], 3)
+    it = at_step(parts()["3-ann-buys"], 4)
 
     press(it, "1", "c")
 
@@ -192,9 +192,9 @@ def test_a_repaired_network_has_no_bar_that_says_the_opposite() -> None:
 
 
 def test_a_key_in_the_middle_of_a_step_acts_and_quotes_the_rest_of_this_step() -> None:
-    it = at_first("ann-buys", "client.ask")
+    it = at_first("ann-buys", "entry.yes")
     press(it, "w")
-    assert "n1 stores" in it.view().message
+    assert "n1 commits" in it.view().message
     assert given(it)
 
 
@@ -843,7 +843,7 @@ def test_the_caption_says_why_ann_has_no_ticket_after_your_entry_commits_hers() 
 
 
 def test_the_nodes_whose_copies_make_an_entry_safe_are_not_pale() -> None:
-    assert not any(row.is_dim for row in scene_of(acted(3, 7, "")).after.rows)
+    assert not any(row.is_dim for row in scene_of(acted(3, 8, "")).after.rows)
 
 
 @pytest.mark.parametrize("keys", [["end"], ["pagedown", "end"]])
@@ -972,7 +972,7 @@ def test_a_key_that_does_not_fit_the_node_gets_a_whole_sentence(keys: str, messa
 
 @pytest.mark.parametrize(
     ("scene", "step", "keys", "is_cut"),
-    [(3, 7, "/Lw", True), (3, 7, "2c", False), (5, 1, "/L", True), (5, 1, "2z", False), (5, 1, "2c3c4c", False)],
+    [(3, 8, "/Lw", True), (3, 8, "2c", False), (5, 1, "/L", True), (5, 1, "2z", False), (5, 1, "2c3c4c", False)],
 )
 def test_the_last_step_offers_a_repair_exactly_if_the_network_is_cut(
     scene: int, step: int, keys: str, is_cut: bool
@@ -1274,7 +1274,7 @@ def test_after_late_restarts_the_captions_explain_each_vote_and_each_copy() -> N
 
 
 def test_the_last_picture_names_the_nodes_that_have_caught_up() -> None:
-    assert after(3, 7, "w > > >").reason.startswith("The missing entries have reached n4 and n5.")
+    assert after(3, 8, "w > > >").reason.startswith("The missing entries have reached n4 and n5.")
 
 
 def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
@@ -1285,13 +1285,13 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
 @pytest.mark.parametrize(
     ("scene", "step", "keys", "words"),
     [
-        (3, 4, "1 c", "Just before the crash, n1 committed"),
+        (3, 5, "1 c", "Just before the crash, n1 committed"),
         (3, 2, "1 z > > > > 1 z >", "confirmed the entry in term 1"),
         (13, 3, "1 c", "Dan must ask again"),
         (4, 3, "1 /", "No part of the network"),
         (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
         (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),
-        (3, 4, "1 c > > > >", "learn about the commit"),
+        (3, 5, "1 c > > > >", "learn about the commit"),
         (2, 12, "3 r >", "The vote requests never reached n3."),
         (6, 5, "4 c > x > > >", "So n2 must become a follower"),
     ],
@@ -1305,13 +1305,13 @@ def test_a_buyer_with_a_ticket_does_not_have_to_ask_again() -> None:
 
 
 def test_the_screen_says_why_the_choice_of_a_node_moves_the_picture_on() -> None:
-    it = at_step(parts()["3-ann-buys"], 0)
+    it = at_first("ann-buys", "entry.yes")
     press(it, "1")
     assert "skipped ahead" in it.view().message
 
 
 def test_a_write_at_a_follower_says_why_nothing_happens() -> None:
-    it = at_step(parts()["3-ann-buys"], 6)
+    it = at_step(parts()["3-ann-buys"], 7)
     press(it, "2", "w")
     assert not it.player.has_acted
     assert "isn't a running leader" in it.view().message
@@ -1361,7 +1361,7 @@ def test_the_picture_shows_a_deleted_entry_whose_column_is_off_screen() -> None:
 
 
 def test_the_partition_line_stays_when_the_cut_off_node_crashes() -> None:
-    assert after(3, 8, "1 / w 1 c").after.cuts == (1,)
+    assert after(3, 9, "1 / w 1 c").after.cuts == (1,)
 
 
 def test_after_two_restarts_the_story_has_each_vote_and_sends_each_entry_once() -> None:
@@ -1386,7 +1386,7 @@ def test_a_message_stays_in_the_picture_until_the_next_step_shows_its_conflict()
 
 
 def test_a_repair_does_not_blame_lost_requests_if_a_rival_has_won() -> None:
-    assert "never reached" not in after(3, 9, "1 / w 1 c > > x").reason
+    assert "never reached" not in after(3, 10, "1 / w 1 c > > x").reason
 
 
 def test_no_waiting_buyer_is_forgotten() -> None:
@@ -1437,7 +1437,7 @@ def test_a_second_cut_in_the_same_place_changes_nothing() -> None:
 
 
 def test_a_waiting_buyer_stays_in_the_last_picture_of_a_what_if() -> None:
-    picture = after(3, 8, "1 / w > > >").after
+    picture = after(3, 9, "1 / w > > >").after
     assert ([it.name for it in picture.waiting], picture.bars) == (["Kim"], ())
 
 
@@ -1461,7 +1461,7 @@ def test_a_scene_without_its_rule_gets_no_tile_of_its_own() -> None:
 
 @pytest.mark.parametrize(("key", "framed"), [("1", [("n1",)]), ("2", [])])
 def test_only_the_crash_of_the_leader_gets_a_frame(key: str, framed: list[tuple[str]]) -> None:
-    it = at_step(parts()["3-ann-buys"], 3)
+    it = at_step(parts()["3-ann-buys"], 4)
 
     press(it, key, "c")
 
@@ -1584,14 +1584,14 @@ def test_a_name_never_gets_the_brightness_of_its_node_while_the_node_fades() -> 
 
 
 def test_no_remark_covers_a_deleted_entry() -> None:
-    keys = {it.key for it in Drawing(DARK).nodes(scene_of(acted(3, 9, "1/w1c..1rx....."))).still}
+    keys = {it.key for it in Drawing(DARK).nodes(scene_of(acted(3, 10, "1/w1c..1rx....."))).still}
 
     assert "n1 deleted" in keys
     assert "n1 remark" not in keys
 
 
 def test_the_trail_of_a_slow_entry_crosses_no_remark() -> None:
-    frame = Drawing(DARK).nodes(scene_of(acted(3, 9, "1/w1c..1rx....")))
+    frame = Drawing(DARK).nodes(scene_of(acted(3, 10, "1/w1c..1rx....")))
 
     assert "n2 remark" in {it.key for it in frame.still}
     assert frame.moving
@@ -1599,7 +1599,7 @@ def test_the_trail_of_a_slow_entry_crosses_no_remark() -> None:
 
 
 def test_only_the_step_of_a_deletion_shows_the_deleted_entry() -> None:
-    show = acted(3, 1, "1/w1c..1rx....").player.show
+    show = acted(3, 2, "1/w1c..1rx....").player.show
 
     assert [it.kind for at, it in enumerate(show.beats) if show.act(at).end.deleted] == ["log.drop"]
 
@@ -1620,6 +1620,21 @@ def test_a_lost_election_explains_the_vote_of_a_crashed_node() -> None:
     assert scene_of(it).reason == "n3 has 2 of 5 votes. n5 voted before it crashed."
 
 
-def test_a_series_of_actions_keeps_saying_that_the_leader_had_sent_its_entry() -> None:
-    assert acted(3, 1, "1/w1c").view().message == "Earlier: n1 stores x=Ann with term 1, and sends this entry."
-    assert not acted(3, 1, "1/w1c..1r").view().message
+@pytest.mark.parametrize(("scene", "step", "entry"), [(3, 1, "x=Ann"), (6, 2, "y=Bob")])
+def test_a_cut_at_a_request_keeps_the_entry_from_all_followers(scene: int, step: int, entry: str) -> None:
+    it = acted(scene, step, "1/..")
+    assert [row.name for row in scene_of(it).after.rows for cell in row.log if cell.text == entry] == ["n1"]
+
+    it.press("home")
+    assert it.player.beat == step - 1
+
+
+def test_an_error_about_a_key_stays_out_of_the_frame_of_a_rule() -> None:
+    shapes = {it.key: it for it in LectureDrawing(DARK).frame(acted(3, 99, "1r").view()).moving}
+
+    assert shapes["message"].y > 1000
+    assert "reason" in shapes
+
+
+def test_each_scene_asks_a_question() -> None:
+    assert [name for name, it in parts().items() if not any(beat.question for beat in it.begin().show.beats)] == []

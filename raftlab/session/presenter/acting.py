@@ -59,9 +59,6 @@ class TeacherAction:
             reply.message = tr("The network is already cut there.")
             return
         has_prepared_steps = not (player.has_acted or player.at_end or player.show.is_lecture)
-        story = self._presenter.story
-        is_sending = bool(self.skipped) and player.show.beats[player.beat].is_about("entry.send")
-        earlier = story.skipped_send if player.has_acted else ""
         try:
             self._presenter.act(player, command)
         except CommandError as error:
@@ -69,9 +66,6 @@ class TeacherAction:
             return
         if self.skipped:  # After two quick keys, the students haven't read that beat.
             reply.message = tr("Just before that: {quotation}", quotation=self.skipped)
-        elif earlier:  # Otherwise the entry would seem to have crossed the teacher's cut.
-            reply.message = tr("Earlier: {quotation}", quotation=earlier)
-        story.skipped_send = self.skipped if is_sending else earlier
         reply.has_left_steps = has_prepared_steps and player.has_acted
 
 

@@ -34,8 +34,6 @@ _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the netwo
 class Story(Layer):
     """Shows the cluster and its caption. This layer never closes."""
 
-    skipped_send = ""  # The current series of actions has skipped this sentence, in which a leader sends an entry.
-
     @property
     def _is_what_if(self) -> bool:
         """Return whether the teacher has changed a part of a lecture."""
@@ -45,8 +43,6 @@ class Story(Layer):
 
     def press(self, key: str) -> None:
         presenter, player = self.presenter, self.presenter.player
-        if key in (*NEXT, *BACK, "u"):
-            self.skipped_send = ""
         if key in NEXT:
             self._next()
         elif key in BACK:
