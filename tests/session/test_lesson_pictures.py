@@ -1134,7 +1134,7 @@ def test_joint_consensus_labels_the_voters_of_each_list() -> None:
     assert [labels[it] for it in ("n1", "n3", "n5")] == ["old voter", "in both lists", "new voter"]
 
 
-@pytest.mark.parametrize(("step", "label"), [(9, "lease: 250 ms left"), (10, "lease: 290 ms left")])
+@pytest.mark.parametrize(("step", "label"), [(8, "lease: 250 ms left"), (9, "lease: 290 ms left")])
 def test_a_leader_shows_the_rest_of_its_lease(step: int, label: str) -> None:
     assert [it.remark for it in at("reads", step).players[0].scene().after.rows] == [label, "", ""]
 
@@ -1184,7 +1184,7 @@ def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_follow
 
 
 @pytest.mark.parametrize(
-    ("step", "client"), [(1, "Bob"), (2, "Bob"), (5, "Bob"), (6, "Carol"), (9, "Bob"), (10, "Bob")]
+    ("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (8, "Bob"), (9, "Bob")]
 )
 def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> None:
     shown = " ".join(captions_of("reads", step))
