@@ -47,8 +47,9 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     changes = _that_can_matter(known, changes, finding, last)
     changes.sort(key=lambda it: it.node not in finding.nodes)
     steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
-    # If the case has found the wrong address, its own advice says how to undo this change.
-    if not known.outcomes[last].works_again and not (last.addresses.new_address or last.has("other_refusal")):
+    # If the case has found the wrong address or directory, its own advice says how to undo this change.
+    has_own_advice = last.addresses.new_address or last.lost_data.directory_flag or last.has("other_refusal")
+    if not (has_own_advice or known.outcomes[last].works_again):
         later = later_repeats(known.history, changes, finding.nodes, finding.to_us)
         finding = with_change_check(known, finding, changes + later, main_us, last.logged.error)
     # Every node logs a membership change, so the finding can already have this step from another file.

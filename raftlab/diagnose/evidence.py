@@ -22,7 +22,7 @@ from raftlab.diagnose.outcome import CaseOutcome, State
 from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, MINUTE, SECOND, SLACK, START_TIME
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.trace import Timeline
 from raftlab.view.clock_words import span
 
@@ -314,6 +314,9 @@ class Evidence:
         when = "" if self.timeline.header.unit == "step" else self.time(at_us)
         if self.is_untimed(sign):
             when = tr("{time} or later", time=when)
+        began_us = self.history.began_us(sign)
+        if began_us < sign.at_us and not self.history.waits_for_a_lock(sign.node, sign.at_us):
+            text = sentences(text, tr("This start began at {time}.", time=self.time(began_us)))
         return ProofStep(text, proof if origin else sign.position, at_us, when, file, line)
 
     def span(self, time_us: int) -> str:

@@ -11,7 +11,7 @@ from typing import Final
 from raftlab.core.model import original_name
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import EVER
+from raftlab.diagnose.windows import EVER, MOMENT, SLACK
 from raftlab.language import stored
 from raftlab.trace import Timeline
 
@@ -148,6 +148,15 @@ class ClusterHistory:
             return False
         lines = self.all("line", node, wait.at_us, at_us - 1)
         return not any(it.logged.fatal or it.name in ("flags", "started", "signal") for it in lines)
+
+    def began_us(self, sign: Sign) -> int:
+        """Return the time of a sign. For a slow start, return when the process began, and not when Raft started."""
+        flags = self.last("flags", sign.node, end_us=sign.at_us) if sign.name in ("started", "restarted") else None
+        if not flags or flags.at_us > sign.at_us - SLACK:
+            return sign.at_us
+        lines = self.all("line", sign.node, flags.at_us, sign.at_us - MOMENT)
+        is_older_process = any(it.logged.fatal or it.name in ("started", "signal") for it in lines)
+        return sign.at_us if is_older_process else flags.at_us
 
     def picture_names(self) -> dict[str, str]:
         """Return the name in the trace, such as "unnamed-1", for each node such as "the node in a.log"."""

@@ -17,7 +17,8 @@ def how_it_ended(known: Evidence, case: Case) -> str:
     if case.is_back:
         return ""  # A step or the effect already says it.
     if start := case.marks.get("own_id"):
-        return tr("At {time}, {node} restarts with its own ID.", time=known.time(start.at_us), node=case.node)
+        time = known.time(known.history.began_us(start))
+        return tr("At {time}, {node} restarts with its own ID.", time=time, node=case.node)
     if other := case.marks.get("other_error"):
         text = tr("At {time}, {node} fails with another error.")
         return fill(text, {"time": known.time(other.at_us), "node": other.node})
@@ -84,7 +85,7 @@ def _later_starts(known: Evidence, last: Sign, nodes: Collection[str]) -> str:
     if last.restored:
         one = tr("Later, at {time}, {node} starts from a restored snapshot.")
     several = tr("Later, {nodes} start again. The last start is at {time}.")
-    values = {"node": last.node, "nodes": sorted(nodes), "time": known.time(last.at_us)}
+    values = {"node": last.node, "nodes": sorted(nodes), "time": known.time(known.history.began_us(last))}
     return fill(several if len(nodes) > 1 else one, values)
 
 

@@ -68,8 +68,8 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         lines.append("")
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
-        lines.append("")
         order, actions = _advice(diagnosis, finding)
+        lines += [""] if order or actions or not number else []
         add(order, "  ")
         for count, (action, mark) in enumerate(numbered(actions)):
             head = f"  {mark}"

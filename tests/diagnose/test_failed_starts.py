@@ -86,3 +86,18 @@ def test_a_file_with_two_cluster_ids_does_not_hide_a_third_cluster() -> None:
         open_traces([str(OUTAGES / "flags-35"), str(OUTAGES / "disk-35")])
 
     assert [len(it) for it in caught.value.clusters.values()] == [2, 3]
+
+
+@pytest.mark.parametrize(("second", "fails", "began"), [(40, False, 40), (47, False, 47), (40, True, 47)])
+def test_a_slow_start_has_the_time_at_which_its_process_began(
+    second: int, fails: bool, began: int, tmp_path: Path
+) -> None:
+    flags = {"name": "n1", "data-dir": "/old", "initial-advertise-peer-urls": ["http://n1:1"]}
+    lines = [zap(30, "fatal", "wal: crc mismatch"), zap(second, "info", "starting an etcd server", **flags)]
+    lines += [zap(41, "fatal", "wal: crc mismatch")] if fails else []
+    lines += [zap(47, "info", "newRaft f1 [peers: [], term: 2, commit: 2, applied: 0, lastindex: 2, lastterm: 2]")]
+
+    said = as_text(diagnosed(leader_log(tmp_path, *lines)), 1000)
+
+    assert f"At 02:00:{began}, it starts without this error" in said
+    assert (f"This start began at 02:00:{began}" in said) == (began < 47)

@@ -39,6 +39,9 @@ FORCED = "healthy; 10 c stops; 11 c forces; 11 c starts 2; 11 c voters 12; 11.1 
 EMPTIED = f"{FORCED}; 40 c fails cannot fetch cluster info"
 LATE = "; ".join(f"{second} a is-late 200ms" for second in (5, *range(200, 205)))
 FAILING = "healthy; 10 c stops; 20 b fails boom; 22 a gives-up 2; 30 b starts 2; 30.5 a leads 3; 30.6 b fails boom"
+MOVED = "healthy; 5 bc warns data dir = x; 9 bc warns data dir = y; 10 bc fails member x has already been bootstrapped"
+UNBLOCKED = "healthy; 12 b stops; 25 b warns db file is flocked; 30 b starts 2; 31 b follows a 2"
+DROPS = "a warns dropped internal raft message to b since the sending buffer is full"
 RAFT = "I | raft: {node} "
 FAILS = "W | rafthttp: health check for peer {0} could not connect: "
 LINES = {
@@ -268,6 +271,13 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         (f"healthy; {LATE.replace('200ms', '70ms')}; 205 a is-late 2s", "first: Check whether a", "another cause"),
         ("healthy; 9 b fails failed to save Raft hard state: input/output error", "write to its disk.*dmesg", "df -h"),
         ("healthy; 9 b fails read w: input/output error", "write or read", "write to its disk"),
+        ("healthy; 9 b fails failed to commit tx: input/output error", "first: Look for disk errors", "df -h"),
+        ("0 ab voters 10 11; 1 a leads 2; 10 b fails boom; 30 b starts 2", r"its majority.*\)\Z", "same cause"),
+        ("healthy; 10 b fails boom; 12 c fails bang; 30 bc starts 2", "errors of b and c have the same", "signal"),
+        (MOVED, "^b and c could not start: after a change of `--data-dir`.*first: If b's data", "Ask your team"),
+        (MOVED.replace("9 bc", "9 b"), "b could not start: after a change", "c could not start: after"),
+        (f"{UNBLOCKED}; 30.2 {DROPS}", "seems to be over", "dropped"),
+        (f"{UNBLOCKED}; 30.2 {DROPS}; 40 {DROPS}", "dropped messages", "seems to be over"),
         ("healthy; 30 c starts 2", "between 02:00:01 and its next start at 02:00:30", "It restarted"),
         (f"healthy; {LATE}", "heartbeats too late", "Also found"),
         ("healthy; 5 a is-late 1ms; 6 a is-late 200ms; 20 c fails boom", "See a.log:4.$", "a.log:3"),

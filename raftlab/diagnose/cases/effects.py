@@ -35,7 +35,7 @@ def without_effects(found: list[Case]) -> list[Case]:
     found = [it for it in found if not (_is_only_silent(it) and shown.intersection(it.signs))]
     answers = [it for it in found if it.kind in kinds_with("still-answers")]
     found = [it for it in found if not (_is_only_silent(it) and _answers_soon(it, answers))]
-    found = [it for it in found if not _ends_for_a_restore(it)]
+    found = [it for it in found if not (_ends_for_a_restore(it) or _sends_to_a_blocked_node(it))]
     found = _merge_later_outages(found)
     # This filter comes last, because a dropped case must not add its effect to a pause or a slow disk.
     stalls = [it for it in found if it.kind in (*kinds_with("pause"), "slow-disk")]
@@ -89,6 +89,12 @@ def _ends_for_a_restore(case: Case) -> bool:
         nodes = [ANY_NODE]
     starts = (case.history.first("started", it, case.start_us, case.start_us + SAME_TROUBLE) for it in nodes)
     return all(it and it.restored for it in starts)
+
+
+def _sends_to_a_blocked_node(case: Case) -> bool:
+    """Return whether a node drops messages only while their receiver waits for its database file, or just after."""
+    are_blocked = (case.history.waits_for_a_lock(it.peer, it.at_us - SLACK) for it in case.signs)
+    return case.kind == "send-buffer-full" and all(are_blocked)
 
 
 def _majority_was_already_lost(case: Case, outage: Case) -> bool:

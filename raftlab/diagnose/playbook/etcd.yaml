@@ -267,7 +267,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: etcd can show {owner} with {node}'s name. Find the nodes by their IDs and peer URLs, not by their names."
       reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If a name appears twice in this value, put {owner}'s real name in front of its URL. Then start {node} with `--initial-cluster-state=existing`."
     - text: "{?!own_id}When all nodes are running and healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
-      reason: At each start, a node stores its name and its client URL in the cluster. With only two voters, nobody can write during the restart.
+      reason: At each start, a node stores its name and its client URL in the cluster. If the cluster has only two voters, nobody can write during the restart.
   unexpected-commit:
     - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w table

@@ -24,8 +24,8 @@ advice:
     - text: "{?size_limit}{?back}{node} restarted at {back.time}. Check that its limit for file sizes is high enough now: `ulimit -f`, or `LimitFSIZE` in systemd."
     - text: "{?size_limit}{?!back}If {node}'s process has a limit for file sizes, raise this limit. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
     - {text: "{?read_only}Check whether {node}'s disk is mounted as read-only (`ro`).", command: findmnt -O ro, reason: Linux can make a file system read-only after a disk error.}
-    - {text: "{?write_fails}Look for disk errors on {node}'s machine. Don't delete files in the data directory.", command: dmesg | tail -n 50}
-    - {text: "{?!write_fails}Check that {node}'s disk has free space and reports no errors.", command: df -h; df -i; dmesg | tail, reason: "`df -i` shows whether the disk has room for more files (inodes). Don't delete files in the data directory."}
+    - {text: "{?io_error}Look for disk errors on {node}'s machine. Don't delete files in the data directory.", command: dmesg | tail -n 50}
+    - {text: "{?!io_error}Check that {node}'s disk has free space and reports no errors.", command: df -h; df -i; dmesg | tail, reason: "`df -i` shows whether the disk has room for more files (inodes). Don't delete files in the data directory."}
     - text: "{?exits}{?!back}When the disk works and has free space, start {node} with its old data."
       starts: [node]
       reason: If you replace the disk, copy the data directory to the new disk. If the data is lost, remove the node and add it again. This works only while the other nodes have a leader.
@@ -63,7 +63,7 @@ advice:
       starts: [still_down]
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
-    - text: "{?back}{?!commanded}{?!signalled}{?!ended_without_reason}{?!ended_with_error}Check whether the errors of {nodes} have the same cause, such as a shared disk or setting."
+    - text: "{?back}{?!commanded}{?!signalled}{?!ended_without_reason}{?!ended_with_error}{?several_nodes}Check whether the errors of {nodes} have the same cause, such as a shared disk or setting."
     - &why-ended
       text: "{?back}Find out why {ended_without_reason} stopped."
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'

@@ -157,7 +157,9 @@ empty-disk:
   headline:
     - &new-directory "{node} could not start: after a change of `--{directory_flag}`, it didn't find its write-ahead log (WAL)."
     - "{node} found no data and could not start."
-  together: "{nodes} found no data and could not start."
+  together:
+    - &new-directories "{nodes} could not start: after a change of `--{directory_flag}`, they didn't find their write-ahead logs (WAL)."
+    - "{nodes} found no data and could not start."
   effect: &start-fails
     - "{node} fails to start at {as_new.time}, and again at {first.time}. At {back.time}, it starts without these errors."
     - "{node} fails to start at {as_new.time}, and again at {first.time}."
@@ -253,7 +255,7 @@ already-bootstrapped:
   unless: [node]
   add: [add_new_directory]
   headline: [*new-directory, "{node} could not start: it didn't find its Raft log on disk (the WAL)."]
-  together: "{nodes} could not start: they didn't find their Raft logs on disk (the WAL)."
+  together: [*new-directories, "{nodes} could not start: they didn't find their Raft logs on disk (the WAL)."]
   effect: *start-fails
   steps:
     <<: *fatal-steps
@@ -1560,7 +1562,7 @@ overloaded:
   effect:
     - "{?only_small_delays}The files show late heartbeats from {first.time} to {end}. These delays were small. If clients got errors, also look for another cause."
     - "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
-  steps: &late-steps {worst: ["{node} sends a heartbeat with a delay of {took}.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
+  steps: &late-steps {worst: ["{node} sends a heartbeat {took} later than etcd allows.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
   traits: [needs-only-a-start, spares-the-node]
   minor: true

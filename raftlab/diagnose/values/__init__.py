@@ -8,6 +8,7 @@ Each placeholder is defined in one of these places. If two places have a value w
    A duration such as `length_us` also gives a text, in `{length}`.
 4. Each `Mark` gives the node of its sign, as in `{back}`. The sign's values follow a dot, as in `{back.peer}`.
    Each mark also has `{back.time}`, and `{back.is_earliest}` says whether no other mark comes before it.
+   For a slow start, this time says when the process began.
 
 A test checks that the playbook uses only these names, and that each name is in use.
 """
@@ -37,7 +38,7 @@ def values_of(known: Evidence, case: Case, together: Collection[str]) -> dict[st
     marks = _all_marks(known, case)
     for mark, sign in marks.items():
         values |= {f"{mark}.{key}": value for key, value in sign.placeholders().items()}
-        values |= {mark: sign.node or True, f"{mark}.time": known.time(sign.at_us)}
+        values |= {mark: sign.node or True, f"{mark}.time": known.time(known.history.began_us(sign))}
         if sign.logged.took and sign.took_us:
             values[f"{mark}.took"] = known.span(sign.took_us)
         values[f"{mark}.is_earliest"] = all(sign.at_us <= it.at_us for it in marks.values())

@@ -34,6 +34,11 @@ class CaseFacts:
         return self._case.nodes
 
     @property
+    def several_nodes(self) -> bool:
+        """More than one node has the trouble."""
+        return len(self.nodes) > 1
+
+    @property
     def others(self) -> list[str]:
         """The other nodes that log the trouble, or that appear in its lines."""
         return self._case.others
@@ -178,6 +183,11 @@ class CaseFacts:
     def lacks_file(self) -> bool:
         """One of the lines says that a file doesn't exist."""
         return any("no such file" in it.logged.text for it in self._case.signs)  # not translated
+
+    @property
+    def io_error(self) -> bool:
+        """The quoted line reports an I/O error."""
+        return "input/output error" in self._case.logged.text.lower()  # not translated
 
     @property
     def peer_confirms(self) -> bool:
