@@ -36,22 +36,22 @@ def _repeats_start(step: ProofStep, changes: list[Change], kept: list[ProofStep]
     )
 
 
-def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
+def with_changes(known: Evidence, finding: Finding, case: Case) -> Finding:
     """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.
 
     The given steps must be sorted by importance, because only `MOST_STEPS` of them stay. If a change could be the
-    cause, and the `last` case has not ended, the advice is to check this change.
+    cause, and the finding's last `case` has not ended, the advice is to check this change.
     """
     main_us = known.timeline.time_of(finding.main)
     changes = changes_before(known.history, finding.from_us, main_us + MOMENT) if known.history.is_etcd else []
-    changes = _that_can_matter(known, changes, finding, last)
+    changes = [it for it in changes if _can_cause(known, it, finding, case)]
     changes.sort(key=lambda it: it.node not in finding.nodes)
     steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
     # If the case has found the wrong address or directory, its own advice says how to undo this change.
-    has_own_advice = last.addresses.new_address or last.lost_data.directory_flag or last.has("other_refusal")
-    if not (has_own_advice or known.outcomes[last].works_again):
+    has_own_advice = case.addresses.new_address or case.lost_data.directory_flag or case.has("other_refusal")
+    if not (has_own_advice or known.outcomes[case].works_again):
         later = later_repeats(known.history, changes, finding.nodes, finding.to_us)
-        finding = with_change_check(known, finding, changes + later, main_us, last.logged.error)
+        finding = with_change_check(known, finding, changes + later, main_us, case.logged.error)
     # Every node logs a membership change, so the finding can already have this step from another file.
     events = {it.event for it in finding.steps}
     shown_us = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
@@ -65,38 +65,58 @@ def with_changes(known: Evidence, finding: Finding, last: Case) -> Finding:
     )
 
 
-def _that_can_matter(known: Evidence, changes: list[Change], finding: Finding, last: Case) -> list[Change]:
-    """Leave out the changes that can't have caused the trouble of this finding. `last` is its last case."""
-    if finding.kind in ("short-timeout", "rare-heartbeats") or last.has("long_timeout"):
-        return []  # These findings have steps that already name the cause.
-    changes = [it for it in changes if not is_correction(known.history, it) and not _is_foreign(known, it, finding)]
-    changes = [it for it in changes if not _comes_too_late(known, it, finding)]
-    if last.first.name == "down":  # Changes without a node are about authentication, and stop no node.
-        changes = [it for it in changes if it.node]
-    if last.first.unseen:  # Only the next start shows this stop, so the settings of that start come after the stop.
-        changes = [it for it in changes if not it.flag or it.sign.at_us < last.first.at_us - MOMENT]
-    if finding.kind == "already-running" and not last.has("stop"):  # A second process is no restart.
-        changes = [it for it in changes if it.node != last.node]
-    if finding.kind in ("overloaded", "heartbeat-late", "killed", "all-ended", "stopped"):
-        # Only the node's own settings and membership matter.
-        changes = [it for it in changes if it.node in finding.nodes and (it.flag or it.is_membership)]
-    if finding.kind == "stopped":  # These changes would look like causes of the signal.
-        changes = [it for it in changes if it.kind not in _NO_CAUSE_OF_A_SIGNAL]
-    if finding.kind in ("updated-address", "unused-address", "other-address"):
-        changes = [it for it in changes if it.node in ("", *finding.nodes)]
-    if finding.kind == "killed":  # A flag can explain a sudden end only if it can fill the memory.
-        changes = [it for it in changes if not it.is_new_flag or it.flag in _CLEANUP_FLAGS or it.can_raise_a_limit]
-    if finding.kind == "killed" and finding.can_be_earlier:
+def _can_cause(known: Evidence, change: Change, finding: Finding, case: Case) -> bool:
+    """Return whether a change can have caused the trouble of this finding. `case` is its last case."""
+    if finding.kind in kinds_with("shows-its-setting") or case.has("long_timeout"):
+        return False
+    if is_correction(known.history, change) or _is_foreign(known, change, finding):
+        return False
+    return (
+        _can_affect_the_nodes(change, finding, case)
+        and _fits_the_kind(change, case)
+        and _fits_in_time(known, change, finding, case)
+    )
+
+
+def _can_affect_the_nodes(change: Change, finding: Finding, case: Case) -> bool:
+    """Return whether the change is about a node that matters for this trouble."""
+    is_own, is_stop = change.node in finding.nodes, case.first.name == "down"
+    if is_stop and not change.node:
+        return False  # Changes without a node are about authentication, and stop no node.
+    if (is_stop or case.kind == "wrong-flags") and change.is_new_flag and not is_own:
+        return False  # The flag of another node can't stop this one.
+    if case.kind == "already-running" and not case.has("stop"):
+        return change.node != case.node  # A second process is no restart.
+    if case.kind in kinds_with("only-own-settings"):
+        return is_own and bool(change.flag or change.is_membership)
+    return is_own or not change.node or case.kind not in kinds_with("ignores-other-nodes")
+
+
+def _fits_the_kind(change: Change, case: Case) -> bool:
+    """Return whether such a change can cause this kind of trouble."""
+    if case.kind == "stopped" and change.kind in _NO_CAUSE_OF_A_SIGNAL:
+        return False
+    if change.flag in _CLEANUP_FLAGS:
+        return not case.has("exits") or case.kind in kinds_with("cleanup-matters")
+    if case.kind == "killed" and change.is_new_flag:
+        return change.can_raise_a_limit  # A flag can explain a sudden end only if it can fill the memory.
+    return True
+
+
+def _fits_in_time(known: Evidence, change: Change, finding: Finding, case: Case) -> bool:
+    """Return whether the change comes before this trouble, and doesn't belong to earlier trouble."""
+    at_us, earlier = change.sign.at_us, case.marks.get("earlier")
+    if _comes_too_late(known, change, finding):
+        return False
+    if case.first.unseen and change.flag and at_us >= case.first.at_us - MOMENT:
+        return False  # Only the next start shows this stop, so the settings of that start come after the stop.
+    if earlier and change.node == case.node and at_us <= earlier.at_us:
+        return False  # The finding for the earlier certificate error shows this change.
+    if case.kind == "killed" and finding.can_be_earlier and change.is_membership:
         # Hide membership changes after the node's last line. Readers would mistake such a repair for the cause.
         alive = known.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)
-        changes = [it for it in changes if not it.is_membership or (alive and it.sign.at_us <= alive.at_us)]
-    if last.has("exits") and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
-        changes = [it for it in changes if it.flag not in _CLEANUP_FLAGS]
-    if finding.kind == "wrong-flags" or last.first.name == "down":  # The flag of another node can't stop this one.
-        changes = [it for it in changes if not it.is_new_flag or it.node in finding.nodes]
-    if earlier := last.marks.get("earlier"):  # The finding for the earlier certificate error shows these changes.
-        changes = [it for it in changes if it.node != last.node or it.sign.at_us > earlier.at_us]
-    return changes
+        return alive is not None and at_us <= alive.at_us
+    return True
 
 
 def _comes_too_late(known: Evidence, change: Change, finding: Finding) -> bool:

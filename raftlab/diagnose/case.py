@@ -33,6 +33,8 @@ class Case:
         others: These other nodes log the signs of the case, or appear in them.
         voters: The node knows these voters at the first sign.
         signs: These events have started the case. They have the same name, and are close in time.
+        first: This is the first of the `signs`.
+        last: This is the last of the `signs`.
         marks: This gives names to related events, such as "stop" or "back" (the trouble ends).
         logged: The sentences quote this log line. At first, it is the line of the first sign.
         later_error: If another error of the node has replaced this one, this is the case about that error.

@@ -81,31 +81,46 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     steps = [step for it in found for step in it.steps if step.event == it.main]
     steps.sort(key=lambda it: (it.at_us, it.event))
     values = {**groups[0][-1].placeholders(), "nodes": nodes, "node": groups[0][-1].node}
-    effect = _when_shown(known, [case.first.at_us for cases in groups for case in cases], repeats=True)
-    if effect and first.kind == "not-listening":  # Its headline names two things, so "this trouble" is unclear.
-        effect = tr("Several connections fail, for example at {time}.", time=steps[0].when)
-    lasts = [cases[-1] for cases in groups]
-    if effect and all(it.first.logged.fatal for it in lasts):  # "Several times" would sound like repeated crashes.
-        effect = tr("Each of these nodes logs an error, for example at {time}.", time=steps[0].when)
-    period = _shared_period(known, groups) if effect and first.kind in kinds_with("slows-clients") else ""
-    waiting = sorted({it.node for cases in groups for it in cases if it.slowness.reads_wait})
-    reads = fill(tr("On {nodes}, read requests wait for a majority to confirm the leader."), {"nodes": waiting})
-    effect = sentences(period or effect, reads)
-    if all(it.addresses.connects_itself for it in lasts):
-        effect = sentences(effect, tr("These nodes opened connections themselves, so some messages could pass."))
-    effect = sentences(effect, _earlier_restarts(lasts), _writes_stop(known, lasts))
-    last_time = "" if period else _last_time(known, lasts, steps)
-    effect = sentences(effect, undone_flags(known, lasts), how_all_ended(known, lasts) or last_time)
     examples = {it.marks["costly"].position for it in groups[0] if it.has("costly")} - {it.event for it in steps}
     example = [it for it in first.steps if it.event in examples]  # The advice can depend on this step.
     return replace(
-        first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
+        first, headline=_headline(kinds()[first.kind].together, values), effect=_joined_effect(known, groups, steps),
         nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
         steps=(*steps[: MOST_STEPS - len(example)], *example), main=steps[0].event, last_when=steps[-1].when,
         do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
         cases_us=tuple(pair for it in found for pair in it.cases_us),
         in_headline=shown_values(kinds()[first.kind].together, values),
     )  # fmt: skip
+
+
+def _joined_effect(known: Evidence, groups: list[list[Case]], steps: list[ProofStep]) -> str:
+    """Return when several nodes have the same trouble, what it means, and how it has ended."""
+    lasts = [cases[-1] for cases in groups]
+    example = _example_time(known, groups, steps[0].when)
+    period = _shared_period(known, groups) if example and lasts[0].kind in kinds_with("slows-clients") else ""
+    waiting = sorted({it.node for cases in groups for it in cases if it.slowness.reads_wait})
+    all_connect = all(it.addresses.connects_itself for it in lasts)
+    return sentences(
+        period or example,
+        fill(tr("On {nodes}, read requests wait for a majority to confirm the leader."), {"nodes": waiting}),
+        tr("These nodes opened connections themselves, so some messages could pass.") if all_connect else "",
+        _earlier_restarts(lasts),
+        _writes_stop(known, lasts),
+        undone_flags(known, lasts),
+        how_all_ended(known, lasts) or ("" if period else _last_time(known, lasts, steps)),
+    )
+
+
+def _example_time(known: Evidence, groups: list[list[Case]], time: str) -> str:
+    """Return a sentence with one time of the trouble, or "" if the files have no times. `time` is the first step's."""
+    usual = _when_shown(known, [case.first.at_us for cases in groups for case in cases], repeats=True)
+    if not usual:
+        return ""
+    if all(cases[-1].first.logged.fatal for cases in groups):  # "Several times" would sound like repeated crashes.
+        return tr("Each of these nodes logs an error, for example at {time}.", time=time)
+    if groups[0][-1].kind == "not-listening":  # Its headline names two things, so "this trouble" is unclear.
+        return tr("Several connections fail, for example at {time}.", time=time)
+    return usual
 
 
 def _shared_period(known: Evidence, groups: list[list[Case]]) -> str:

@@ -1,6 +1,7 @@
 """Work out when a node's process doesn't run.
 
 A killed process logs nothing. So we often need the lines of other nodes, or the node's next start.
+The findings use these times. `periods.stops` adjusts them for pictures.
 """
 
 from __future__ import annotations

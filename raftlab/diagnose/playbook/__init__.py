@@ -41,6 +41,11 @@ Trait = Literal[
     "explains-earlier-election",  # The trouble begins before its first sign, so it explains its own "new_leader".
     "reads-old-requests",  # When the node continues, it reads the vote requests that have waited for it.
     "still-connects",  # Only the connections to the node fail, and not those that it opens itself.
+    # Which recent changes can be the cause
+    "cleanup-matters",  # A flag for snapshots or compaction can cause this fatal error.
+    "ignores-other-nodes",  # A change of another node doesn't matter.
+    "only-own-settings",  # Only the node's own settings and its membership matter.
+    "shows-its-setting",  # The steps already name the wrong setting, so no other change matters.
     # What this means for the cluster
     "can-return",  # The cluster can have a leader again, and still have this trouble.
     "data-can-differ",  # Only the user can tell which node has the right data.

@@ -286,7 +286,7 @@ no-space:
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
     last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
-  traits: [stops-again]
+  traits: [stops-again, cleanup-matters]
   headline:
     - "{?full}{node}'s disk was full."
     - "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader."
@@ -587,7 +587,7 @@ removal-unseen:
   effect: "The files show this at {time}. Perhaps somebody removed {node} on purpose, or started another node with `--force-new-cluster`."
   steps: {first: "{first} learns that it was removed, and stops."}
 other-address:
-  traits: [explained, wrong-address]
+  traits: [explained, wrong-address, ignores-other-nodes]
   merges_into: other-addresses
   includes: snapshot-fails
   until: works-again
@@ -641,7 +641,7 @@ dns:
   together: "{nodes} could not look up `{host}` in DNS."
   steps: *error-steps
 wrong-flags:
-  traits: [only-at-a-start]
+  traits: [only-at-a-start, cleanup-matters]
   until: works-again
   add: [add_unused_id, add_jwt_error]
   each: error
@@ -749,7 +749,7 @@ file-limit:
     - *stops-later
   steps: {<<: *line-steps, first: ["{?first.fatal}{first} stops with this message: `{text}`.", *logs], new_leader: *leads}
 no-memory:
-  traits: [stops-again]
+  traits: [stops-again, cleanup-matters]
   headline:
     - "{?was_leader}Leader {node} could not get enough memory, and {successor} replaced it."
     - "{?was_leader}Leader {node} could not get enough memory."
@@ -789,6 +789,7 @@ damaged-snapshot:
   together: "{nodes} could not read a snapshot file."
   steps: {<<: *line-steps, stop: *stops}
 short-timeout:
+  traits: [shows-its-setting]
   when: [find_needless_elections]
   headline: "{node} started with an election timeout of only {setting}, and asked for votes at least {tries}."
   together: "{nodes} started with an election timeout of only {setting}, and asked for votes again and again."
@@ -800,6 +801,7 @@ short-timeout:
     ignored: "{ignored} sees no need for a new leader, so it ignores {node}'s request."
     stop: *stops
 rare-heartbeats:
+  traits: [shows-its-setting]
   when: [find_elections_between_heartbeats]
   headline:
     - "Leader {node} was set to send a heartbeat only every {setting}, but {timeout}'s election timeout was {timeout.value} ms. So {vote_request} asked for votes."
@@ -890,7 +892,7 @@ two-leaders:
 
 # -- processes ---------------------------------------------------------------------------------------------------
 all-ended:
-  traits: [spares-the-node]
+  traits: [spares-the-node, only-own-settings]
   sign: down
   each: sign
   when: [find_crash_of_all]
@@ -1025,6 +1027,7 @@ paused-leader:
   effect: "The election was at {time}, but {node} noticed it only {length} later. If {node} had only been cut off, it would have stepped down earlier. So {node} was probably paused."
   steps: *takeover
 updated-address:
+  traits: [ignores-other-nodes]
   sign: unreachable
   about: peer
   when: [find_failed_connection, find_failing_update]
@@ -1067,7 +1070,7 @@ crashed:
   steps: {first: "{node} crashes.", new_leader: *leads, back: *restarts}
 killed:
   only_restart: back
-  traits: [needs-only-a-start, restart, spares-the-node]
+  traits: [needs-only-a-start, restart, spares-the-node, only-own-settings]
   merges_into: leaders-killed
   sign: down
   each: sign
@@ -1125,7 +1128,7 @@ repeated-transfers:
     last: "{first} is still the leader, and tries again."
 stopped:
   only_restart: back
-  traits: [needs-only-a-start, restart, spares-the-node]
+  traits: [needs-only-a-start, restart, spares-the-node, only-own-settings]
   merges_into: rolling-restart
   sign: down
   each: sign
@@ -1331,6 +1334,7 @@ one-way-network:
     last: "{last} still ignores the requests of {node}."
     back: *follows
 unused-address:
+  traits: [ignores-other-nodes]
   sign: address-updated
   about: peer
   each: sign
@@ -1552,7 +1556,7 @@ never-joined:
 
 # -- load, and effects whose cause is not in the files -----------------------------------------------------------
 overloaded:
-  traits: [needs-only-a-start, spares-the-node]
+  traits: [needs-only-a-start, spares-the-node, only-own-settings]
   minor: true
   sign: heartbeat-late
   least: 5
@@ -1564,7 +1568,7 @@ overloaded:
     - "The files show late heartbeats from {first.time} to {end}."  # etcd logs each delay once for each follower, so a count would mislead.
   steps: &late-steps {worst: ["{node} sends a heartbeat {took} later than etcd allows.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
-  traits: [needs-only-a-start, spares-the-node]
+  traits: [needs-only-a-start, spares-the-node, only-own-settings]
   minor: true
   when: [find_delay_that_matters]
   unless: [any]
