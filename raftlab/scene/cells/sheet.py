@@ -25,8 +25,9 @@ def draw_sheet(sheet: Sheet, width: int, height: int, palette: Palette, *, flat:
             canvas.text(MARGIN, top, line, ink, style=style)
             top += 1
     if top:
-        # This minimum keeps the table in the same place when the texts above it change.
-        top = max(top, 4 if height >= ROOMY or sheet.cursor is not None else 3)
+        # This minimum keeps the table in the same place when the texts above it change. A long table moves up.
+        least = 4 if sheet.cursor is not None else min(4 if height >= ROOMY else 3, height - len(sheet.rows))
+        top = max(top, least)
     _Table(canvas, palette, sheet.rows).draw(top, sheet.cursor, flat=flat)
     return canvas
 
