@@ -75,30 +75,17 @@ def first_keys(screen: LearnScreen) -> list[Binding]:
 
 def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]) -> bool:
     """Return whether the key for `action` does something now."""
-    play = screen.play
     if action == "ask_for":
         return parameters[0] in screen.controls.allowed
     if action == "open_menu":
         return not screen.controls.allowed.isdisjoint(CLUSTER_KEYS[str(parameters[0])].commands or _MORE_COMMANDS)
-    match parameters[0] if action == "do" else action:
-        case "solve":  # People type a unit after a single number, as in "300ms".
-            return not screen.controls.typed or play.step.kind in ("order", "numbers")
-        case "hint":
-            return play.hints_left > 0 and screen.controls.is_open
-        case "tab":
-            return screen.text.is_too_long or (screen.pictures.can_turn and not screen.show.is_playing)
-        case "game":
-            return play.step.game
-        case "demo":
-            return bool(screen.controls.demos)
-        case "report":
-            return bool(play.lesson.exam) and play.done
-        case "reset":
-            return screen.controls.can_reset
-        case "space":
-            can_wait = play.step.is_task and not screen.controls.on_board
-            return screen.show.is_playing or (play.verdict is None and (play.step.plays_by_itself or can_wait))
-    return True
+    # The keys for "solve", "next" and "back" also work if the lesson doesn't offer them.
+    name = str(parameters[0]) if action == "do" else action
+    if name == "solve":  # People type a unit after a single number, as in "300ms".
+        return not screen.controls.typed or screen.play.step.kind in ("order", "numbers")
+    if name == "tab":
+        return screen.text.is_too_long or (screen.pictures.can_turn and not screen.show.is_playing)
+    return name in ("next", "back") or screen.controls.offers.get(name, True)
 
 
 def why_refused(screen: LearnScreen, key: str | None) -> str:
@@ -129,7 +116,7 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
     if action == "ask_for('set')":
         return set_label(play.step.parameters)
     if action == "do('solve')":
-        return "" if screen.controls.offers_solution else None
+        return "" if screen.controls.offers["solve"] else None
     if action == "tab":
         return "" if screen.pictures.can_turn and screen.text.with_picture and not screen.beside else None
     if action.startswith("choice"):

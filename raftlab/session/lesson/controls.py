@@ -96,12 +96,6 @@ class LessonControls:
         return self.play.allowed if self.play.verdict is None and not self.on_board else frozenset()
 
     @property
-    def can_reset(self) -> bool:
-        """Return whether it is useful to begin the step again."""
-        step = self.play.step
-        return step.is_task or (self.play.passed and (step.plays_by_itself or step.is_prediction))
-
-    @property
     def has_failed(self) -> bool:
         """Return whether the learner must try the task again."""
         play = self.play
@@ -114,10 +108,22 @@ class LessonControls:
         return not play.passed or (play.step.is_task and (play.verdict is None or self.has_failed))
 
     @property
-    def offers_solution(self) -> bool:
-        """Return whether the screen offers the solution: after a wrong try, or if no hint is left."""
-        is_stuck = self.play.tries > 0 or not self.play.hints_left
-        return bool(self.play.step.solution) and is_stuck and self.is_open and not self.show.is_playing
+    def offers(self) -> dict[str, bool]:
+        """Return for each action whether it is useful now. The terminal makes keys from this, and the site buttons."""
+        play, step, is_playing = self.play, self.play.step, self.show.is_playing
+        can_run = step.plays_by_itself or (step.is_task and not self.on_board)
+        is_stuck = play.tries > 0 or not play.hints_left
+        return {
+            "space": is_playing or (play.verdict is None and can_run),
+            "hint": play.hints_left > 0 and self.is_open,
+            "solve": bool(step.solution) and is_stuck and self.is_open and not is_playing,
+            "next": (self.is_open if play.passed else play.can_skip) and not is_playing,
+            "reset": step.is_task or (play.passed and (step.plays_by_itself or step.is_prediction)),
+            "report": bool(play.lesson.exam) and play.done,
+            "back": play.index > 0,
+            "game": step.game,
+            "demo": bool(self.demos),
+        }
 
     @property
     def is_over(self) -> bool:

@@ -208,28 +208,24 @@ class LessonPage(Page):
                 data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
                 data_leaves_reply=play.passed and controls.reply() is not None,
             )  # fmt: skip
-        is_second_try = play.passed and controls.is_open
+        offers, is_task = controls.offers, play.step.is_task
+        # The site shows fewer actions than the terminal, especially during an animation.
+        shows_reset = offers["reset"] and not controls.has_failed and (is_task or not is_playing)
         others = (
             ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, is_playing),
-            ("h", tr("Hint"), controls.hint, play.hints_left and controls.is_open and not is_playing),
-            ("s", tr("Solution"), controls.solve, controls.offers_solution),
-            ("n", tr("Skip this step"), controls.next, play.can_skip and not is_playing),
-            ("n", tr("next step"), controls.next, is_second_try and not is_playing),
-            (
-                "t",
-                tr("Try again") if play.step.is_task else tr("Watch again"),
-                controls.reset,
-                controls.can_reset and not controls.has_failed and not (is_playing and not play.step.is_task),
-            ),
-            ("e", tr("Save a report for your teacher"), self._ask_name, play.lesson.exam and controls.is_over),
-            ("b", tr("Back"), controls.back, play.index),
+            ("h", tr("Hint"), controls.hint, offers["hint"] and not is_playing),
+            ("s", tr("Solution"), controls.solve, offers["solve"]),
+            ("n", tr("next step") if play.passed else tr("Skip this step"), controls.next, offers["next"]),
+            ("t", tr("Try again") if is_task else tr("Watch again"), controls.reset, shows_reset),
+            ("e", tr("Save a report for your teacher"), self._ask_name, offers["report"] and controls.is_over),
+            ("b", tr("Back"), controls.back, offers["back"]),
         )
         for key, label, action, is_shown in others:
             if is_shown:
                 yield button(label, partial(self._do, action), data_keys=key, id=f"key-{key}")
         if play.index == 0 and play.is_repeated and not is_playing:
             yield button(tr("Go to the last step"), partial(controls.go, play.last_open), id="last")
-        if play.step.game:
+        if offers["game"]:
             yield tag("a.button", tr("Play the game"), href="#/break/game", data_keys="g")
 
     def _do(self, action: Callable[[], None]) -> None:
