@@ -8,11 +8,8 @@ from msgspec.structs import replace
 
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import NodeObserved, SourceNoted
-from raftlab.core.model import is_etcd_id, original_name
 from raftlab.language import tr
 from raftlab.scene.moment import Moments
-from raftlab.scene.reach import members
-from raftlab.session.debug.log_state import with_nodes, with_voters
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
@@ -30,33 +27,20 @@ class Scenes:
         self._key: tuple[object, ...] = ()  # `_moments` is valid while `scene_of` computes this key.
 
     def scene_of(self, view: DebugView, reason: str, run: DiagnosedRun | None, *, has_remarks: bool = True) -> Scene:
-        """Return the picture at an event. `run` adds missing nodes, the names of restored nodes, and remarks.
+        """Return the picture of `view.cluster`. `run` adds the names of restored nodes, and remarks.
 
-        If `run` is out of date, set `has_remarks` to false. Then only its nodes and their names are used.
+        If `run` is out of date, set `has_remarks` to false. Then only its names are used.
         """
         restored = run.restored_names if run else ()
         key = (view.timeline, len(view.timeline), view.event_index.behind, restored)
         if self._moments is None or self._key != key:
             self._moments, self._key = Moments(view.timeline, view.event_index.partitions, restored), key
-        cluster = with_missing_nodes(view.cluster, run, view) if run else view.cluster
-        scene = self._moments.scene(view.position, view.sentence, reason, cluster)
+        scene = self._moments.scene(view.position, view.sentence, reason, view.cluster)
         if run is None or view.event is None or not has_remarks:
             return scene
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes().with_each_row(lambda row: _with_remark(row, run, view))
         return replace(scene, before=picture, after=picture)
-
-
-def with_missing_nodes(cluster: Cluster, run: DiagnosedRun, view: DebugView) -> Cluster:
-    """Return the cluster, and add the nodes that the picture needs before their first known state."""
-    # A node such as "n1+" starts later. Until then, the picture keeps "n1" in its place.
-    later = [it for it in view.event_index.nodes if run.opened.files and original_name(it) not in members(cluster)]
-    if run.has_two_clusters:  # Each cluster has its own IDs for the same nodes.
-        later = [it for it in later if not is_etcd_id(it)]
-    cluster = with_voters(cluster, (*run.missing_in_picture, *later))
-    if not cluster.nodes and view.event and view.event.node:
-        return with_nodes(cluster, [view.event.node])  # A node logs its settings before its state.
-    return cluster
 
 
 def _with_remark(row: Row, run: DiagnosedRun, view: DebugView) -> Row:

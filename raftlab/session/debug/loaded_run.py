@@ -15,15 +15,14 @@ from raftlab.diagnose.evidence import UNTIMED, has_whole_seconds
 from raftlab.language import tr
 from raftlab.scene.picture import UNTOLD
 from raftlab.session.clock import short_time
-from raftlab.session.debug.diagnosed_picture import Scenes, with_missing_nodes
-from raftlab.session.debug.log_state import with_whole_line
+from raftlab.session.debug.diagnosed_picture import Scenes
+from raftlab.session.debug.shown_state import shown_state
 from raftlab.session.debug.source_lines import LONGEST_LINE, line_of
-from raftlab.session.debug.view import corrected_event, with_corrections
+from raftlab.session.debug.view import corrected_event
 from raftlab.session.places import position_at
 from raftlab.session.time_of_day import typed_time_us
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
     from raftlab.scene.scene import Scene
     from raftlab.session.debug.diagnosed_run import DiagnosedRun
     from raftlab.session.debug.scans import Scans
@@ -56,14 +55,7 @@ class LoadedRun:
     def view_at(self, position: int) -> DebugView:
         """Return the view of an event. Its cluster has all that the event's log line says, and all voters."""
         view = self.scans.view_at(self.timeline, position, self.diagnosed.corrections)
-        cluster = with_whole_line(view.cluster, self.timeline, position, can_read_lines=self.has_lines)
-        return replace(view, cluster=with_missing_nodes(cluster, self.diagnosed, view))
-
-    def state_before(self, view: DebugView) -> Cluster:
-        """Return the cluster just before the event of `view`."""
-        previous = view.position - 1
-        cluster = with_corrections(self.timeline.state(previous), previous, view.corrections)
-        return with_missing_nodes(cluster, self.diagnosed, view)
+        return replace(view, cluster=shown_state(view, self.diagnosed, whole_line=True))
 
     def scene_of(self, view: DebugView) -> Scene:
         """Return the picture of an event, with the event's own sentence and time."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.etcd_flags import FORCED_START
-from raftlab.core.events import NodeObserved, SourceNoted
+from msgspec.structs import replace
+
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import UP
 from raftlab.session.debug.event_index import SHORT_SCAN_S, EventIndex, Listing
-from raftlab.session.debug.view import DebugView, with_corrections
+from raftlab.session.debug.shown_state import shown_state
+from raftlab.session.debug.view import DebugView
 from raftlab.trace.why import explain
 
 if TYPE_CHECKING:
@@ -69,12 +69,8 @@ class Scans:
         causes = {it.position: it.words for it in explain(timeline, position)} if event is not None else {}
         node = cluster.nodes.get(event.node or "") if event is not None else None
         term = 0 if node is None or node.current_term is UNKNOWN else node.current_term
-        cluster = with_corrections(cluster, position, corrections)
-        if node and isinstance(event, SourceNoted) and event.text == FORCED_START:
-            # The node already runs when it logs this line, but the event of its restart comes next.
-            cluster = cluster.copy()
-            NodeObserved(event.at_us, node.name, None, None, status=UP).evolve(cluster)
-        return DebugView(
+        view = DebugView(
             timeline, position, timeline.time_of(position), cluster, event, causes, term,
             self.event_index, self.workbench, self.level, self.listing, corrections,
         )  # fmt: skip
+        return replace(view, cluster=shown_state(view))

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.events import MessageDropped, NodeCrashed, NodeObserved, VoteRefused
+from raftlab.core.events import MessageDropped, NodeCrashed, VoteRefused
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import UP, Role
+from raftlab.core.model import Role
 from raftlab.core.times import format_span
 from raftlab.language import sentences, tr
 from raftlab.view.describe import describe
@@ -45,7 +45,7 @@ class DebugView(Struct, frozen=True):
 
     Attributes:
         position: The position of `event`. Before the first event, it is -1, and `event` is None.
-        cluster: The state after the event, with the `corrections`.
+        cluster: The state after the event, from `shown_state`.
         causes: The keys are the positions of the event and of its causes. A value says why that event matters.
         term: The term of the event's node, or 0 if it is unknown.
         level: The event list shows only events with at least this importance. `FILTERS[level]` names them.
@@ -148,15 +148,3 @@ def corrected_event(timeline: Timeline, position: int, corrections: Corrections)
         if any(event.cause in where and position in where for where in crashes):
             return replace(event, reason="down")
     return event
-
-
-def with_corrections(cluster: Cluster, position: int, corrections: Corrections) -> Cluster:
-    """Return the cluster at `position`, with the status of each node as the diagnosis knows it."""
-    for event, positions in corrections:
-        if position in positions and (node := cluster.nodes.get(event.node or "")):
-            should_run = isinstance(event, NodeObserved)  # The other corrections stop the node.
-            seems_to_run = node.status in (UP, UNKNOWN)
-            if seems_to_run != should_run:
-                cluster = cluster.copy()
-                event.evolve(cluster)
-    return cluster

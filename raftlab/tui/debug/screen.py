@@ -18,6 +18,7 @@ from raftlab.session.debug.breakpoints import example_node
 from raftlab.session.debug.criteria import Criteria, parse_criteria
 from raftlab.session.debug.diagnosed_picture import Scenes
 from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.shown_state import shown_state
 from raftlab.session.debug.view import FILTERS, DebugView
 from raftlab.session.debug.workbench import Workbench
 from raftlab.session.following import same_place
@@ -258,8 +259,9 @@ class DebugScreen(Screen[None]):
         self.playing.follow()
 
     def _scene(self, view: DebugView) -> Scene:
-        has_remarks = self.diagnosing.for_picture is not None
-        return self._scenes.scene_of(view, second_line(view), self.diagnosing.run, has_remarks=has_remarks)
+        run, has_remarks = self.diagnosing.run, self.diagnosing.for_picture is not None
+        pictured = replace(view, cluster=shown_state(view, run))  # The tabs don't show the missing nodes.
+        return self._scenes.scene_of(pictured, second_line(view), run, has_remarks=has_remarks)
 
     def _keep_up(self) -> None:
         """Scan new events. If the session has another timeline now, start again with that timeline."""

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from raftlab.core.model import UNKNOWN
 from raftlab.language import tr
 from raftlab.session.debug.loaded_run import LoadedRun
+from raftlab.session.debug.shown_state import state_before
 from raftlab.view.node_words import log_words, node_facts, unknown_fields, without_guesses
 from raftlab.web.elements import Child, Element, tag
 from raftlab.web.pages.debug.cursor import Cursor
@@ -15,7 +16,7 @@ from raftlab.web.pages.debug.cursor import Cursor
 def nodes_panel(cursor: Cursor) -> Child:
     """Return the state of all nodes, and mark what the selected event has changed."""
     run, now = cursor.run, cursor.selection.view
-    before, moment = run.state_before(now), cursor.selection.scene.reason
+    before, moment = state_before(now, run.diagnosed), cursor.selection.scene.reason
     header = now.timeline.header
     nodes = dict(sorted(without_guesses(now.cluster, header).nodes.items()))
     if not nodes:
