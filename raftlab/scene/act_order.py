@@ -82,7 +82,7 @@ class ActOrder:
         if self._is_interrupted_commit(beat, number):
             act = _without_arrived(act)
         act = _without_crashed_ends(act)
-        last = max(earlier.last, director.after(max(beat.position, beat.action_end)))
+        last = max(earlier.last, director.after(beat.last_position))
         if following and (stop := self._stop_inside_step(act, beat, following, earlier.shown, last)):
             return stop
         if KINDS[beat.kind].sends:

@@ -143,7 +143,7 @@ class BeatActs:
         if self._order is not None:
             return self._order.stop(number).last
         beat, timeline = self._beats[number], self._timeline
-        last = self.director.after(max(beat.position, beat.action_end))
+        last = self.director.after(beat.last_position)
         if not self.act(number).flights:
             return last
         arrived = timeline.index_at(beat.at_us + ARRIVED_US)

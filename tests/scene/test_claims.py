@@ -58,7 +58,7 @@ class Moment:
 
     def __init__(self, timeline: Timeline, beat: Beat) -> None:
         self.timeline, self.beat = timeline, beat
-        self.cluster = timeline.state(beat.action_end or beat.position)
+        self.cluster = timeline.state(max(beat.position, beat.action_end))
         self.nodes = self.cluster.nodes
         self.node: Any = self.nodes.get(beat.node) or self.cluster.leader()
         self.term, self.index = beat.term, getattr(beat, "index", 0)

@@ -128,7 +128,7 @@ def _with_confirmations(director: Director, picture: Picture, node: str, index: 
 
 def show_fault(director: Director, beat: Fault) -> Act:
     """Show the cluster before and after a fault or a repair, such as a crash or a restart."""
-    last = director.after(max(beat.position, beat.action_end))
+    last = director.after(beat.last_position)
     end = director.show(last)
     cluster = director.state(last)
     if beat.changes_links:

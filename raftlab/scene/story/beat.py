@@ -107,7 +107,7 @@ class Beat(Struct):
     node: str = ""  # the node that the beat is mainly about, or ""
     term: int = 0  # the term that the beat is about, or 0
     action_start: int = -1  # If the beat shows several events, the first one can have this position. Otherwise -1.
-    action_end: int = 0  # If the beat also shows events after `position`, the last one has this position. Otherwise 0.
+    action_end: int = -1  # If the beat also shows later events, the last one has this position. Otherwise -1.
     question: Question | None = None
     draft: Draft = Draft()
     wording: Wording = field(default_factory=Wording)
@@ -130,6 +130,11 @@ class Beat(Struct):
     def first_position(self) -> int:
         """Return the position at which the beat begins. A beat about deletions can cover the steps of several nodes."""
         return self.action_start if self.is_about("log.drop") else self.position
+
+    @property
+    def last_position(self) -> int:
+        """Return the position of the beat's last event. A beat before all events ends with the first event."""
+        return max(self.position, self.action_end, 0)
 
     def is_about(self, *kinds: str) -> bool:
         """Return whether the beat has one of these kinds. "elect." matches all kinds that begin with "elect."."""

@@ -101,7 +101,7 @@ def _beat_for(line: StoryLine, previous: Beat | None, automatic: Sequence[Beat],
         if line.on_its_way:
             return _still(timeline, timeline.index_at(at_us - 1), Look(coming_position=arrival))
         # Heartbeats arrive together. With timers, the picture must show that all of them restart.
-        return Beat("message", arrival, at_us, action_end=timeline.index_at(at_us) if line.timers else 0)
+        return Beat("message", arrival, at_us, action_end=timeline.index_at(at_us) if line.timers else -1)
     if line.at_us is not None:
         return _still(timeline, timeline.index_at(after_us), Look(shows_reach=line.bars))
     return _still(timeline, max(0, after_position), Look(picture_of=previous))
