@@ -126,19 +126,18 @@ def sweep(timeline: Timeline, matcher: Matcher, start: int, stop: int, way: int)
         A forward search has checked everything before this position. A backward search has checked the position
         itself and everything after it.
     """
-    postings = timeline.posted
     required = matcher.required
     start, stop = max(0, start), min(stop, len(timeline))
     while start < stop:
         if required:
-            at = postings.leap(required, start, stop, way)
+            at = timeline.posted.leap(required, start, stop, way)
             if at is None:
                 yield (stop if way > 0 else start), []
                 return
             start, stop = (at, stop) if way > 0 else (start, at + 1)
         number = (start if way > 0 else stop - 1) // BLOCK
         first, last = max(start, number * BLOCK), min(stop, (number + 1) * BLOCK)
-        candidates: Sequence[int] = postings.within(required, first, last) if required else range(first, last)
+        candidates: Sequence[int] = timeline.posted.within(required, first, last) if required else range(first, last)
         found = matcher.among(timeline, candidates) if candidates else []
         if way > 0:
             start = last

@@ -11,7 +11,7 @@ from time import perf_counter
 from typing import TYPE_CHECKING, Final
 
 from raftlab.trace.query import Query
-from raftlab.trace.search import KeyMatcher, QueryMatcher, nearest
+from raftlab.trace.search import KeyMatcher, QueryMatcher, nearest, sweep
 from raftlab.view.overview import Overview
 
 if TYPE_CHECKING:
@@ -120,10 +120,7 @@ class Listing:
         """Add the next matching events to the list. Stop after about `budget_s` seconds."""
         until = perf_counter() + budget_s
         criteria, timeline, level, keep = self.criteria, self.timeline, self.level, self.positions.append
-        while self.behind:
-            start, stop = self.seen, min(self.seen + _SLICE, len(timeline))
-            required = criteria.required()
-            places = timeline.posted.within(required, start, stop) if required else range(start, stop)
+        for stop, places in sweep(timeline, KeyMatcher(*criteria.required()), self.seen, len(timeline), 1):
             for position in places:
                 event = timeline.event(position)
                 if criteria.matches(event, position, timeline) and (not level or event.importance() >= level):
