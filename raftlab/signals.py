@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from threading import Thread, current_thread, main_thread
 from typing import Final, TypeVar
@@ -16,17 +16,24 @@ ENDING_SIGNALS: Final = (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
 
 
 @contextmanager
-def noted_signals(ending: tuple[int, ...] = ENDING_SIGNALS) -> Iterator[list[int]]:
-    """Yield a list that collects Ctrl+C and the signals in `ending`, so that they can't interrupt the block."""
-    received: list[int] = []
-    # Keep ignoring a signal that is already ignored, such as SIGHUP under `nohup`.
-    numbers = [signal.SIGINT, *(it for it in ending if signal.getsignal(it) is not signal.SIG_IGN)]
-    before = {it: signal.signal(it, lambda number, _: received.append(number)) for it in numbers}
+def handling(numbers: Iterable[int], handle: Callable[[int], None]) -> Iterator[None]:
+    """During the block, call `handle` with the number of each of these signals that arrives."""
+    # Keep ignoring an ending signal that is already ignored, such as SIGHUP under `nohup`.
+    ignored = [it for it in ENDING_SIGNALS if signal.getsignal(it) is signal.SIG_IGN]
+    before = {it: signal.signal(it, lambda number, _: handle(number)) for it in numbers if it not in ignored}
     try:
-        yield received
+        yield
     finally:
         for number, handler in before.items():
             signal.signal(number, handler)
+
+
+@contextmanager
+def noted_signals(ending: tuple[int, ...] = ENDING_SIGNALS) -> Iterator[list[int]]:
+    """Yield a list that collects Ctrl+C and the signals in `ending`, so that they can't interrupt the block."""
+    received: list[int] = []
+    with handling((signal.SIGINT, *ending), received.append):
+        yield received
 
 
 @contextmanager
@@ -42,11 +49,8 @@ def without_signals() -> Iterator[None]:
 def noted_pauses() -> Iterator[list[int]]:
     """Yield a list that grows each time raftlab continues after Ctrl+Z."""
     pauses: list[int] = []
-    before = signal.signal(signal.SIGCONT, lambda number, _: pauses.append(number))
-    try:
+    with handling([signal.SIGCONT], pauses.append):
         yield pauses
-    finally:
-        signal.signal(signal.SIGCONT, before)
 
 
 def repeat_if_suspended(measure: Callable[[], T]) -> T:

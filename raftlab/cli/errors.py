@@ -17,13 +17,13 @@ import signal
 import sys
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 
 import click
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-from raftlab.signals import ENDING_SIGNALS
+from raftlab.signals import ENDING_SIGNALS, handling
 
 MISTAKE = 2
 INTERRUPTED = 130
@@ -100,24 +100,10 @@ def _accept_every_letter() -> None:
             reconfigure(errors="raftlab")
 
 
-@contextmanager
-def _signals_as_exit() -> Iterator[None]:
+def _signals_as_exit() -> AbstractContextManager[None]:
     """Turn the ending signals into SystemExit, so that a command can clean up its files and the terminal."""
-    if threading.current_thread() is not threading.main_thread():  # Only the main thread can handle signals.
-        yield
-        return
-
-    def end(number: int, _: object) -> None:
-        raise SystemExit(128 + number)
-
-    # Keep ignoring a signal that is already ignored, such as SIGHUP under `nohup`.
-    numbers = [it for it in ENDING_SIGNALS if signal.getsignal(it) is not signal.SIG_IGN]
-    before = {number: signal.signal(number, end) for number in numbers}
-    try:
-        yield
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
+    is_main = threading.current_thread() is threading.main_thread()  # Only the main thread can handle signals.
+    return handling(ENDING_SIGNALS if is_main else (), lambda number: sys.exit(128 + number))
 
 
 def _say(message: str) -> None:
