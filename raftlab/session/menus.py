@@ -17,6 +17,7 @@ from raftlab.session.questions import AnswerCheck, Choice, Field, Option, Writin
 from raftlab.view.looks import GLYPHS, Look, look_of, state_word, word_for
 
 Question = Choice | Field | Writing | Cut | Membership | AnswerCheck
+NOT_STORED = tr("There was no leader, so no node could store the value. Send it again when there is a leader.")
 
 
 class Display(Protocol):
@@ -167,9 +168,7 @@ class Menus:
 
     def _propose(self, command: Propose) -> None:
         if command.node is None and self._cluster.leader() is None:
-            self._display.refused(
-                tr("There was no leader, so no node could store the value. Send it again when there is a leader.")
-            )
+            self._display.refused(NOT_STORED)
         else:
             self._display.give(command)
 

@@ -30,10 +30,10 @@ from raftlab.tui.lesson_keys import (
     why_refused,
 )
 from raftlab.tui.lesson_pictures import LessonPictures
-from raftlab.tui.lesson_text import LessonText
+from raftlab.tui.lesson_text import REPEATED, LessonText
 from raftlab.tui.modal import is_open
 from raftlab.tui.playing import Clock
-from raftlab.tui.prompt import Prompt
+from raftlab.tui.prompt import Prompt, SettingPrompt
 from raftlab.tui.prose import ProsePane
 from raftlab.tui.reading_pause import ReadingPause
 from raftlab.tui.scene_view import SceneView
@@ -67,7 +67,7 @@ class LearnScreen(Acting):
         super().__init__()
         self.controls = LessonControls(play, self._enter_step, self._end)
         if play.is_repeated and not self.controls.message:
-            self.controls.message = tr("You have finished this lesson before. Press n to skip a step.")
+            self.controls.message = REPEATED
         self.text, self.pictures = LessonText(self), LessonPictures(self)
         self._notice = ""  # The learner has already seen this notice about saving.
         self._last_change = last_change(play.lesson)  # If the lesson's files change, the screen loads them again.
@@ -96,7 +96,7 @@ class LearnScreen(Acting):
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
-        with Container(id="lesson"):
+        with Container(id="lesson", classes="beside" if self.beside else ""):
             with Vertical(id="clusters"):
                 yield SheetView(id="board")
                 yield SceneView(id="cluster0")
@@ -304,8 +304,7 @@ class LearnScreen(Acting):
             self._make_move(key.move)
             return
         options = [Option(*option) for option in key.options]
-        select = key.text.isdecimal()  # People type a number again, but they only correct a name or an address.
-        window = Chooser(key.question, options) if options else Prompt(key.question, value=key.text, select=select)
+        window = Chooser(key.question, options) if options else SettingPrompt(key.question, key.text)
         window.ask(self, lambda answer: self._make_move(f"{key.move} {answer}"))
 
     def _make_move(self, move: str) -> None:

@@ -18,6 +18,7 @@ from raftlab.tui.task import step_parts
 if TYPE_CHECKING:
     from raftlab.tui.learn import LearnScreen
 
+REPEATED: Final = tr("You have finished this lesson before. Press n to skip a step.")
 _ABOVE_TABLE: Final = 4
 """The sentences of a board need this many lines."""
 _WIDTH_BESIDE: Final = 42
@@ -63,7 +64,7 @@ class LessonText:
     def _has_news(self) -> bool:
         """Whether the tutor has replied to an answer, or has made a remark about a key."""
         controls = self._screen.controls
-        return bool(controls.reply()) or controls.remark not in ("", controls.progress_note())
+        return bool(controls.reply()) or controls.remark not in ("", REPEATED, controls.progress_note())
 
     @property
     def _is_unanswered(self) -> bool:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, ClassVar
 
 from textual.app import ComposeResult
 from textual.await_complete import AwaitComplete
-from textual.binding import BindingType
+from textual.binding import Binding, BindingType
 from textual.containers import Horizontal, Vertical
 from textual.events import Key
 from textual.suggester import Suggester
@@ -54,15 +54,15 @@ class Prompt(Window[str]):
         self._words = Label(hint, id="prompt-hint", markup=False)
 
     def compose(self) -> ComposeResult:
+        yield Vertical(self._words, self._line(), classes="foot")
+
+    def _line(self) -> Horizontal:
+        """Return the label and the field."""
         suggester = _NextWord(self._following) if self._following else None
         # Textual can't create an `Input` with text while the app closes. `__init__` can run at that time.
         self._field = Input(self._value, id="prompt-input", compact=True, suggester=suggester)
         self._field.select_on_focus = self._select
-        with Vertical(classes="foot"):
-            yield self._words
-            with Horizontal():
-                yield Label(f"{self._label} ", id="prompt-label", markup=False)
-                yield self._field
+        return Horizontal(Label(f"{self._label} ", id="prompt-label", markup=False), self._field)
 
     def on_key(self, event: Key) -> None:
         if event.character and event.character in JOINERS:  # Textual's field ignores invisible characters.
@@ -100,6 +100,26 @@ class Prompt(Window[str]):
             self._words.add_class("bad")
             return
         self.dismiss(text)
+
+
+class SettingPrompt(Prompt):
+    """Edits a setting on a lesson's board. It covers only the title and the keys, so the error message stays."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [Binding("backspace", "erase", show=False, priority=True)]
+
+    def __init__(self, name: str, value: str) -> None:
+        hint = tr("Type a new value, or press ← to edit this one.")
+        super().__init__(name, value=value, hint=f"{hint}  {_HINT}")
+
+    def compose(self) -> ComposeResult:
+        yield self._line()
+        yield self._words
+
+    def action_erase(self) -> None:
+        """Delete one character, even if the whole value is selected. People often correct only its end."""
+        if self._field.selected_text == self._field.value:
+            self._field.action_end()
+        self._field.action_delete_left()
 
 
 class _NextWord(Suggester):

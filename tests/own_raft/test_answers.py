@@ -251,7 +251,7 @@ def test_the_sign_for_earlier_entries_is_beside_the_indexes(path):
 
     drawn = "\n".join(CellDrawing(80, 13, DARK).draw(scene).lines())
 
-    assert re.search(r"… +\d+ +\d+", drawn)
+    assert re.search(r"…entry \d+ +\d+", drawn)
     assert "┊" not in drawn
 
 

@@ -16,6 +16,7 @@ from raftlab.tui.chooser import Chooser
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.learn import LearnScreen
+from raftlab.tui.prose import ProsePane
 from raftlab.tutor import Progress
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import StepRecord
@@ -375,3 +376,10 @@ async def test_a_remark_leaves_the_text_of_an_open_question_on_a_small_screen(ha
             await pilot.pause()
             assert "Choose an answer" in words_in(app, "#text")
             assert app.screen.query_one("#text").size.height >= height
+
+
+async def test_even_the_first_frame_wraps_the_text_beside_the_picture(monkeypatch: pytest.MonkeyPatch) -> None:
+    widths, draw = set(), ProsePane.draw
+    monkeypatch.setattr(ProsePane, "draw", lambda pane: widths.add(pane.size.width) or draw(pane))
+    async with showing(lambda: learning("quorum")) as (app, _):
+        assert widths == {app.screen.query_one(ProsePane).size.width}

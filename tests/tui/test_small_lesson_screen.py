@@ -6,8 +6,12 @@ import pytest
 
 from raftlab.core.commands import Partition, Restart, SetTimer
 from raftlab.scene.cells.canvas import CROWN
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.cells import REVERSE
+from raftlab.tui.learn import LearnScreen
 from raftlab.tui.task import step_parts
+from raftlab.tutor.library import open_lesson
+from raftlab.tutor.progress import Progress
 from tests.tui.screens import SMALL, picture_on, showing, words_in, words_on
 from tests.tui.test_task_keys import screen_at
 
@@ -279,6 +283,12 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("reads", 7, "", "n3 can't win"),
         ("raft-and-paxos", 8, "", "3 of 5 promised ballot 4"),
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
+        ("etcd-from-zero", 2, "e n 7 enter", "ETCD_NAME=n7"),
+        ("etcd-from-zero", 2, "e right 7 enter", "ETCD_NAME=n17"),
+        ("etcd-from-zero", 11, "s n", "t1 +n4 t1 x=1"),
+        ("log-replication", 10, "s n", "node entry 1 2 3 4"),
+        ("snapshots", 3, "", "node …entry 3 4"),
+        ("why-logs", 5, "c 1 p enter n", "n2 leads now. Send your value again."),
     ],
 )
 async def test_the_picture_fits_the_text(lesson: str, step: int, keys: str, expected: str) -> None:
@@ -398,3 +408,19 @@ def test_the_cursor_goes_back_to_the_start_only_after_a_solved_search() -> None:
     play.follow(play.step.solution)
     play.reset()
     assert play.boards[-1] == start
+
+
+async def test_a_finished_lesson_opens_with_its_introduction() -> None:
+    progress = Progress()
+    progress.lesson("elections").done = True
+    play = LessonPlay(*open_lesson("elections"), progress)
+    async with showing(lambda: LearnScreen(play), SMALL) as (app, _):
+        assert "You have finished this lesson before" in words_on(app)
+        assert "↑" not in words_in(app, "#text")
+
+
+async def test_the_field_for_a_setting_covers_only_the_title_and_the_keys() -> None:
+    async with showing(lambda: screen_at("etcd-from-zero", 2), SMALL) as (app, pilot):
+        await pilot.press("r", "e")
+
+        assert {y for it in app.screen.children for y in it.region.line_range} == {0, 23}

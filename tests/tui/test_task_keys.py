@@ -11,7 +11,7 @@ from raftlab.tui.learn import LearnScreen
 from raftlab.tui.lesson_keys import why_refused
 from raftlab.tui.prose import prose
 from raftlab.tutor import Progress, open_lesson
-from tests.tui.screens import SMALL, given, showing, watching, words_in, words_on
+from tests.tui.screens import SMALL, given, press_at_once, showing, watching, words_in, words_on
 
 
 def screen_at(name: str, number: int) -> LearnScreen:
@@ -251,3 +251,10 @@ async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
             assert screen.show.board.sheet == screen.play.boards[page].sheet()
             assert not screen.show.moving
         assert screen.controls.reply() is not None
+
+
+async def test_backspace_keeps_its_place_among_fast_keys() -> None:
+    async with showing(lambda: screen_at("etcd-from-zero", 4)) as (app, pilot):
+        await press_at_once(app, pilot, *"eabc", "backspace", "7", "enter")
+
+        assert "ETCD_NAME=ab7" in words_on(app)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, Final, Literal
 
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import cells, cut, wrap
@@ -17,6 +17,9 @@ if TYPE_CHECKING:
     from raftlab.scene.cells.painting import Painting
     from raftlab.scene.cells.palette import Palette
     from raftlab.scene.picture import Cell, Check, LogEnd, Row
+
+_MOST_OVERHANG: Final = 3
+"""The title "entry 1" can begin this many cells before its column. With more, it would seem to name the nodes."""
 
 
 def paint_columns(painting: Painting) -> None:
@@ -36,18 +39,19 @@ def paint_columns(painting: Painting) -> None:
         if lit:
             painting.canvas.fill(x, top, width, bottom - top + 1, palette.lit)
         ink = palette.ink if lit else palette.muted
-        title = tr("entry {index}", index=index)
-        room = places.entry_width if index == 1 else width  # Without a "…", the title can use the gap at its left.
-        title = title if place == 0 and cells(title) <= room else str(index)
-        title_x = x - 1 if index == 1 and cells(title) > width else x
-        painting.canvas.text(title_x, top, title.center(width).rstrip(), ink, style=BOLD if lit else 0)
-        if place == 0:  # A node looks much like an entry. But in "node 1 2 3", the numbers would seem to be nodes.
-            heading = tr("entry") if title == str(index) else tr("node")
-            painting.canvas.text(places.follower_x, top, heading, palette.muted)
-            if title == str(index):
+        title, title_x = str(index).center(width).rstrip(), x
+        if place == 0:
+            named = ("…" if index > 1 else "") + tr("entry {index}", index=index)
+            overhang = max(0, cells(named) - width)
+            if overhang <= _MOST_OVERHANG:
+                title, title_x = " " * ((width - cells(named)) // 2) + named, x - overhang
+                node_x = min(places.follower_x, title_x - 2 - cells(tr("node")))
+                painting.canvas.text(node_x, top, tr("node"), palette.muted)
+            else:  # In "node 1 2 3", the numbers would seem to be nodes.
+                painting.canvas.text(places.follower_x, top, tr("entry"), palette.muted)
+                painting.canvas.text(x - 1, top, "…" if index > 1 else "", palette.muted)
                 _label_nodes(painting, bottom + 1)
-        if place == 0 and index > 1:
-            painting.canvas.text(x - 1, top, "…", palette.muted)
+        painting.canvas.text(title_x, top, title, ink, style=BOLD if lit else 0)
 
 
 def paint_log(painting: Painting, row: Row) -> None:

@@ -31,6 +31,8 @@ MOST_MESSAGE_ROOM: Final = 26
 _GOOD_MESSAGE_ROOM: Final = 20
 _WIDE_ENTRY: Final = 11
 """If the messages have `_GOOD_MESSAGE_ROOM`, the entries get the other columns, until they have this width."""
+_NAMED_TERM: Final = 7
+"""An entry of this width has room for "term 1" or "t1 x=1". People misread a bare number."""
 _HIGH_SHAPE: Final = 3
 """A high shape has this many lines."""
 
@@ -174,7 +176,9 @@ def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int,
         return BAR if picture.has_rows_only else 0, usual_width
     texts = (len(str(it.term)) + cells(it.command or it.text) for row in picture.rows for it in row.log)
     tight_width = 2 + max(4, 1 + picture.longest, *texts)  # This is just enough for the term and the whole text.
-    plans = [(max(1, len(picture.columns)), tight_width)]  # The best plan shows all entries.
+    plans = [(max(1, len(picture.columns)), tight_width)]  # The best plans show all entries.
+    if picture.names_terms and tight_width < _NAMED_TERM:
+        plans.insert(0, (plans[0][0], _NAMED_TERM))
     if picture.longest >= usual_width:
         effects = (it.effects[-1] for row in picture.rows for it in row.log if it.effects)
         widest = max([picture.longest, *map(cells, effects)])

@@ -12,6 +12,7 @@ from raftlab.core.model import LEADER, UP
 from raftlab.language import sentences, tr, tr_as
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
+from raftlab.session.menus import NOT_STORED
 from raftlab.tutor.exam import where_to_learn
 from raftlab.tutor.lesson import Give
 from raftlab.tutor.library import open_lesson
@@ -163,6 +164,8 @@ class LessonControls:
     @property
     def remark(self) -> str:
         """Return the reply to the learner's last action."""
+        if self.message == NOT_STORED and not self.show.is_playing and (leader := self.play.session.state().leader()):
+            return tr("{node} leads now. Send your value again.", node=leader.name) if self.allowed else ""
         return self.message or self._why_it_waits()
 
     def _why_it_waits(self) -> str:
