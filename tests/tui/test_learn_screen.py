@@ -354,7 +354,7 @@ async def test_a_board_that_appears_again_never_shows_the_picture_of_an_earlier_
         await pilot.press("b")
         await pilot.pause()
 
-        screen(app).controls.go(7)
+        screen(app).controls.go(6)
         screen(app).update_views()
 
         assert "A lease fails" not in board.render_line(0).text + board.render_line(1).text
