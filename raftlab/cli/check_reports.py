@@ -19,7 +19,7 @@ from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
 from raftlab.files import Mark, whole_file
-from raftlab.language import sentences, shown, tr, tr_as
+from raftlab.language import listed, sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import RUNNING, Run, by_test, failure_words, recorded_only_starts, unbroken_words
@@ -97,20 +97,30 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
 
 def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
     """Print a command for each kind of hint in the tests or students that are not yet explained."""
-    similar: dict[tuple[str, ...], list[tuple[str, str]]] = {}
-    for runs in groups.values():
+    similar: dict[tuple[bool, str], dict[str, tuple[str, str]]] = {}
+    for name, runs in groups.items():
         run = min((it for it in runs if it.first or it.has_possible_bug or it.advice), key=Run.rank, default=None)
         if run and run is not explained and run.answer and not run.first:
-            text = tr("To see a possible bug: {command}") if run.has_possible_bug else tr("To see advice: {command}")
-            advice = re.sub("|".join([*map(re.escape, run.answer.nodes), r"\d"]), "", run.advice)
-            kind = " ".join(it.kind for it in run.answer.hints) or advice
             hint = shown(run.answer.hints[0].text) if run.answer.hints else run.advice
-            similar.setdefault((text, kind), []).append((hint, shlex.join(["raftlab", "check", *run.answer.files])))
-    for (text, _), examples in similar.items():
-        hint, command = examples[0]
+            command = shlex.join(["raftlab", "check", *run.answer.files])
+            similar.setdefault((run.has_possible_bug, _kind_of_hint(run)), {})[name] = hint, command
+    for (is_bug, kind), examples in sorted(similar.items(), key=lambda it: it[0][1] != _kind_of_hint(explained)):
+        hint, command = next(iter(examples.values()))
+        text = tr("To see a possible bug: {command}") if is_bug else tr("To see advice: {command}")
         if len(examples) > 1:
-            say(*wrapped(tr("One of {count} similar hints: {quotation}", count=len(examples), quotation=hint)))
-        say((tr("To see it: {command}") if len(examples) > 1 else text).format(command=command))
+            heading, text = tr("{names} get a hint like this: {quotation}"), tr("To see it: {command}")
+            if kind == _kind_of_hint(explained):
+                heading = tr("The same kind of hint also appears for {names}.")
+            say("", *wrapped(heading.format(names=listed(examples), quotation=hint)))
+        say(text.format(command=command))
+
+
+def _kind_of_hint(run: Run) -> str:
+    """Return a text that is equal for hints that differ only in nodes and numbers."""
+    if not run.answer:
+        return ""
+    advice = re.sub("|".join([*map(re.escape, run.answer.nodes), r"\d"]), "", run.advice)
+    return " ".join(it.kind for it in run.answer.hints) or advice
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:

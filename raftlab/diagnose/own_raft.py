@@ -32,11 +32,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         if isinstance(event, InvariantBroken) and event.proofs and event.invariant in RULES:
             node = timeline.state(position).nodes.get(event.node or "")
             term, role = (node.current_term, node.role) if node else (UNKNOWN, UNKNOWN)
-            events = map(timeline.event, timeline.postings("InvariantBroken"))
-            all_broken = {it.invariant for it in events if isinstance(it, InvariantBroken)}
-            rule = texts_for(
-                event, term, is_leader=role is LEADER, log=node.log if node else None, all_broken=all_broken
-            )
+            events = list(timeline.events(0, len(timeline)))
+            rule = texts_for(event, term, is_leader=role is LEADER, log=node.log if node else None, events=events)
             name_of_rule = shown(event.invariant)
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
             actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.checklist)

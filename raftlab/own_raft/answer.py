@@ -18,7 +18,7 @@ from raftlab.importers.own_raft.events import trace_of
 from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft.facts import conflict, facts, missing_commit
+from raftlab.own_raft.facts import conflict, facts, stuck_leader
 from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
@@ -72,7 +72,7 @@ class Answer(Struct, frozen=True):
     facts: str = ""
     advice: str = ""
     hints: tuple[PossibleBug, ...] = ()
-    missing_commit: str = ""  # This advice is only for a run whose test is known to have failed.
+    stuck_leader: str = ""  # This advice is only for a run whose test is known to have failed.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
@@ -91,7 +91,7 @@ class Answer(Struct, frozen=True):
 
     def paragraphs(self, *, with_facts: bool, has_failed: bool = False) -> tuple[list[str], list[str]]:
         """Return the main paragraphs, and the remarks that follow them. After a broken rule, all are remarks."""
-        facts = (self.missing_commit if has_failed else "", self.advice, self.facts) if with_facts else ()
+        facts = (self.stuck_leader if has_failed else "", self.advice, self.facts) if with_facts else ()
         if self.is_undecided or self.hints:
             return list(self.notes), list(filter(None, facts))
         texts = [*filter(None, facts), *self.notes]
@@ -135,7 +135,7 @@ def check(*paths: Path | str) -> Answer:
         clusters=recording.clusters,
         facts=summary,
         advice=advice,
-        missing_commit="" if broken or advice or hints else missing_commit(trace.events, logs),
+        stuck_leader="" if broken or advice or hints else stuck_leader(trace.events, logs),
         hints=hints,
         is_undecided=not broken and recording.false_assumption() in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,
@@ -171,14 +171,13 @@ def is_one_cluster(answers: Sequence[Answer | None]) -> bool:
 def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
     """Yield a finding for each violation. The trace has their events in the same order."""
     events = ((position, it) for position, it in enumerate(trace.events) if type(it) is InvariantBroken)
-    all_broken = {it.invariant for it in recording.verdict.violations}
     for violation, (position, event) in zip(recording.verdict.violations, events, strict=False):
         proofs = zip(violation.proofs, event.proofs, strict=True)
         index = event.original_index or event.index
         steps = tuple(quote(proof, at, proof.index or index, recording) for proof, (at, _) in proofs)
         votes = _voters_by_candidate(violation, recording.states) if event.invariant == "Vote Once" else {}
         text, state = shown(violation.text), violation.state
-        rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, all_broken=all_broken)
+        rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, events=trace.events)
         has_cause = bool(event.late_step_down)
         yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, has_cause)
 

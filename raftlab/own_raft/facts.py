@@ -31,6 +31,7 @@ def facts(
     if not wins:
         return "", ""
     commit = max((it.index for it in events if isinstance(it, _COMMITS)), default=0)
+    restarts = sum(type(it) is e.NodeRestarted for it in events)
     timers = tr("If the leader changes again and again without a crash or a partition, check your timers.")
     summary = sentences(
         tr_count(
@@ -40,7 +41,7 @@ def facts(
             node=wins[-1].node,
             term=wins[-1].term,
         ),
-        timers if len(wins) >= _MANY_WINS else "",
+        timers if len(wins) - restarts >= _MANY_WINS else "",
         _last_terms(events, max(it.term for it in wins) + 1, sorted(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
         _last_commits(events, commits),
@@ -92,8 +93,8 @@ def conflict(logs: Mapping[str, Log], leader: str | None = None) -> str:
     return ""
 
 
-def missing_commit(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
-    """Return advice if a majority has an entry from the last leader's term, and nobody commits it.
+def stuck_leader(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
+    """Return advice if the last leader doesn't commit its entry on a majority, or doesn't repair a follower's log.
 
     A correct run can also end like this. So show this advice only if the test has failed.
     """
@@ -103,8 +104,10 @@ def missing_commit(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
     is_replaced = any(type(it) is e.TermAdvanced and it.term > win.term for it in events)
     stops = any(isinstance(it, (e.NodeCrashed, e.BecameFollower)) and it.node == win.node for it in events[wins[-1] :])
     index = sorted(it.last_index if it.last_term == win.term else 0 for it in logs.values())[(len(logs) - 1) // 2]
-    if is_replaced or stops or index <= max((it.index for it in events if isinstance(it, _COMMITS)), default=0):
+    if is_replaced or stops:
         return ""
+    if index <= max((it.index for it in events if isinstance(it, _COMMITS)), default=0):
+        return _kept_conflict(events, logs, win)
     return tr(
         "A majority has entry {index} from the term of leader {leader}, but {leader} doesn't commit it. Check the "
         "code that increases the leader's commit index. But perhaps the followers' answers are lost, or the test has "
@@ -112,6 +115,28 @@ def missing_commit(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
         index=index,
         leader=win.node,
     )
+
+
+def _kept_conflict(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
+    """Return advice if the log of a running node in the last leader's term conflicts with this leader's log."""
+    leader = str(win.node)
+    for node in _running_in(win.term, events):
+        if conflict({leader: logs[leader], node: logs[node]}):
+            return tr(
+                "At the end, {node} is in the term of leader {leader}, but their logs still conflict. "
+                "Check that a follower compares `prevLogTerm` in each AppendEntries, even in a heartbeat. "
+                "Also check that it deletes conflicting entries, and that the leader lowers `nextIndex` after a "
+                "refusal. But perhaps the leader just can't reach {node}, or the test has ended too early.",
+                node=node,
+                leader=leader,
+            )
+    return ""
+
+
+def _running_in(term: int, events: Sequence[e.Event]) -> list[str]:
+    """Return the nodes that run and are in this term at the end."""
+    terms, down = {str(it.node): it.term for it in events if type(it) is e.TermAdvanced}, _down_at_end(events)
+    return sorted(it for it in terms if terms[it] == term and it not in down)
 
 
 def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
@@ -131,9 +156,7 @@ def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win
 def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
     """Return advice if the last leader stores entries, and a running node in its term gets none of them."""
     commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
-    terms = {it.node: it.term for it in events if type(it) is e.TermAdvanced}
-    down = _down_at_end(events)
-    ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term and name not in down}
+    ends = {it: logs[it].last_term for it in _running_in(win.term, events)}
     behind = sorted(name for name, term in ends.items() if term is not UNKNOWN and term < win.term)
     log = logs[str(win.node)]
     has_committed = log.term_at(commit) == win.term

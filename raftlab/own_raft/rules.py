@@ -7,10 +7,13 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.core.events import BecameLeader, EntriesAppended, Event, InvariantBroken, LogTruncated
+from raftlab.core.events.replication import appended_by
 from raftlab.language import sentences, shown, tr
 
 if TYPE_CHECKING:
-    from raftlab.core.events import InvariantBroken
+    from collections.abc import Sequence
+
     from raftlab.core.log import Log
 
 
@@ -301,12 +304,24 @@ _ABOUT_STORING: Final = frozenset(
 )
 
 
+def _may_keep_conflicts(broken: InvariantBroken, events: Sequence[Event], *, is_leader: bool) -> bool:
+    """Return whether a follower's conflicting entry can explain a wrong commit, and no node ever deletes an entry."""
+    if broken.invariant != ("Quorum Commit" if is_leader else "State Machine Safety"):
+        return False
+    if not any(type(it) is BecameLeader for it in events[broken.proofs[-1][0] :]):
+        return False  # Many tests stop at a wrong commit, before the follower can delete its entry.
+    proofs = (entry for at, _ in broken.proofs for event in events[at : at + 1] for entry in appended_by(event))
+    if is_leader and len({it.term for it in proofs if it.index == broken.index}) < 2:
+        return False
+    return not any(type(it) is LogTruncated or (type(it) is EntriesAppended and it.in_place) for it in events)
+
+
 def texts_for(
-    broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, all_broken: set[str]
+    broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
 ) -> RuleTexts:
-    """Return the texts for a rule that a node breaks in this term. `all_broken` has all broken rules of the run."""
+    """Return the texts for a rule that a node breaks in this term. `events` has the whole run."""
     if broken.late_step_down:
-        usual = texts_for(replace(broken, late_step_down=""), term, is_leader=is_leader, log=log, all_broken=all_broken)
+        usual = texts_for(replace(broken, late_step_down=""), term, is_leader=is_leader, log=log, events=events)
         return usual.after(RULES["Step Down"].look_at, shown(broken.late_step_down))
     invariant = broken.invariant
     if is_leader and invariant == "Commit Within Log":
@@ -342,6 +357,10 @@ def texts_for(
         return RULES[invariant].after(_SNAPSHOT, advice)
     if broken.is_about_kept_entry:
         return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
+    if _may_keep_conflicts(broken, events, is_leader=is_leader):
+        why = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
+        return RULES[invariant].after(_APPEND_ENTRIES, sentences(why, _CONFLICT))
+    all_broken = (it.invariant for it in events if type(it) is InvariantBroken)
     if invariant == "Log Matching" and "Same Index" in all_broken:
         return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))
     if broken.different_command is not None:

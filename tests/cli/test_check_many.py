@@ -790,8 +790,10 @@ def test_hints_that_differ_only_in_nodes_and_numbers_share_a_command() -> None:
     Path("two").write_text(recording(f"{STORED}; c term=1 vote=a; c vote=none"))
     Path("other").write_text(recording(f"{STORED}; c term=1 unsaved=true"))
 
-    assert raftlab("check bug one two other").stdout.splitlines()[-3:] == [
-        "One of 2 similar hints: b resets its vote, although it is still in term 1.",
+    assert raftlab("check bug one two other").stdout.splitlines()[-5:] == [
+        "",
+        "one and two get a hint like this: b resets its vote, although it is still in",
+        "term 1.",
         "To see it: raftlab check one",
         "To see a possible bug: raftlab check other",
     ]
@@ -997,3 +999,13 @@ def test_the_table_tells_timeouts_from_failures(results: str, words: str, capsys
     print_groups({"A": [Run("A", result=it) for it in results.split()]})
 
     assert f"A   {words}   " in capsys.readouterr().out
+
+
+def test_a_hint_that_is_already_explained_is_not_repeated() -> None:
+    for name in "one", "two", "three":
+        Path(name).write_text(recording(f"{STORED}; b vote=none"))
+
+    text = raftlab("check one two three").stdout
+
+    assert text.count("resets its vote") == 1
+    assert "\n\nThe same kind of hint also appears for two and three." in text

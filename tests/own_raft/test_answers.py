@@ -638,7 +638,7 @@ def test_diagnose_says_what_the_unused_lines_are(path):
         (f"{ELECTED}; a term=2 role=candidate; a role=leader", [5, 7, 8], "this vote is for the older term 1."),
         (f"{STORED}; a log=11; a commit=2", [3, 8, 9, 10], "The log of b ends at index 1, so b doesn't have entry 2."),
         (f"{ELECTED}; a log=1; a commit=1", [3, 5, 7, 8], "The log of c is empty."),
-        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a has a different entry 2 (term 1, not 2)"),
+        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a stores a different entry 2 (term 1)"),
     ],
 )
 def test_the_proof_of_a_missing_majority_shows_the_other_nodes(path, changes, lines, text):
@@ -1409,3 +1409,69 @@ def test_many_elections_with_a_winner_point_to_the_timers(path, wins):
     changes = (f"a term={it} role=candidate vote=a; b term={it} vote=a; a role=leader; a role=follower" for it in terms)
 
     assert ("or a partition, check your timers" in said(path, ";".join(changes))) == (wins == 8)
+
+
+def test_elections_after_crashes_do_not_point_to_the_timers(path):
+    term = "a term={0} role=candidate vote=a; b term={0} vote=a; a role=leader; a role=follower boot={0}"
+    text = said(path, ";".join(map(term.format, range(1, 10))))
+
+    assert "9 elections" in text
+    assert "timers" not in text
+
+
+def test_the_count_of_disturbed_leaders_is_a_minimum(path):
+    assert "at least 5 times in a row" in said(path, UNREST)
+
+
+@pytest.mark.parametrize(
+    ("changes", "has_hint"),
+    [
+        ("a term=2 vote=b; a term=3 vote=a", True),
+        ("a term=2 vote=none; a term=3 vote=a", True),
+        ("a term=2 vote=none; a vote=b; a term=3 vote=a", True),
+        # Correct code can record in the middle of a handler.
+        ("a term=2 vote=none; a vote=b; a role=follower; a term=3 role=candidate vote=a", False),
+        ("a term=2 vote=none; a vote=a; a term=3", False),
+        ("a term=2 vote=b", False),
+        ("a term=2 vote=b; a term=3 vote=a boot=1", False),
+        ("a term=2 vote=b; a term=3 vote=a n=99", False),
+        ("c role=candidate; a term=2 vote=none; a term=3 vote=a", False),  # PreVote uses the same role.
+    ],
+)
+def test_a_candidate_that_never_steps_down_in_a_higher_term_gets_a_hint(path, changes, has_hint):
+    text = said(path, f"a term=1 role=candidate vote=a; b term=1 role=candidate vote=b; b term=2; {changes}")
+
+    assert ("a moves to term 2 without a vote for itself, but stays a candidate" in text) == has_hint
+
+
+CONFLICT = f"{SECOND}; a log=11; c log=1; b log=12"
+WINS_AGAIN = "b term=3 role=candidate; c term=3; b role=leader"
+FOLLOWS = "a term=2 role=follower vote=none"
+
+
+@pytest.mark.parametrize(
+    ("changes", "has_advice"),
+    [(FOLLOWS, True), ("a", False), (f"{FOLLOWS}; a down=true", False), (f"{FOLLOWS}; b down=true", False)],
+)
+def test_a_failed_test_gets_advice_about_a_follower_that_keeps_a_conflict(path, changes, has_advice):
+    path.write_text(recording(f"{CONFLICT}; {changes}"))
+    failed, other = (str(check(path).paragraphs(with_facts=True, has_failed=it)) for it in (True, False))
+
+    assert ("a is in the term of leader b, but their logs still conflict" in failed) == has_advice
+    assert "still conflict" not in other
+
+
+@pytest.mark.parametrize("commit", ["b commit=2", "c log=12; b commit=2; a commit=2"])
+@pytest.mark.parametrize("later", [WINS_AGAIN, f"a log=12; {WINS_AGAIN}", "a"])
+def test_a_wrong_commit_points_to_the_conflict_first_if_no_node_ever_deletes(path, commit, later):
+    path.write_text(recording(f"{CONFLICT}; {FOLLOWS}; {commit}; {later}"))
+    look_at = check(path).first.rule.look_at
+
+    assert ("answers AppendEntries" in look_at) == (later == WINS_AGAIN)
+    assert look_at in run("diagnose", path).stdout
+
+
+def test_the_proof_of_a_different_entry_describes_its_own_line(path):
+    text = said(path, f"{CONFLICT}; {FOLLOWS}; b commit=2")
+
+    assert "a term 1 leader a stores a different entry 2 (term 1), and still has it at the commit" in text

@@ -483,3 +483,21 @@ def test_a_node_with_a_snapshot_keeps_its_red_label(tmp_path, node, height):
     canvas = drawing.draw(Moments(timeline).scene(timeline.postings("InvariantBroken")[0], ""))
 
     assert "not saved" in "".join(it[0] for row in canvas.rows for it in row if it[1] == drawing.palette.bad)
+
+
+@pytest.mark.parametrize("width", [70, 80, 100])
+def test_the_old_vote_of_a_candidate_is_beside_this_candidate(tmp_path, width):
+    changes = "a term=1 role=candidate vote=a; c term=1 vote=a; a term=2; c term=2 role=candidate vote=c; a role=leader"
+    (tmp_path / "run.jsonl").write_text(recording(changes))
+    timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline
+    scene = Moments(timeline).scene(timeline.postings("InvariantBroken")[0], "")
+    assert re.search(r"c +2 ▎ {1,3}old vote: term 1", "\n".join(CellDrawing(width, 16, DARK).draw(scene).lines()))
+
+
+def test_the_way_to_a_proof_omits_an_election_whose_term_already_has_a_leader(tmp_path):
+    (tmp_path / "run.jsonl").write_text(
+        recording(f"{SECOND}; a term=2 role=candidate; a role=follower; b log=12; b commit=2")
+    )
+    timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline
+    story = tell(timeline, start=timeline.postings("BecameLeader")[-1] + 1)
+    assert "elect.start" not in [it.kind for it in story.beats]

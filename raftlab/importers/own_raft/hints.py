@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.events import NodeObserved
+from raftlab.core.invariants.recorded import Assumption
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.core.origin import Origin, PossibleBug
 from raftlab.importers.own_raft.timers import find_unrest
@@ -27,7 +28,7 @@ _ZERO_AS_NO_VOTE: Final = stored(
 
 def find_hints(recording: Recording, trace: Imported) -> tuple[PossibleBug, ...]:
     """Return the possible bugs, the most important one first."""
-    in_elections = _no_own_vote, _kept_vote, _late_vote, _unsaved_term, _reset_vote, _candidate_stores
+    in_elections = _no_own_vote, _kept_vote, _late_vote, _unsaved_term, _reset_vote, _candidate_stores, _stays_candidate
     found = [find(recording, trace) for find in in_elections] if can_show_elections(recording) else []
     snapshot = termless_snapshot(recording, trace) if recording.sets_before else None
     return tuple(it for it in (*found, snapshot, _timer_not_reset(recording, trace)) if it)
@@ -134,6 +135,24 @@ def _candidate_stores(recording: Recording, trace: Imported) -> PossibleBug | No
     )
     advice = stored("Check that your code changes the role there, and records the new role.")
     return _bug("candidate-stores", recording, trace, state, text, why, advice)
+
+
+def _stays_candidate(recording: Recording, trace: Imported) -> PossibleBug | None:
+    if not {Assumption.NUMBERED, Assumption.EVERY_CHANGE} <= recording.verdict.assumptions:
+        return None
+    states = [it for it in recording.states if not it.dead]
+    found = [it for it in states if it.role is CANDIDATE and it.vote != it.node]
+    if any(it.previous.role is not CANDIDATE for it in found):
+        return None  # This code can use the same role for PreVote.
+    # A line can come from the middle of a handler. So the node must stay like this until it leaves the term.
+    stays = {(it.node, it.previous.term) for it in states if it.term > it.previous.term and not it.restarted}
+    stays -= {(it.node, it.term) for it in states if it.role is not CANDIDATE or it.vote == it.node}
+    if not (state := _first_running(it for it in found if (it.node, it.term) in stays)):
+        return None
+    text = stored("{node} moves to term {term} without a vote for itself, but stays a candidate.")
+    why = stored("A candidate that sees a higher term must become a follower.")
+    advice = stored("Check that your code changes the role there, and records the new role.")
+    return _bug("stays-candidate", recording, trace, state, text.format(node=state.node, term=state.term), why, advice)
 
 
 def _first_running(states: Iterable[State]) -> State | None:

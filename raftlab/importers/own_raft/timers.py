@@ -58,7 +58,8 @@ def find_unrest(events: Sequence[e.Event]) -> Unrest | None:
     if len(longest) < (_FEWEST_IN_A_ROW if is_usual else _ENOUGH_IN_A_ROW):
         return None
     effect = stored(
-        "This happens {count} times in a row. If your test cuts off nodes or loses messages, this can be normal. "
+        "This happens at least {count} times in a row. "
+        "If your test cuts off nodes or loses messages, this can be normal. "
         "Otherwise the cause can be a wrong timer.",
         count=len(longest),
     )

@@ -106,6 +106,9 @@ def _label_nodes(painting: Painting, y: int) -> None:
 
 def _label_place(painting: Painting, row: Row, label: str) -> Literal["log", "snapshot", "node"]:
     """Return where a label belongs: after the log if it fits, otherwise below the snapshot or beside the node."""
+    is_free = not (painting.picture.arrows() or row.group)
+    if label == row.fault and row.role != "follower" and not painting.picture.has_logs and is_free:
+        return "node"  # The place of the logs is far from this node.
     if _lines_after_log(painting, row, label):
         return "log"
     places, y = painting.places, painting.y[row.name]

@@ -54,6 +54,13 @@ def way_to_proof(timeline: Timeline, possible: list[Beat], broken: e.InvariantBr
     # A line that proves the broken rule gets no normal beat, because the usual reason may be false for it.
     proofs = {timeline.origin(at) for at, _ in broken.proofs}
     beats = [it for it in possible if it.is_about(*_BEFORE_A_PROOF) and timeline.origin(it.position) not in proofs]
+    # An election that starts after another node has won its term would hide the winner.
+    wins = {
+        win.term: at
+        for at in timeline.postings("BecameLeader")
+        if isinstance(win := timeline.event(at), e.BecameLeader)
+    }
+    beats = [it for it in beats if not (it.is_about("elect.start") and wins.get(it.term, it.position) < it.position)]
     return beats[-_MOST_BEFORE_A_PROOF:]
 
 

@@ -296,7 +296,8 @@ def _lacking(state: State, entry: Entry) -> Proof:
             term=term,
         )
         if (own := state.log.entry(index)) and own in (storing := state.since(own)).added:
-            return Proof(storing, "log", text)
+            text = stored("{node} stores a different entry {index} (term {term}), and still has it at the commit.")
+            return Proof(storing, "log", text.format(node=node, index=index, term=term))
     elif last:
         text = stored(
             "The log of {node} ends at index {last}, so {node} doesn't have entry {index}. "
