@@ -138,5 +138,5 @@ def _unfinished(mark: Path) -> str:
     advice = tr("If that command was killed, run the tests again.")
     with suppress(OSError):
         if os.path.isdir(scratch := os.fsdecode(read_saved_file(mark))):
-            advice = tr("If that command was killed, look for its runs in {scratch}", scratch=scratch)
+            advice = tr("If that command was killed, run the tests again. Its files are in {scratch}", scratch=scratch)
     return sentences(tr("Another `raftlab check` has not finished writing to {folder}.", folder=mark.parent), advice)

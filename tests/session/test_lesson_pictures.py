@@ -1183,9 +1183,7 @@ def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_follow
     assert show.players[0].scene().after.broken == (("n1", "n3"),)
 
 
-@pytest.mark.parametrize(
-    ("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (8, "Bob"), (9, "Bob")]
-)
+@pytest.mark.parametrize(("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (8, "Bob"), (9, "Bob")])
 def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> None:
     shown = " ".join(captions_of("reads", step))
 
