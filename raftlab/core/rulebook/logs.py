@@ -147,7 +147,7 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "For each follower, a leader keeps `matchIndex`: the index of the last entry that this follower "
-            "has confirmed. A late answer never lowers this number."
+            "has confirmed. A late answer never lowers this number. After each election, it starts at 0."
         ),
         "Quorum Commit",
         (
@@ -220,8 +220,8 @@ LOGS: tuple[Rule, ...] = (
         "execute",
         "dissertation 6.3",
         tr(
-            "A node keeps a session for each client that uses `retry`. The session remembers which request of this "
-            "client the node applied last. So the node applies a repeated request only once.\n"
+            "A node keeps a session for each client that uses `retry`. The session has the number of the "
+            "client's last applied request. The node skips a request with this number or a lower one.\n"
             "A real etcd has no sessions, so a repeated request can take effect twice."
         ),
         "At Most Once",
