@@ -152,18 +152,18 @@ def _write_handout(parts: list[Part], path: Path) -> None:
 def _print_all_notes(parts: list[Part]) -> None:
     from raftlab.session.part import all_notes
 
-    if not any(part.notes for part in parts):
+    if not any(part.printed_notes for part in parts):
         raise click.UsageError(tr("there are no notes to print. Try `raftlab show lecture --notes`"))
     say(*all_notes(parts).splitlines())
 
 
 def _print_notes(presenter: Presenter, number: int) -> None:
     """Print the teacher's notes for a scene in the terminal, if it has any."""
-    if (part := presenter.parts[number]).notes:
+    if (part := presenter.parts[number]).printed_notes:
         width = min(100, get_terminal_size().columns)
         notes = (
             wrap(it, width, initial_indent="  " if it.split(". ")[0].isdecimal() else "- ", subsequent_indent="  ")
-            for it in part.notes.splitlines()
+            for it in part.printed_notes.splitlines()
         )
         title = part.title
         if part.minutes and part.is_extra:

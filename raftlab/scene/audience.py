@@ -9,6 +9,7 @@ from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import reached
 from raftlab.scene.story.beat_families import Commit, OldEntry
+from raftlab.scene.story.entries.commits import confirmed_copies
 from raftlab.scene.tickets import buyer_without_ticket
 from raftlab.scene.words import RING, as_sentence, entry_name
 
@@ -78,13 +79,14 @@ def surprise_of_commit(beat: Commit, timeline: Timeline, term: int, before: Pict
     """Return a reason for a commit in `term` that fills an entry which people don't expect. Otherwise return "".
 
     Such an entry is from an older term and its buyer gets no ticket, or it is on a node that the leader can't reach.
+    If the older entries were already filled, return the usual reason. Otherwise they would seem to have been unsafe.
     """
     dashed = {(row.name, it.index, it.term) for row in before.rows for it in row.log if it.state == "waiting"}
     committed = ((row.name, it) for row in after.rows for it in row.log if it.state == "committed")
     filled = [(name, it) for name, it in committed if (name, it.index, it.term) in dashed]
     informed = {*reached(timeline.state(beat.position), beat.node), *beat.voters}
     uninformed = [(name, it) for name, it in filled if name not in informed]
-    older = (it for _, it in filled if it.term < term and it.index != beat.index)
+    older = [it for _, it in filled if it.term < term and it.index != beat.index]
     if unsold := [it for it in older if buyer_without_ticket(timeline, it)]:
         last = max(unsold, key=lambda it: it.index)
         text = tr("{what} is committed, too. But nobody has told {person}, so {person} must ask again for the ticket.")
@@ -100,7 +102,7 @@ def surprise_of_commit(beat: Commit, timeline: Timeline, term: int, before: Pict
             text = tr("{what} is committed, too. But {who} can't know about the commit.")
         who = listed(sorted(name for name, it in uninformed if it.index == last.index))
         return text.format(what=f"`{last.text}`", who=who)
-    return ""
+    return confirmed_copies(beat) if beat.commits_older and not older else ""
 
 
 def before_commit(beat: Commit, timeline: Timeline, shown: Picture, *, is_lecture: bool, hides_terms: bool) -> str:

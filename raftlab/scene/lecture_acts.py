@@ -52,6 +52,8 @@ class LectureActs:
         self._timeline, self._beats, self._authors_reasons = story.timeline, story.beats, authors_reasons(story)
         self.follows_action = story.start > 0  # Only a teacher's action, such as a crash, starts a story later.
         self._sales = sales_in(story.timeline)
+        last_step = range(story.timeline.step_start(story.start - 1), story.start) if self.follows_action else ()
+        self._just_served = {it.client for it in self._sales if it.position in last_step}
         self._voter_lists = voter_lists(story.timeline) if shows_groups else None
 
     def detailed(self, act: Act, number: int) -> Act:
@@ -63,7 +65,9 @@ class LectureActs:
         end = self._fitted_to_beat(self._with_tickets(act.end, self._beats[number + 1 :]), beat)
         if beat.is_about("fault"):
             # A frame must not show a crash before it happens. A buyer with a ticket must not appear only to vanish.
-            buyers = tuple(it for it in start.waiting if it.is_waiting or it in end.waiting)
+            crashed = {row.name for row in end.rows if row.status == "crashed"}
+            served = [it for it in start.waiting if it.name in self._just_served and it.node in crashed]
+            buyers = tuple(it for it in start.waiting if it.is_waiting or it in (*end.waiting, *served))
             start = replace(start, frames=(), waiting=buyers)
         if self._voter_lists:
             # When a leader steps down, the picture keeps its log for a later beat. So the leader keeps its list, too.
@@ -84,7 +88,7 @@ class LectureActs:
         if beat.is_about("down.term"):
             act = with_buyers_of(act, [beat.node])
         elif beat.is_about("fault") and self.follows_action:
-            act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
+            act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"], keeps_tickets=True)
             act = with_crash_frame(act)
         elif beat.is_about("entry.send"):  # A slow message that vanishes would look like a lost message.
             act = replace(act, flights=tuple(replace(it, stays=it.is_late, is_slow=it.is_late) for it in act.flights))

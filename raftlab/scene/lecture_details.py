@@ -205,10 +205,12 @@ def with_answer(picture: Picture, beat: Read) -> Picture:
     return replace(picture, client=replace(picture.client, words=words))
 
 
-def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:
-    """Return the animation of `leaders` that crash or step down. Their waiting buyers stay, and must ask again."""
-    buyers = (it for it in act.start.waiting if it.node in leaders and it.is_waiting)
-    left = (Client(it.name, tr("must ask again"), it.node, has_left=True) for it in buyers)
+def with_buyers_of(act: Act, leaders: Collection[str], *, keeps_tickets: bool = False) -> Act:
+    """Return the animation of `leaders` that crash or step down. Their buyers stay, but stop waiting."""
+    buyers = (it for it in act.start.waiting if it.node in leaders and (it.is_waiting or keeps_tickets))
+    left = (
+        Client(it.name, tr("must ask again") if it.is_waiting else it.words, it.node, has_left=True) for it in buyers
+    )
     return replace(act, end=replace(act.end, waiting=(*act.end.waiting, *left)))
 
 

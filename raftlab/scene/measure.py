@@ -25,7 +25,8 @@ _BOLD: Final = (
 _OTHER: Final = 700
 _MONO: Final = 600
 _CHINESE: Final = 1000
-_WORD: Final = rf"(\s*)((?:`[^`]*`|\S)(?:(?!{BREAK})(?:`[^`]*`|\S)|{UNIT_SPACE}\S)*)"
+_WORD: Final = rf"(\s*)((?:`[^`]*`|\S)(?:(?!{BREAK})(?:`[^`]*`|\S)|{UNIT_SPACE}\S| \d+\.(?!\S))*)"
+"""A number at the end of a sentence stays with its word. At the start of a line, "4." would look like a list."""
 CODE_SIZE: Final = 0.94
 """Code in a sentence is scaled by this factor, because its font looks larger than the normal font."""
 

@@ -273,7 +273,7 @@ class Client(Struct, frozen=True):
 
     With `has_answer`, the words announce an answer. A lecture can replace them with more exact words.
     With `is_waiting`, the client is a lecture's buyer who has no ticket yet.
-    With `has_left`, the client's request has ended without an answer, so no line leads to the node.
+    With `has_left`, the client's request has ended, so no line leads to the node.
     """
 
     name: str

@@ -30,7 +30,7 @@ from raftlab.scene.story.explanations.lost_terms import (
     name_skipped_elections,
     with_open_election,
 )
-from raftlab.scene.story.explanations.surprises import explain_surprises, with_late_entries
+from raftlab.scene.story.explanations.surprises import explain_slow_entries, explain_surprises, with_late_entries
 from raftlab.scene.words import is_person
 from raftlab.session.live_questions import ask_if_due, open_questions
 
@@ -133,6 +133,7 @@ class ActionEffects(Struct, frozen=True):
             name_own_entry(show.beats, command.text)
         if show.is_lecture:
             show.explain_filled_copies()
+            explain_slow_entries(timeline, show.beats)
             explain_gaps(timeline, show.beats)
         else:
             name_skipped_elections(timeline, show.beats, self.position)

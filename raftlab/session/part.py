@@ -58,6 +58,7 @@ class Part(Struct):
     minutes: float = 0  # The author has planned this time for the part.
     is_extra: bool = False  # The lecture ends before such a part. The teacher can choose it from the list.
     handout: tuple[tuple[int, str], ...] = ()  # The handout shows these beats (from 0), each with its own text.
+    questions: tuple[str, ...] = ()  # Each line has a question and its answer.
 
     def title_slide(self, planned: Sequence[Part]) -> tuple[str, str]:
         """Return the title, and this part's place among the `planned` parts of its lecture."""
@@ -65,6 +66,11 @@ class Part(Struct):
             return self.title, tr("Extra scene")
         number, count = planned.index(self) + 1, sum(not it.is_extra for it in planned)
         return self.title, tr("Scene {number} of {count}", number=number, count=count)
+
+    @property
+    def printed_notes(self) -> str:
+        """The questions and the notes. The teacher's window has no room for both, and shows each answer in its step."""
+        return "\n".join((*self.questions, self.notes))
 
     def begin(self) -> Player:
         """Return the part's player. Create the player at the first call."""
@@ -79,5 +85,5 @@ def all_notes(parts: Sequence[Part]) -> str:
     for number, part in enumerate(parts, 1):
         time = tr("Planned time: {minutes:g} min", minutes=part.minutes) + "\n" if part.minutes else ""
         title = tr("Extra: {title}", title=part.title) if part.is_extra else part.title
-        notes.append(f"{number}. {title}\n{time}{part.notes}\n")
+        notes.append(f"{number}. {title}\n{time}{part.printed_notes}\n")
     return "\n".join(notes)

@@ -14,6 +14,7 @@ from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
 from raftlab.language import sentences, tr
 from raftlab.scene.details.commits import with_commit_news
+from raftlab.scene.scene import LETTERS
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.lines import check_nodes
@@ -217,8 +218,14 @@ def _lecture_part(plan: LecturePart, path: Path) -> Part:
         is_extra=plan.only == "extra",
         before_buyer=plan.before_buyer,
         explains_old_entries=plan.explains_old_entries,
+        questions=tuple(_question_note(it) for it in lines if it.ask),
         handout=tuple((at, tr(text)) for at, text in enumerate(handout_texts) if text),
     )
+
+
+def _question_note(line: StoryLine) -> str:
+    text, right = tr("Question: {question} Answer {letter}: {option}"), line.right - 1
+    return text.format(question=tr(line.ask), letter=LETTERS[right], option=tr(line.options[right]))
 
 
 def _files(folder: Path, name: str) -> list[str]:

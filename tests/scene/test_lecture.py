@@ -19,7 +19,7 @@ from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.shapes import Box, Shape, Text, between
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite
-from raftlab.scene.tickets import draw_tickets, ticket_labels
+from raftlab.scene.tickets import draw_tickets, ticket_labels, uncollected
 from raftlab.session.parts import lecture_parts, scenario_part
 from tests.scene.test_drawing import box
 
@@ -118,7 +118,7 @@ def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_
 
 
 @pytest.mark.parametrize(
-    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 6), (6, ["Bob", "Bob", "Bob", "Eva", "Eva"])]
+    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 7), (6, ["Bob", "Bob", "Bob", "Eva", "Eva"])]
 )
 def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
     clients = [scene(number).act(step).end.client for step in range(len(scene(number).beats))]
@@ -517,7 +517,7 @@ def test_without_the_commit_rule_both_owners_are_committed_and_no_other_ticket_d
     show = without_rule(8)
     end = show.act(len(show.beats) - 1).end
     assert {it.text for row in end.rows for it in row.log if it.state == "committed"} == {"x=Ann", "x=Bob"}
-    assert (end.marked.commands, end.tickets) == (("x=Ann", "x=Bob"), ())
+    assert (end.marked.commands, end.tickets) == (("x=Ann", "x=Bob"), ("x=Ann",))
 
 
 def test_a_reader_takes_the_place_of_no_buyer() -> None:
@@ -742,7 +742,7 @@ def test_if_the_tickets_do_not_fit_their_title_counts_all_of_them() -> None:
 
 def test_slow_messages_stay_in_the_picture_until_they_arrive() -> None:
     show = scene(3)
-    for step in range(2, len(show.beats)):
+    for step in range(3, len(show.beats)):
         for now in (show.scene(step, 0), show.scene(step, show.result_ms(step))):
             without_entry = [row.name for row in now.after.rows if not row.log]
             assert [it.flight.target for it in now.flying if it.flight.kind == "entry"] == without_entry
@@ -784,7 +784,8 @@ def test_a_question_moves_no_row_and_leaves_the_partition_line_whole(number: int
 def test_a_committed_entry_stays_a_sold_ticket_after_a_broken_rule_has_deleted_it() -> None:
     part = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[7].without
     show = part.begin().show
-    assert show.act(step_with("n5 commits `x=Bob`", show)).end.uncollected == ("x=Ann", "x=Bob")
+    assert show.act(step_with("n5 commits `x=Bob`", show)).end.ticket_order == ("x=Ann", "x=Bob")
+    assert [*uncollected(show.timeline, show.beats[-1].position, sales=[])] == ["x=Ann", "x=Bob"]
 
 
 @pytest.mark.parametrize("number", range(1, 14))

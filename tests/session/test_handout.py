@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 
 import pytest
@@ -102,3 +103,8 @@ def test_the_lists_of_voters_keep_away_from_the_lowest_bar(pages: list[Page]) ->
 @pytest.mark.parametrize("name", ["RequestVote", "AppendEntries", "Log Matching", "Leader Completeness"])
 def test_the_handout_has_the_names_that_students_need_for_the_paper(pages: list[Page], name: str) -> None:
     assert any(name in words(it) for it in pages)
+
+
+def test_no_line_of_a_paragraph_looks_like_an_item_of_a_list(pages: list[Page]) -> None:
+    texts = [it for page in pages for tile, _ in page.tiles for it in tile.frame.moving if isinstance(it, Text)]
+    assert not [it.text for it in texts if it.x and re.match(r"\d+\.", it.text)]

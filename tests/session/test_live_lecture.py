@@ -884,7 +884,7 @@ def test_the_run_without_a_rule_ends_at_the_step_where_it_began(key: str) -> Non
 
 
 @pytest.mark.parametrize(
-    ("scene", "step", "keys"), [(3, 2, "1c"), (6, 5, "x"), (5, 1, "2c3c4cw2r1c"), (5, 1, "2c3c4cw1c")]
+    ("scene", "step", "keys"), [(3, 3, "1c"), (6, 5, "x"), (5, 1, "2c3c4cw2r1c"), (5, 1, "2c3c4cw1c")]
 )
 def test_a_caption_says_why_a_buyer_must_ask_again(scene: int, step: int, keys: str) -> None:
     show = acted(scene, step, keys).player.show
@@ -1286,7 +1286,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
     ("scene", "step", "keys", "words"),
     [
         (3, 5, "1 c", "Just before the crash, n1 committed"),
-        (3, 2, "1 z > > > > 1 z >", "confirmed the entry in term 1"),
+        (3, 3, "1 z > > > > 1 z >", "confirmed the entry in term 1"),
         (13, 3, "1 c", "Dan must ask again"),
         (4, 3, "1 /", "No part of the network"),
         (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
@@ -1301,7 +1301,7 @@ def test_a_caption_answers_the_question_that_an_action_raises(scene: int, step: 
 
 
 def test_a_buyer_with_a_ticket_does_not_have_to_ask_again() -> None:
-    assert "ask again" not in after(3, 2, "1 z > > > > 1 z > >").reason
+    assert "ask again" not in after(3, 3, "1 z > > > > 1 z > >").reason
 
 
 def test_the_screen_says_why_the_choice_of_a_node_moves_the_picture_on() -> None:
@@ -1325,7 +1325,7 @@ def test_the_live_scene_asks_for_the_next_crash_until_its_question_has_appeared(
 
 
 def test_entries_on_their_way_stay_in_the_picture_when_their_leader_crashes() -> None:
-    assert [it.flight.target for it in after(3, 2, "1 c").flying] == ["n4", "n5"]
+    assert [it.flight.target for it in after(3, 3, "1 c").flying] == ["n4", "n5"]
 
 
 def test_the_newest_buyer_waits_beside_the_bar() -> None:
@@ -1395,7 +1395,7 @@ def test_no_waiting_buyer_is_forgotten() -> None:
 
 
 def test_pagedown_sends_the_buyer_that_finishes_a_what_if() -> None:
-    it = acted(3, 2, "1c")
+    it = acted(3, 3, "1c")
     it.player.go(99)
     press(it, "pagedown", "pagedown")
     assert "`a=Kim`" in scene_of(it).sentence
@@ -1410,9 +1410,9 @@ def test_a_candidates_refusal_covers_no_other_node() -> None:
 
 
 def test_home_leaves_all_changes_of_a_what_if() -> None:
-    it = acted(3, 2, "1c.2c")
+    it = acted(3, 3, "1c.2c")
     press(it, "home")
-    assert (it.player.has_acted, it.player.beat) == (False, 1)
+    assert (it.player.has_acted, it.player.beat) == (False, 2)
 
 
 @pytest.mark.parametrize(("keys", "is_revealed"), [("2c", False), ("...2c", True)])
@@ -1599,7 +1599,7 @@ def test_the_trail_of_a_slow_entry_crosses_no_remark() -> None:
 
 
 def test_only_the_step_of_a_deletion_shows_the_deleted_entry() -> None:
-    show = acted(3, 2, "1/w1c..1rx....").player.show
+    show = acted(3, 3, "1/w1c..1rx....").player.show
 
     assert [it.kind for at, it in enumerate(show.beats) if show.act(at).end.deleted] == ["log.drop"]
 
@@ -1638,3 +1638,36 @@ def test_an_error_about_a_key_stays_out_of_the_frame_of_a_rule() -> None:
 
 def test_each_scene_asks_a_question() -> None:
     assert [name for name, it in parts().items() if not any(beat.question for beat in it.begin().show.beats)] == []
+
+
+def test_a_buyer_who_gets_the_ticket_just_before_the_crash_stays_in_the_picture() -> None:
+    assert [(it.name, it.words) for it in after(5, 1, "w > 1 c").after.waiting] == [("Kim", "has a ticket")]
+    assert not after(5, 1, "1 c").after.waiting
+
+
+def test_a_commit_does_not_seem_to_save_entries_that_were_already_filled() -> None:
+    scene = after(5, 1, "w > 1 c 2 c 3 c 4 c 5 c 1 r 2 r 3 r > > > > > > >")
+    assert (scene.sentence, scene.reason) == ("n2 commits Mia's entry.", "3 of 5 nodes have confirmed entry 4.")
+
+
+@pytest.mark.parametrize(
+    ("keys", "words"), [("1 / w 1 c > > 1 r x > >", "message to n1 is slow"), ("w", "messages to n4 and n5 are slow")]
+)
+def test_the_caption_says_why_a_message_stays_on_its_way(keys: str, words: str) -> None:
+    assert words in after(3, 10, keys).reason
+
+
+def test_the_notes_list_each_question_with_its_answer() -> None:
+    line = "Question: In scene 8, n5 won term 4. Does it win this time? Answer A: No, n5 loses."
+    assert line in _shared_parts()[8].printed_notes.splitlines()
+
+
+def test_no_bar_gives_away_how_many_followers_must_answer() -> None:
+    show = at_first("ann-buys", "ask").player.show
+    asked = [it.kind for it in show.beats].index("ask")
+    assert not any(show.act(step).end.bars for step in range(asked + 1))
+
+
+def test_only_without_the_commit_rule_ann_gets_a_ticket_for_the_entry_that_is_lost() -> None:
+    assert after(8, 1, "o > > > > > > >").after.tickets == ("x=Ann",)
+    assert not scene_of(at_first("not-committed", "log.drop")).after.tickets

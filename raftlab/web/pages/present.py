@@ -258,7 +258,7 @@ class Lecture(Page):
             "nav.row",
             (button(label, partial(self._click, key)) for label, key in keys.items()),
             button(tr("Dark") if self._drawing.theme is LIGHT else tr("Light"), self._change_colours),
-            any(part.notes for part in self._parts) and button(tr("Save the notes"), self._save_notes),
+            any(part.printed_notes for part in self._parts) and button(tr("Save the notes"), self._save_notes),
             not self._browser.is_phone and button(tr("Teacher's window"), self._open_teacher, data_teacher=True),
             link and button(tr("Copy the link"), self._confirm_copy, data_copy=self._browser.site + link),
             button(full, self._click, main=True, data_fullscreen=True, data_keys=full_key),

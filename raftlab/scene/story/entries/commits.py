@@ -154,7 +154,9 @@ class NewCommits:
         previous = leader.log.entry(entry.index - 1) if is_previous_new else None
         commit.commits_older = not is_own_term or (previous is not None and previous.term != entry.term)
         # For an entry of an older term, a majority isn't enough for a commit (5.4.2).
-        commit.draft = _commit_draft(commit, self._older_commits(leader) if commit.commits_older else _copies(commit))
+        commit.draft = _commit_draft(
+            commit, self._older_commits(leader) if commit.commits_older else confirmed_copies(commit)
+        )
         walk.note(commit)
 
     def _note_part(self, commit: Commit, kind: str, position: int, draft: Draft) -> None:
@@ -263,7 +265,8 @@ def _majority(commit: Commit) -> str:
     return tr("{needed_share} nodes are a majority.", needed_share=need_words(commit.config))
 
 
-def _copies(commit: Commit) -> str:
+def confirmed_copies(commit: Commit) -> str:
+    """Say how many nodes have confirmed the entry."""
     if commit.config.learners:
         return tr("{share} voters have confirmed entry {index}.", share=commit.share, index=commit.index)
     return tr("{share} nodes have confirmed entry {index}.", share=commit.share, index=commit.index)

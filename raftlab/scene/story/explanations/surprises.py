@@ -12,7 +12,7 @@ from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
-from raftlab.scene.reach import has_majority, messages_on_their_way, runs, sides
+from raftlab.scene.reach import has_majority, messages_on_their_way, reached, runs, sides
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import Commit, ElectionResult
 from raftlab.scene.story.explanations.lost_terms import won_terms
@@ -190,3 +190,19 @@ def _explain_repeated_colours(beats: list[Beat], seen: list[Beat]) -> None:
     beat = next((it for it in high if sentence_count(it.reason) < _MOST_SENTENCES), None)
     if beat and not any(text in it.reason for it in seen):
         beat.reason = sentences(beat.reason, text)
+
+
+def explain_slow_entries(timeline: Timeline, beats: list[Beat]) -> None:
+    """If a new entry is still on its way to a node when a majority has confirmed it, say that this message is slow."""
+    for send, confirm in pairwise(beats):
+        if not (send.is_about("entry.send") and confirm.is_about("entry.yes")):
+            continue
+        cluster = timeline.state(confirm.position)
+        sent = (it for it in messages_on_their_way(cluster) if (it.node, it.at_us) == (send.node, send.at_us))
+        if slow := sorted({it.to for it in sent if it.fate == "deliver"} & {*reached(cluster, send.node)}):
+            send.reason = tr_count(
+                "The entry isn't committed. The message to {nodes} is slow.",
+                "The entry isn't committed. The messages to {nodes} are slow.",
+                len(slow),
+                nodes=listed(slow),
+            )
