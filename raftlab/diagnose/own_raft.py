@@ -41,7 +41,10 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     for position in timeline.postings("InvariantBroken"):
         if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
             effect = tr("The checker Porcupine can't put the requests in an order that explains all answers.")
-            reason = tr("A node must apply the entry before it answers. It must apply a repeated request only once.")
+            reason = tr(
+                "A node must apply the client's entry before it answers. Check that no other entry has taken this "
+                "index. A node must apply a repeated request only once."
+            )
             action = Action(tr("Look at the code that answers clients."), reason=reason)
             proofs = [(position, _sentence(event.text))]
             headline = tr("The answers to the clients contradict each other.")

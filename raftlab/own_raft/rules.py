@@ -251,8 +251,8 @@ RULES: Final = {
         _DIFFERENT,
         _FOLLOWER_COMMIT,
         tr(
-            "The follower must compare `leaderCommit` with the index of the last new entry. The lower number is "
-            "the new commit index. But never lower the commit index."
+            "The follower must compare `leaderCommit` with `prevLogIndex + len(entries)`. The lower number is the "
+            "new commit index. But never lower the commit index."
         ),
     ),
     "Monotonic Commit": RuleTexts(

@@ -342,7 +342,7 @@ async def test_your_right_answer_gets_a_tick() -> None:
         ("partition-recovery", 9, "", "┆t1 x=7┆", 2),
         ("uses", 5, "1 enter n", "✓lock,file=bob", 3),
         ("uses", 11, "", "boss=anna @L1", 3),
-        ("a-real-outage", 9, "up up", "term 2: lease is not expired", 1),
+        ("a-real-outage", 9, "1 down", "term 2: lease is not expired", 1),
     ],
 )
 async def test_the_picture_shows_what_the_text_names(lesson: str, step: int, keys: str, words: str, count: int) -> None:

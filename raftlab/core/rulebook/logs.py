@@ -213,15 +213,20 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "apply_committed",
         "5.3",
-        tr("A node applies committed entries to its state machine in the order of the log."),
+        tr(
+            "A node applies committed entries to its state machine in the order of the log. When the leader applies "
+            "a client's entry, it answers this client. If it steps down first, the result is unknown: another entry "
+            "can get the same index."
+        ),
         "State Machine Safety",
     ),
     Rule(
         "execute",
         "dissertation 6.3",
         tr(
-            "A node keeps a session for each client that uses `retry`. The session has the number of the "
-            "client's last applied request. The node skips a request with this number or a lower one.\n"
+            "A node keeps a session for each client that uses `retry`. Such a client sends one request at a time. "
+            "The session has the number and the result of the client's last applied request. The node skips a "
+            "request with this number or a lower one. Snapshots contain the sessions.\n"
             "A real etcd has no sessions, so a repeated request can take effect twice."
         ),
         "At Most Once",
@@ -239,8 +244,9 @@ LOGS: tuple[Rule, ...] = (
         "persist",
         "dissertation 3.8",
         tr(
-            "A node sends a vote only after the vote is on disk. The node confirms entries only after they are on "
-            "disk. One fsync can save several entries."
+            "A node sends a vote only after this vote and its current term are on disk. It confirms entries only "
+            "after these entries and its current term are on disk. A leader counts its own copy of an entry only "
+            "when this copy is on disk. One fsync can save several entries."
         ),
         "Quorum Commit",
         (

@@ -90,10 +90,11 @@ READING: tuple[Rule, ...] = (
         "follower_read",
         "dissertation 6.4",
         tr(
-            "A follower asks for the leader's commit index before it answers a linearizable read. The follower "
-            "applies all entries up to this index, and then answers the read.\n"
-            "A leader that has stepped down no longer sends its commit index. If no answer comes within an "
-            "election timeout, the follower asks again at the next heartbeat.\n"
+            "A follower asks for the leader's commit index before it answers a linearizable read. The leader finds "
+            "this index as in the rule `read_index`, with the same checks. The follower applies all entries up to "
+            "this index, and then answers the read.\n"
+            "A leader that has stepped down no longer sends its commit index. If no answer comes within an election "
+            "timeout, the follower asks again at the next heartbeat.\n"
             "If the follower doesn't know the leader when the read arrives, it refuses the read. The follower also "
             "refuses the read if its term changes before the leader answers.\n"
             "If the follower gets no more entries, the read can wait forever. This can happen to a removed node.\n"
