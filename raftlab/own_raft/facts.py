@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from itertools import combinations, dropwhile, groupby, pairwise
+from math import inf
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
@@ -110,8 +111,8 @@ def stuck_leader(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
         return _kept_conflict(events, logs, win)
     return tr(
         "A majority has entry {index} from the term of leader {leader}, but {leader} doesn't commit it. Check the "
-        "code that increases the leader's commit index. But perhaps the followers' answers are lost, or the test has "
-        "ended too early.",
+        "code that increases the leader's commit index. The leader must also count itself. But perhaps the followers' "
+        "answers are lost, or the test has ended too early.",
         index=index,
         leader=win.node,
     )
@@ -156,7 +157,8 @@ def _only_leaders_commit(events: Sequence[e.Event], logs: Mapping[str, Log], win
 def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
     """Return advice if the last leader stores entries, and a running node in its term gets none of them."""
     commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
-    ends = {it: logs[it].last_term for it in _running_in(win.term, events)}
+    first = next((it.index for event in events for it in appended_by(event) if it.term == win.term), inf)
+    ends = {it: logs[it].last_term for it in _running_in(win.term, events) if logs[it].snapshot_index < first}
     behind = sorted(name for name, term in ends.items() if term is not UNKNOWN and term < win.term)
     log = logs[str(win.node)]
     has_committed = log.term_at(commit) == win.term

@@ -33,9 +33,10 @@ _UNCHECKED: Final = {
     ),
     Assumption.EVERY_CHANGE: tr(
         "Perhaps the recording doesn't show every change, so raftlab can't check the rules about majorities. This "
-        "happens if a timer writes the lines, or if the recording begins after a commit. It also happens if the start "
-        "of an election has no line. Start the recorder when the node starts, and record each change before the node "
-        "sends a message. If you already do this, check that a node refuses a RequestVote from a lower term."
+        "happens if you record only every few milliseconds, or if the recording begins after a commit. It also happens "
+        "if the start of an election has no line. Start the recorder when the node starts, and record each change "
+        "before the node sends a message. If you already do this, check that a node refuses a RequestVote from a lower "
+        "term."
     ),
     Assumption.VOTERS: tr(
         "The recording doesn't show which nodes are voters. So raftlab can't check the rules about "
@@ -70,11 +71,14 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
         yield tr(
             "Most nodes go back to term 0. If a second test begins there, use `--test` to give each test its own file."
         )
+    assumption = recording.false_assumption()
+    # A late vote can look like a missing line, so its hint comes before the doubts about the recorder.
+    is_explained = assumption is Assumption.EVERY_CHANGE and bool(recording.verdict.late_votes) and not trace.doubt
     if len(recording.nodes) == 1:
         yield tr(
             "The recording has only one node. If your cluster has more nodes, check the files of all nodes together."
         )
-    elif assumption := recording.false_assumption():
+    elif assumption and not is_explained:
         yield sentences(perhaps_broken(trace.doubt) if trace.doubt else "", _UNCHECKED[assumption])
     if violations := recording.verdict.violations:
         first, *later = violations
@@ -93,6 +97,8 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
             yield from (text, shown(bug.example), advice)
         else:
             yield sentences(text, advice, tr("See {places}.", places=bug.place))
+    if is_explained:
+        yield _UNCHECKED[Assumption.EVERY_CHANGE]
     if not recording.verdict.violations:
         yield from _saving_notes(recording)
 

@@ -348,6 +348,13 @@ def texts_for(
             "If the log has the snapshot's last entry with the same term, keep all entries after it."
         )
         return replace(RULES[invariant], look_at=look_at, advice=sentences(advice, RULES[invariant].advice))
+    if broken.is_about_kept_entry and broken.snapshot_term:
+        look_at = tr("Look at the code that answers InstallSnapshot.")
+        advice = tr(
+            "If the log has the snapshot's last entry with the same term, keep all entries after it. "
+            "Otherwise delete the whole log (Figure 13 in the Raft paper)."
+        )
+        return replace(RULES[invariant], look_at=look_at, advice=advice, checklist=())
     if broken.has_new_snapshot and invariant in _ABOUT_STORING:
         advice = tr(
             "The node records a new snapshot in the line that breaks the rule. "

@@ -128,7 +128,8 @@ def _rows(
         role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
         if role == "follower" and any(bar.node == row.name for bar in bars):
             role = "former"  # A former candidate is drawn next to the bar with its votes.
-        term, is_compared = row.snapshot_term, bool(broken.snapshot_term) and row.snapshot == broken.index
+        term = row.snapshot_term
+        is_compared = bool(broken.snapshot_term) and row.snapshot == (broken.original_index or broken.index)
         if is_compared and row.name == broken.node and _is_proven(broken, position):
             term = broken.snapshot_term
         rows.append(replace(row, role=role, snapshot_term=term, shows_snapshot_term=is_compared and term > 0))

@@ -5,6 +5,8 @@ import json
 ELECTED = "a term=1 role=candidate vote=a; b term=1 vote=a; a role=leader"
 STORED = f"{ELECTED}; a log=1; b log=1"
 SECOND = f"{STORED}; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader"
+NEEDS_SNAPSHOT = f"{SECOND}; a log=111; b log=12; c log=12; b commit=2; a term=2 role=follower vote=none"
+KEPT_AFTER_SNAPSHOT = f"{NEEDS_SNAPSHOT}; a first=3 before=2 commit=2"
 DOUBLE_VOTE = "a term=1 role=candidate vote=a; b term=1 role=candidate vote=b; a role=follower vote=b"
 EMPTY = "boot=5 term=0 role=follower vote=none log="
 AGAIN = f"a {EMPTY}; b {EMPTY}; c {EMPTY}"

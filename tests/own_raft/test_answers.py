@@ -21,7 +21,7 @@ from raftlab.scene.story import tell
 from raftlab.session import open_traces
 from raftlab.session.places import parse_place
 from raftlab.view.describe import describe
-from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, UNREST, recording
+from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, NEEDS_SNAPSHOT, SECOND, STORED, UNREST, recording
 from tests.own_raft.recordings import by_timer, from_engine, write
 
 
@@ -270,8 +270,8 @@ def test_the_picture_has_the_wrong_term_of_a_snapshot(path, log):
     ("changes", "part"),
     [
         ("a term=2 vote=b", "code that handles a higher term"),
-        ("c term=2 vote=b; c role=leader", "0 of the 2 votes"),
-        ("c term=2; c role=leader", "0 of the 2 votes"),
+        ("c term=2 vote=b; c role=leader", "0 of 3 votes, but needs 2"),
+        ("c term=2; c role=leader", "0 of 3 votes, but needs 2"),
     ],
 )
 def test_a_leader_without_its_own_vote_is_explained(path, changes, part):
@@ -942,7 +942,7 @@ def test_a_line_needs_its_file_if_there_are_several(tmp_path):
 def test_one_of_three_nodes_cannot_elect_itself(path):
     path.write_text(recording("a term=1 role=candidate vote=a; a role=leader; b term=1; c term=1"))
 
-    assert [it.text for it in check(path).broken] == ["a leads term 1 with only 1 of the 2 votes that it needs."]
+    assert [it.text for it in check(path).broken] == ["a leads term 1 with 1 of 3 votes, but needs 2 votes."]
 
 
 @pytest.mark.parametrize(
@@ -1130,10 +1130,10 @@ def test_check_names_the_line_of_a_hint(path):
     assert "press `g`" not in text
 
 
-@pytest.mark.parametrize(("name", "count"), [("S0", 1), ("S1", 0)])
-@pytest.mark.parametrize("votes", ["b term=2", "b term=2 vote=none; b vote=a"])
-def test_only_unexplained_votes_for_node_0_get_a_question_about_0(path, votes, name, count):
-    lines = recording(f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; {votes}; a log=1")
+@pytest.mark.parametrize(("name", "other", "count"), [("S0", "c", 1), ("S1", "c", 0), ("S0", "c term=1 vote=none", 0)])
+@pytest.mark.parametrize("votes", ["b term=2", "b term=2 vote=c; b term=3 vote=a"])
+def test_only_unexplained_votes_for_node_0_get_a_question_about_0(path, votes, name, other, count):
+    lines = recording(f"{ELECTED}; {other}; c term=1 vote=a; c term=2 role=candidate vote=c; {votes}; a log=1")
     path.write_text(lines.replace('"a"', f'"{name}"'))
 
     assert " ".join(check(path).notes).count('0 for "no vote"') == count
@@ -1194,8 +1194,8 @@ def test_an_old_leader_is_not_blamed_if_the_current_leader_has_the_entry_too(pat
 
 @pytest.mark.parametrize(("vote", "count"), [("a", 1), ("e", 0)])
 def test_two_hints_ask_about_0_once_and_only_if_both_votes_are_for_node_0(path, vote, count):
-    first = "a term=1 role=candidate vote=a; e term=1 role=candidate vote=e; b term=1 vote=a; c term=1"
-    second = f"c term=2 role=candidate vote=c; b term=2; d term=2; d vote={vote}; a role=follower; e role=follower"
+    first = "a term=1 role=candidate vote=a; e term=1 role=candidate vote=e; b term=1 vote=a; c term=1 vote=e"
+    second = f"c term=2 role=candidate vote=c; b term=2; d term=2 vote={vote}; a role=follower; e role=follower"
     path.write_text(recording(f"{first}; {second}", "abcde").replace('"a"', '"S0"'))
 
     text = " ".join(check(path).notes)
@@ -1475,3 +1475,28 @@ def test_the_proof_of_a_different_entry_describes_its_own_line(path):
     text = said(path, f"{CONFLICT}; {FOLLOWS}; b commit=2")
 
     assert "a term 1 leader a stores a different entry 2 (term 1), and still has it at the commit" in text
+
+
+@pytest.mark.parametrize(("first", "is_behind"), [(2, True), (3, False)])
+def test_a_snapshot_can_have_the_entries_from_the_term_of_the_leader(path, first, is_behind):
+    path.write_text(recording(f"{NEEDS_SNAPSHOT}; a first={first}"))
+
+    answer = check(path)
+
+    assert not answer.broken
+    assert ("a has no entry from this term" in answer.advice) == is_behind
+
+
+def test_a_late_vote_comes_before_the_doubts_about_the_recorder(path):
+    path.write_text(recording(f"{ELECTED}; c term=2 vote=a; a log=1; c term=3 vote=b"))
+
+    hint, doubt, *_ = check(path).notes
+
+    assert "arrived late" in hint
+    assert "every change" in doubt
+
+
+def test_a_leader_that_does_not_commit_must_count_itself(path):
+    path.write_text(recording(STORED))
+
+    assert "must also count itself" in check(path).stuck_leader

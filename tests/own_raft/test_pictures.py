@@ -21,7 +21,7 @@ from raftlab.scene.story import tell
 from raftlab.session.opening import open_traces
 from raftlab.trace.why import explain
 from raftlab.view.describe import describe
-from tests.own_raft.lines import SECOND, STORED, recording
+from tests.own_raft.lines import KEPT_AFTER_SNAPSHOT, SECOND, STORED, recording
 from tests.own_raft.recordings import write
 
 LOG = [[it, 1, "x"] for it in range(1, 21)]
@@ -501,3 +501,13 @@ def test_the_way_to_a_proof_omits_an_election_whose_term_already_has_a_leader(tm
     timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline
     story = tell(timeline, start=timeline.postings("BecameLeader")[-1] + 1)
     assert "elect.start" not in [it.kind for it in story.beats]
+
+
+def test_an_entry_after_a_conflicting_snapshot_is_marked_beside_the_term_of_the_snapshot(tmp_path):
+    (path := tmp_path / "run.jsonl").write_text(recording(KEPT_AFTER_SNAPSHOT))
+    timeline = open_traces([str(path)]).timeline
+
+    row = last_picture(timeline, "InvariantBroken").row("a")
+
+    assert (row.snapshot_term, row.shows_snapshot_term, row.fault) == (2, True, "kept entry 3")
+    assert "InstallSnapshot" in diagnose_recording(timeline, "run").findings[0].do_first[0].text

@@ -13,7 +13,7 @@ from raftlab.own_raft.rules import RULES
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session import open_traces
-from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
+from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, KEPT_AFTER_SNAPSHOT, NEEDS_SNAPSHOT, SECOND, STORED, recording
 from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, from_shared
 
 RIVAL = f"{ELECTED}; a log=1; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c; c role=leader log=2"
@@ -46,6 +46,7 @@ BUGS = [
     ("Commit Is Final", f"{TWO_COMMITTED}; c term=1 log=11; b commit=2; b first=3 before=1; b log=1 first=2"),
     ("Log Matching", f"{RIVAL}; c log=22; a term=2 role=follower vote=none log=12"),
     ("Log Matching", f"{STORED}; c term=1 log=1 command=y"),
+    ("Log Matching", KEPT_AFTER_SNAPSHOT),
     ("Leader Completeness", "a term=1 role=leader log=1; b term=1 log=1; a commit=1; c term=2 role=leader"),
     ("Own Term", f"{SECOND}; b commit=1"),
     ("Quorum Commit", f"{ELECTED}; a log=1; a commit=1"),
@@ -80,6 +81,9 @@ CORRECT = {
         f"{ELECTED}; a log=1; b term=2 role=candidate vote=b; a term=2 role=follower vote=none; c term=2 log=1"
     ),
     "a snapshot replaces a copy that nobody needs": f"{TWO_COMMITTED}; c term=1 log=11; c log=1 first=2 before=1",
+    "a snapshot replaces a conflicting log": f"{KEPT_AFTER_SNAPSHOT} log=12",
+    "one line has a snapshot and the next entry": f"{NEEDS_SNAPSHOT}; b log=122; a first=3 before=2 commit=2 log=122",
+    "a node keeps the entries after a matching snapshot": f"{TWO_COMMITTED}; b first=2 before=1 commit=1",
     "a leader sends a repeated command before it writes its line": f"{STORED}; b log=11; a log=11",
     "a leader sends before it writes its line": f"{ELECTED}; b log=1; a log=1",
     "a leader sends, and crashes before it writes": f"{ELECTED}; b log=1; a boot=1 role=follower",
@@ -248,3 +252,17 @@ def test_more_wrong_entries_need_no_more_proofs(changes, tmp_path):
         counts.append(add.call_count)
 
     assert counts[0] == counts[1]
+
+
+def test_a_follower_is_not_the_creator_of_an_entry_that_its_leader_sends_with_an_old_term(tmp_path):
+    second = "b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader"
+    (path := tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; {second}; c log=1; b log=1; a"))
+
+    assert "c creates entry 1, but it is not the leader." not in [it.text for it in check(path).broken]
+
+
+@pytest.mark.parametrize("changes", ["b first=3 before=1", "c log=122; c first=3 before=7 commit=2"])
+def test_a_wrong_term_in_a_snapshot_does_not_make_the_later_entries_wrong(tmp_path, changes):
+    (path := tmp_path / "run.jsonl").write_text(recording(f"{NEEDS_SNAPSHOT}; b log=122; {changes}"))
+
+    assert [it.invariant for it in check(path).broken] == ["Snapshot Term"]

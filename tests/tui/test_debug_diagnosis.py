@@ -218,7 +218,7 @@ async def test_the_picture_explains_a_commit_that_a_restart_has_reset(tmp_path: 
     opened = open_traces([str(tmp_path / "run.jsonl")])
 
     async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "run"), WIDE) as (app, _):
-        assert ("b has restarted." in words_in(app, "#scene")) == (commit == 0)
+        assert ("a restart has reset b's commit index" in words_in(app, "#scene")) == (commit == 0)
 
 
 async def test_the_picture_explains_a_node_without_a_name_and_a_term() -> None:

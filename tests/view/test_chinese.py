@@ -8,7 +8,7 @@ import sys
 
 STORED = {
     "Election Safety": "选举安全性",
-    "n1 leads term 3 with only 1 of the 2 votes that it needs": "n1 需要 2 票，却只得 1 票就成了任期 3 的领导者",
+    "n1 leads term 3 with 1 of 3 votes, but needs 2 votes": "n1 需要 2 票，却只得 3 票中的 1 票就成了任期 3 的领导者",
     "Of these voters, only n1 and n2 have confirmed the entry": "这些投票成员中只有 n1 和 n2 确认了它",
     "the queue has entry points left": "the queue has entry points left",
 }

@@ -114,7 +114,7 @@ def test_a_possible_bug_is_first_in_the_list_and_opens_at_its_line(tmp_path):
 def test_a_note_says_why_a_restarted_node_has_a_dashed_entry(tmp_path, commit):
     view = page_of(tmp_path, run=f"{BEHIND}; b commit=1; b boot=5 commit={commit}; a log=11")
 
-    assert ("b has restarted. If a node forgets a commit" in view.text) == (commit == 0)
+    assert ("a restart has reset b's commit index" in view.text) == (commit == 0)
 
 
 def test_advice_about_the_end_of_a_recording_opens_at_its_last_line(tmp_path):

@@ -87,6 +87,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     `voters_from_older_terms` has the nodes whose votes in the proofs are from a lower term than the violation.
     For Same Index, `original_index` is the index at which the first proof has the command.
     For Log Matching, it is the index of an entry that the node replaces, although the node keeps entry `index`.
+    If a snapshot replaces that entry, `snapshot_term` is the term of this snapshot.
     `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
     `late_step_down` has advice if the wrong entry can come from an old leader that has stepped down late.
     If two copies of an entry have different commands, `different_command` is the command in the second copy.

@@ -100,7 +100,8 @@ def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
 
 def _about_zero(recording: Recording) -> list[str]:
     votes = {it.vote for it in (*recording.kept_votes(), *recording.verdict.late_votes)}
-    return [_ZERO_AS_NO_VOTE] if votes == {"S0"} else []
+    has_empty_vote = any(it.term and it.vote is None and not it.dead for it in recording.states)
+    return [_ZERO_AS_NO_VOTE] if votes == {"S0"} and not has_empty_vote else []
 
 
 def _unsaved_term(recording: Recording, trace: Imported) -> PossibleBug | None:

@@ -61,6 +61,7 @@ def check_states(states: Sequence[State], assumptions: set[Assumption]) -> Verdi
                 commits.check_snapshot(state)
                 commits.check_after_snapshot(state)
                 logs.check_older_snapshot(state)
+                logs.check_kept_after_snapshot(state)
             if state.added:
                 logs.check_added(state)
         if state.commit != old.commit:

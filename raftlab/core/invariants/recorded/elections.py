@@ -194,10 +194,11 @@ class Elections:
             found.add("Step Down", text, _leads(old), Proof(leader, "role", still), needs=needs)
         elif not found.has("Election Quorum", needs):  # The search for old votes can be long, so do it only once.
             text = stored(
-                "{node} leads term {term} with only {votes} of the {needed} votes that it needs.",
+                "{node} leads term {term} with {votes} of {total} votes, but needs {needed} votes.",
                 node=node,
                 term=term,
                 votes=len(voters),
+                total=found.size,
                 needed=found.size // 2 + 1,
             )
             start = _vote(vote) if is_given_away or (old.term, old.vote) == (term, node) else in_term(old)

@@ -98,6 +98,23 @@ class Logs:
             text = stored("{node} no longer has this entry.", node=state.node)
             self._check_not_committed(index, Proof(state, "last", text))
 
+    def check_kept_after_snapshot(self, state: State) -> None:
+        """Check that a node deletes its log if the leader's snapshot conflicts with this log (Figure 13)."""
+        old, index, term = state.previous, state.log.snapshot_index, state.log.snapshot_term
+        replaced, kept = old.log.entry(index), old.log.entry(index + 1)
+        if not replaced or not kept or replaced.term == term or state.log.entry(kept.index) != kept:
+            return
+        if index <= old.commit or (index, term) not in self._first_copies:
+            return  # The snapshot's term is unknown, or this term itself is the mistake.
+        values = {"node": state.node, "kept": kept.index}
+        headline = stored("{node} keeps entry {kept} after a conflicting snapshot.", **values)
+        text = stored(
+            "In the new snapshot of {node}, entry {index} is from term {term}. But {node} keeps its old entry {kept}.",
+            index=index, term=term, **values,
+        )  # fmt: skip
+        proofs = replace(stores(old, replaced), index=index), Proof(state, "before", text)
+        self._found.add("Log Matching", headline, *proofs, index=kept.index)
+
     def _check_not_committed(self, index: int, deletion: Proof) -> None:
         old, node = deletion.state.previous, deletion.state.node
         if index <= old.commit:
