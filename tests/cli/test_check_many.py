@@ -445,7 +445,9 @@ def test_a_damaged_results_file_is_no_run_and_gives_no_point() -> None:
 
 
 @pytest.mark.parametrize("folder", ["class", "class/ada"])
-@pytest.mark.parametrize(("scratch", "words"), [("scratch", "Its files are in scratch"), ("gone", "run the tests again")])
+@pytest.mark.parametrize(
+    ("scratch", "words"), [("scratch", "Its files are in scratch"), ("gone", "run the tests again")]
+)
 def test_the_folder_of_a_killed_check_points_to_its_runs(folder: str, scratch: str, words: str) -> None:
     record("scratch/0.jsonl")
     Path("class/ada").mkdir(parents=True)
