@@ -52,6 +52,9 @@ WRONG_ID: Final = NoteForm(
     "error: streaming request ignored (ID mismatch got {expected} want {owner})",  # not translated
 )
 """These are etcd's own words. The process has the ID of `owner`."""
+OTHER_ADDRESS: Final = NoteForm(
+    stored("raftlab found that this process has the ID of {owner}, but the address of {host}")
+)
 SECOND_PROCESS: Final = NoteForm("a second process starts with the same ID")  # not translated
 SECOND_PROCESS_STOPS: Final = NoteForm("the second process stops (error: {error})")  # not translated
 NO_ANSWER_TO_POLL: Final = NoteForm(

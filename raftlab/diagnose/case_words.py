@@ -80,7 +80,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
         return first
     steps = [step for it in found for step in it.steps if step.event == it.main]
     steps.sort(key=lambda it: (it.at_us, it.event))
-    values = {**groups[0][-1].placeholders(), "nodes": nodes, "node": groups[0][-1].node}
+    values = {**groups[0][-1].placeholders(), "nodes": nodes, "node": groups[0][-1].node, **_two_sides(groups)}
     examples = {it.marks["costly"].position for it in groups[0] if it.has("costly")} - {it.event for it in steps}
     example = [it for it in first.steps if it.event in examples]  # The advice can depend on this step.
     return replace(
@@ -91,6 +91,15 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
         cases_us=tuple(pair for it in found for pair in it.cases_us),
         in_headline=shown_values(kinds()[first.kind].together, values),
     )  # fmt: skip
+
+
+def _two_sides(groups: list[list[Case]]) -> dict[str, list[str]]:
+    """Return two groups of several nodes, if each group logs errors only about the other group."""
+    links = {(it.node, it.peer) for cases in groups for it in cases[-1].signs}
+    side = max((cases[-1].others for cases in groups), key=len)
+    rest = sorted({node for link in links for node in link}.difference(side))
+    is_mutual = {(node in side, peer in side) for node, peer in links} == {(True, False), (False, True)}
+    return {"side": side, "other_side": rest} if is_mutual and min(len(side), len(rest)) > 1 else {}
 
 
 def _joined_effect(known: Evidence, groups: list[list[Case]], steps: list[ProofStep]) -> str:

@@ -54,7 +54,7 @@ class WrongId(Struct):
     has_one_file: bool = False  # There is only one log file.
     owner: str = ""  # With only one log file, this is the owner's ID.
     loaded_id: bool = False  # The copy has read the wrong ID from its data directory.
-    can_be_swapped: bool = False  # The owner's log file is missing, so the owner can have the node's data.
+    can_be_swapped: bool = False  # No log lines surely come from the owner, so it can have the node's data.
     copy_fails: bool = False  # The process that panics is the copy.
     copy_can_run: bool = False  # The files don't show that the copy is down at the end.
     copy_is_needed: bool = False  # The owner is down, and the majority needs the copy.

@@ -28,7 +28,7 @@ SMALL_DELAYS = "healthy; 5 a is-late 1ms; 6 a is-late 2ms; 7 a is-late 3ms; 8 a 
         ("swap-34", "who sent the signal", "Read the error"),
         ("forcereadd-35", "Follow the advice for the main finding", "are healthy"),
         ("torn-35", "1. If n1 works again now, skip", "--force-new-cluster"),
-        ("copyends-35", "If n3 is still down, start it", "Follow the advice"),
+        ("twocas-35", "find out what ended the process", "If n1 is still down"),
     ],
 )
 def test_another_finding_advises_only_what_is_left_to_do(name: str, stays: str, goes: str) -> None:

@@ -65,6 +65,12 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
     ("path", "words"),
     [
         ("tls-35", "Later, at 07:25:28, n3 starts again."),
+        ("swappanic-35/n5.log.gz", "If n4 has n5's data, the two data directories are swapped."),
+        ("swappanic-35/n4.log.gz", "Do this step only while n5 runs with its own ID at its own address."),
+        ("twoplain-35", "n4 starts without its earlier flag `--peer-cert-file=p/ok.crt`."),
+        ("twocas-35", "Do this first: If n1 is still down, start it"),
+        ("twocas-35", "n5 got the same change. To undo the change, you also need `--peer-trusted-ca-file=p/ca.crt`"),
+        ("othername-35", "Check n3's certificate first."),
         ("update-35", "The files show no later change of this address."),
         ("corrupt-35", "etcdctl member remove ID"),
         ("forcenew-35", "4. Choose which cluster you keep: the old cluster or n3's cluster."),

@@ -48,7 +48,7 @@ def test_each_placeholder_of_the_playbook_is_defined() -> None:
     plain = {name.removesuffix("_us") for name in (*OF_A_SIGN, *DETAILS, *FACTS, *get_args(Mark))}
     of_marks = {f"{mark}.{name}" for mark in get_args(Mark) for name in (*OF_A_SIGN, "time", "is_earliest")}
 
-    assert used_in_the_playbook() - plain - of_marks == set()
+    assert used_in_the_playbook() - plain - of_marks == {"side", "other_side"}  # `joined_finding` adds these two.
 
 
 def test_each_defined_value_is_used() -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 from collections.abc import Callable
 from pathlib import Path
 
@@ -22,6 +23,28 @@ def test_another_id_is_the_main_finding_of_a_single_file(file: str) -> None:
     assert "ID" in found.headline
     assert found.findings[0].has_command("member list")
     assert not found.write_test
+
+
+def cut_before(name: str, file: str, words: str, folder: Path, end: str = "") -> Diagnosis:
+    """Diagnose an outage in which one file ends before its first line with these words."""
+    for path in (OUTAGES / name).iterdir():
+        text = gzip.decompress(path.read_bytes()).decode()
+        if path.stem == file:
+            text = text[: text.rindex("\n", 0, text.index(words)) + 1] + end
+        (folder / path.stem).write_text(text)
+    return diagnosed(folder)
+
+
+def test_the_advice_never_adds_a_node_with_the_url_of_the_other_node(tmp_path: Path) -> None:
+    text = as_text(cut_before("swappanic-35", "n5.log", "tocommit", tmp_path), 500)
+
+    assert text.index("directories are swapped") < text.index("member add n4 --peer-urls=http://127.66.6.4:")
+
+
+def test_an_early_panic_does_not_hide_a_swap_in_the_old_log_format(tmp_path: Path) -> None:
+    panic = "panic: tocommit(18) is out of range [lastIndex(17)]. Was the raft log corrupted, truncated, or lost?\n"
+
+    assert cut_before("swapbothask-34", "n3.log", "ID mismatch", tmp_path, panic).findings[0].kind == "swapped"
 
 
 def test_the_advice_corrects_a_new_voters_url_before_it_removes_the_voter() -> None:

@@ -47,13 +47,18 @@ def with_change_check(known: Evidence, finding: Finding, changes: list[Change], 
         text = sentences(text, tr("Then remove the alarm. If writes succeed again, skip the next steps."))
         command = "etcdctl alarm disarm"  # not translated
     same = sorted(it.node for it in rest if it.repeats(first))
-    different = [it for it in rest if not it.repeats(first)]
+    # The advice to undo a TLS flag already names the node's other TLS flags.
+    named = [it for it in suspects if it.node == first.node and _TLS_FLAG.search(it.flag)]
+    named = named if first in named else [first]
+    old = [f"`--{it.flag}={it.old}`" for it in named[1:] if it.old]
+    different = [it for it in rest if it not in named and not any(map(it.repeats, named))]
     more = (
         tr("Also ask about this change: {change}", change=fill(it.text, it.values))
         for it in different[: _MOST_SUSPECTS - 1]
     )
     reason = sentences(
         fill(tr("{nodes} got the same change."), {"nodes": same}),
+        tr("To undo the change, you also need {flags}.", flags=listed(old)) if old else "",
         *more,
         tr("The files don't prove that a change caused the trouble."),
     )

@@ -48,6 +48,8 @@ def with_starts_for_a_majority(known: Evidence, findings: tuple[Finding, ...]) -
                 main = main.with_action(0, replace(start, reason=NEEDS_A_MAJORITY))
     elif not quick and (nodes := _enough_to_start(known, findings)):
         main = _with_early_start(main, nodes)
+    elif not quick and main.kind == "tls-rejected" and (nodes := known.down_without_trouble(findings)):
+        main = main.with_action(0, _start_of(nodes))  # The nodes that trust each other can be a majority then.
     return (main, *rest)
 
 

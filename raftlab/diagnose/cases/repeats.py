@@ -29,7 +29,9 @@ def without_repeats(cases: list[Case]) -> list[Case]:
         comes_from_load = case.kind == "heartbeat-late" and case.is_small_delay and case.node in overloaded
         is_effect = comes_from_load or case in losses or _waits_because_of(mains, case)
         is_step = _is_told_as_step(case, cases)
-        if not (is_effect or is_step or _is_part_of(cases[0], case, stops_once=stops[case.node] == 1)):
+        wholes = mains if case.kind == kinds()[cases[0].kind].includes else mains[:1]
+        is_part = any(_is_part_of(it, case, stops_once=stops[case.node] == 1) for it in wholes)
+        if not (is_effect or is_step or is_part):
             kept.append(case)
     return kept
 

@@ -44,9 +44,10 @@ def add_rejected_connections(case: Case) -> None:
 def add_certificate_owner(case: Case) -> None:
     """Add the node whose certificate is refused, if there is only one such node and one reason."""
     history, first = case.history, case.first
-    period = first.at_us - SLACK, first.at_us + SLACK
-    refused = history.about("own-certificate", first.node, *period)
-    if len(_reasons(history, first.node, first.at_us)) == len({it.node for it in refused}) == 1:
+    near = history.about("own-certificate", first.node, first.at_us - SLACK, first.at_us + SLACK)
+    refused = near or history.about("own-certificate", first.node, first.at_us, first.at_us + REPORT_DELAY)
+    reasons = {reason for it in (first, *refused[:1]) for reason in _reasons(history, first.node, it.at_us)}
+    if len(reasons) == len({it.node for it in refused}) == 1:
         case.mark("owner", refused[0])
 
 

@@ -101,7 +101,7 @@ def add_start_of_the_copy(case: Case) -> None:
     # A process without data starts in term 0. A process with data takes its term and its ID from this data.
     has_data = case.has("start") and bool(case.marks["start"].term)
     case.wrong_id.loaded_id = writer == case.node and has_data
-    case.wrong_id.can_be_swapped = case.logged.owner not in history.files
+    case.wrong_id.can_be_swapped = case.logged.owner not in history.files or writer != case.node
 
 
 def add_running_copy(case: Case) -> None:

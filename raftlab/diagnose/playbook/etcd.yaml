@@ -46,6 +46,7 @@ signs:
   wrong-id:
     - 'ID mismatch…stream-handler: {owner}, remote-peer-id-header: {peer}'
     - 'streaming request ignored \(ID mismatch got {peer} want {owner}'
+    - '^raftlab found that this process has the ID of {owner}, but the address of {peer}'
   entries-missing:
     - '(?P<from_leader>tocommit)\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
@@ -249,6 +250,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: "Correct a wrong address with `etcdctl member update`. If all addresses are right, {node} probably has a copy of {owner}'s data."
     - text: "{?can_be_swapped}If {owner} has {node}'s data, the two data directories are swapped. Then stop both nodes, start each with its own data, and skip all later steps."
+      reason: "Read the log file on {owner}'s machine. The last line with `newRaft` shows the ID in that machine's data."
       risk: *stops-writes
     - text: "{?copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: {owner} is down at the end of these files. So this step stops all writes until a majority runs again."
@@ -264,7 +266,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
-      risk: "Risk: etcd can show {owner} with {node}'s name. Find the nodes by their IDs and peer URLs, not by their names."
+      risk: "Risk: {node} can have the only copy of {owner}'s data. Do this step only while {owner} runs with its own ID at its own address. Find the nodes by their IDs and peer URLs, not by their names."
       reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If a name appears twice in this value, put {owner}'s real name in front of its URL. Then start {node} with `--initial-cluster-state=existing`."
     - text: "{?!own_id}When all nodes are running and healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
       reason: At each start, a node stores its name and its client URL in the cluster. If the cluster has only two voters, nobody can write during the restart.
@@ -450,7 +452,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If the list is right, find each node or client that uses a revoked certificate. Give it a new certificate.
       command: openssl x509 -noout -serial -in CERT
   name-not-allowed:
-    - text: "Compare the names in the refused certificates with the names that {node} allows. Look at `--peer-cert-allowed-cn`, `--peer-cert-allowed-hostname` and `--client-cert-allowed-hostname`."
+    - text: "Compare the names in the refused certificates with the names that {same_trouble} <same_trouble:allows|allow>. Look at `--peer-cert-allowed-cn`, `--peer-cert-allowed-hostname` and `--client-cert-allowed-hostname`."
+      reason: "{?!owners}Check {owner}'s certificate first."
       command: openssl x509 -noout -subject -ext subjectAltName -in PEER.crt
   nobody-to-join:
     - text: If the cluster exists, check that its nodes are running. They must answer at the addresses in `--initial-cluster`.

@@ -92,11 +92,11 @@ wrong-id:
     - "{?loaded_id}The files show the wrong ID at {first.time}. A node reads its ID from its data directory."
     - "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
-    first: "The process at {node}'s address has the ID of {owner}. So it refuses a connection from a node that expects {node}."
+    first: "The process at {peer}'s address has the ID of {owner}."
     stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {node}. Probably {node}'s process has crashed or was killed.", "{?stop.seen}{?stop.is_crash}{node} probably crashes or is killed.", "{?stop.seen}{node} stops."]
     panic:
-      - "{?copy_fails}The process at {node}'s address stops: it lacks entries that {owner} had confirmed."
-      - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
+      - "{?copy_fails}The process at {node}'s address stops: it lacks entries that the leader expects."
+      - "A process with {owner}'s ID stops: it lacks entries that the leader expects."
     owner_panic:
       - "{?owner_worked}{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have. Probably the process at {node}'s address confirmed them with {owner_panic}'s ID."
       - "{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have."
@@ -469,6 +469,7 @@ plain-http:
   until: works-again
   about: peer
   headline: "{node} used plain HTTP, but {others} expected TLS."
+  together: "{nodes} listened without TLS, but other nodes connected to them with TLS."
   steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
 trusts-nobody:
   only_restart: start
@@ -492,7 +493,9 @@ tls-rejected:
   each: error
   unless: [trusts-nobody]
   headline: "{others} refused {node}'s certificate: `{error}`."
-  together: "{nodes} had certificates that other nodes refused: `{error}`."
+  together:
+    - "Two groups of nodes refused each other's certificates: `{error}`. One group was {side}, and the other was {other_side}."
+    - "{nodes} had certificates that other nodes refused: `{error}`."
   effect: *refuse
   steps: *tls-steps
 key-usage:
@@ -514,10 +517,14 @@ certificate-revoked:
   steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: "The files show this problem at least {times}."}
 name-not-allowed:
   traits: [refused-tls]
+  add: [add_certificate_owner, add_all_owners]
   headline: "{node} refused certificates, because they contained names that were not allowed."
   together: "{nodes} refused certificates, because these certificates contained names that were not allowed."
   effect: *refuse
-  steps: {<<: *line-steps, stop: *stops}
+  steps:
+    first: "{first} refuses a certificate because of its names."
+    last: "The files show this problem at least {times}."
+    stop: *stops
 no-shared-cipher:
   includes: rolling-restart
   traits: [refused-tls, refused-node]

@@ -88,7 +88,10 @@ class RepairFacts:
     @cached_property
     def _own_url(self) -> str:
         """The peer URL in the node's flags, or "". etcd's default is no URL for other machines."""
-        return self._flags.logged.url if self._flags and self._flags.logged.url != DEFAULT_PEER_URL else ""
+        # After a swap, the process with the node's ID has the flags of the other node.
+        swapped = self._history.peer_urls.get(self._case.logged.owner) if self._case.kind == "wrong-id" else ""
+        url = self._flags.logged.url if self._flags else ""
+        return "" if url in (DEFAULT_PEER_URL, swapped) else url
 
     @property
     def url(self) -> str:

@@ -10,7 +10,7 @@ import re
 from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.notes import SECOND_PROCESS, SECOND_PROCESS_STOPS
+from raftlab.core.notes import OTHER_ADDRESS, SECOND_PROCESS, SECOND_PROCESS_STOPS
 from raftlab.importers.fact import Fact, Stream
 from raftlab.language import stored
 
@@ -43,6 +43,11 @@ _EXPECTED_ID: Final = re.compile(r"ID mismatch(?: got|.*remote-peer-id-header:) 
 def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream]:
     """Return the streams, but give each process that uses the id of another node to the node at its address."""
     hosts = {it: host for it in streams if (host := _host_of(it, streams, names))}
+    for stream in streams:
+        if stream not in hosts and (host := _host_after_a_panic(stream, streams, names)):
+            hosts[stream], start = host, _raft_start(stream)
+            note = _note(start, OTHER_ADDRESS.write(owner=stream.node, host=host))
+            stream.facts.insert(stream.facts.index(start) + 1, note)
     kept = list(streams)
     borrowers = {it: host for it, host in hosts.items() if not _can_have_moved(it, streams, hosts)}
     # Find all lines first. After a swap, the new id of one sender is the old id of the other.
@@ -90,12 +95,38 @@ def _host_of(borrower: Stream, streams: Sequence[Stream], names: Names) -> str:
     if all(it.form != "new_raft" for it in borrower.facts):
         return ""
     expected = {found[1] for it in borrower.facts if it.form == "note" and (found := _EXPECTED_ID.search(it.text))}
-    flags = {flag for it in borrower.facts if it.form in _STARTS for flag in it.args}
-    here = {it for it in (borrower.node, *expected) if f"--initial-advertise-peer-urls={names.urls(it)}" in flags}
+    here = _ids_at_the_address(borrower, names)
     if borrower.node in here:  # The node has replaced an old id at this address, and other nodes can still try that id.
         expected -= here
     hosts = (it for it in sorted(expected) if it in here or _earlier_run(borrower, it, streams))
     return next(hosts, "")
+
+
+def _host_after_a_panic(borrower: Stream, streams: Sequence[Stream], names: Names) -> str:
+    """Return the host of a process that panics before it can warn about its id, or "".
+
+    The leader's first heartbeat for the host can cause this panic.
+    """
+    panics = any(it.form == "fatal" and "tocommit" in it.text for it in borrower.facts)
+    if not panics or all(it.form != "new_raft" for it in borrower.facts):
+        return ""
+    here = _ids_at_the_address(borrower, names)
+    if borrower.node in here or not names.urls(borrower.node):
+        return ""
+    # A node can move to the address of a removed node.
+    removed = (it.args for stream in streams for it in stream.facts if it.form == "removed")
+    return min(here.difference(*removed), default="")
+
+
+def _ids_at_the_address(stream: Stream, names: Names) -> set[str]:
+    """Return the ids whose peer URL is in the flags of this process."""
+    flags = {flag for it in stream.facts if it.form in _STARTS for flag in it.args}
+    # In its old log format, etcd logs the address on which it listens without `http://`.
+    return {
+        it for it in names.identifiers()
+        if f"--initial-advertise-peer-urls={names.urls(it)}" in flags
+        or f"--listen-peer-urls={names.urls(it).partition('//')[2]}" in flags
+    }  # fmt: skip
 
 
 def _can_have_moved(borrower: Stream, streams: Sequence[Stream], hosts: dict[Stream, str]) -> bool:

@@ -383,8 +383,19 @@ portandwal-34:
 - 'n3 could not start: it didn''t find its Raft log on disk (the WAL). n2 failed to start.'
 - 'n2 failed to start at least 2 times: 127.0.0.1:23482 was already in use.'
 copyends-35:
-- Two processes seem to use n1's ID at the same time.
-- n3 was stopped with a signal.
+- n3 started with n1's ID, probably because it got a copy of n1's data.
+swappanic-35:
+- n4 and n5 had swapped their data directories or their addresses.
+twoplain-35:
+- n4 and n5 listened without TLS, but other nodes connected to them with TLS.
+twocas-35:
+- "Two groups of nodes refused each other's certificates: `certificate signed by unknown authority`. One group was n1, n2 and n3, and the other was n4 and n5."
+- n1 probably crashed or was killed.
+- n2 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.
+othername-35:
+- n1, n2, n4 and n5 refused certificates, because these certificates contained names that were not allowed.
+- n3 was stopped with a signal, and then restarted.
+- n4 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.
 oomonefile-34:
 - At least 4 times in a row, the connection to the leader broke, and another node became the leader.
 oomagain-34:

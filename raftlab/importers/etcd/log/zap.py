@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.log.file_facts import FileFacts
 
 _LEFT: Final = "permanently removed from the cluster"
-_FLAG: Final = re.compile(r"'--?([\w-]+)(?:=|', '(?!-))?([^']*)")
-"""Finds each flag and its value in a printed list, such as `['--name=n1', '--data-dir', 'd', '--debug']`."""
+_FLAG: Final = re.compile(r"'--?([\w-]+)(=|', '(?!-))?([^']*)")
+"""Finds each flag, separator and value in a printed list, such as `['--name=n1', '--data-dir', 'd', '--debug']`."""
 _LARGE_READ: Final = re.compile(r'key:"([^"]+)".*range_response_count:\d+ size:(\d{7,})')
 """Finds the key of a read request and the size of its answer, if the answer has at least 1 MB."""
 
@@ -114,7 +114,7 @@ def _server(line: _ZapLine, text: str) -> str | None:
             args = (line.text("name"), _with_fields(text, flags), *risky, *settings(line.fields))
             return line.add("process_started", args, token=flags.get("initial-cluster-token", ""))
         case "Running: ":
-            given = {key: it or "true" for key, it in _FLAG.findall(line.text("args"))}
+            given = {key: it if separator else "true" for key, separator, it in _FLAG.findall(line.text("args"))}
             return line.add("settings", tuple(settings({key: given.get(key, "") for key in ON_COMMAND_LINE})))
         case "starting local member" | "restarting local member":
             names.set_cluster(line.facts.report.file, line.text("cluster-id"))
