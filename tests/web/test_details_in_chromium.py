@@ -371,6 +371,18 @@ def at_step(visit, lesson, step):
     return visit(f"#/learn/{lesson}", reduced_motion="reduce", storage={f"raftlab progress {lesson}": progress})
 
 
+def test_the_whole_result_of_the_exam_fits_a_laptop(visit):
+    page = at_step(visit, "final-exam", "summary")
+    page.set_viewport_size({"width": 1366, "height": 768})
+    page.get_by_text("Lesson 22:").wait_for()
+
+    hidden = page.locator(".sheet").evaluate(
+        "it => [it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight]"
+    )
+
+    assert hidden == [0, 0]
+
+
 def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
     page = at_step(visit, "joint-consensus", "empty-node")
     page.get_by_text("step 9 of").wait_for()

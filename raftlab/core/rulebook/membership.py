@@ -10,11 +10,13 @@ MEMBERS: tuple[Rule, ...] = (
         "see_config",
         "6",
         tr(
-            "A node uses a new configuration as soon as it stores the entry that contains this configuration. If the "
-            "node deletes this entry, it goes back to the previous configuration.\n"
+            "A node uses a new configuration as soon as it stores the entry that contains this configuration. If a "
+            "conflict removes this entry, the node goes back to the previous configuration. If the log has no "
+            "configuration, the node uses the one in its snapshot.\n"
             "With `config-on: apply`, as in etcd, the node uses the configuration only after applying the entry. "
-            "This method needs extra rules. For example, etcd saves its commit index on disk. "
-            "So a restarted node knows which configuration it has applied."
+            "This method needs extra rules. For example, etcd saves its commit index on disk. So a restarted node "
+            "knows which configuration it has applied. And a node starts no election until it has applied each "
+            "change that it knows to be committed."
         ),
         "Election Safety",
         (

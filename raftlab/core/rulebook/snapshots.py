@@ -11,10 +11,10 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "7",
         tr(
             "A node saves its state machine in a snapshot. The snapshot also has the index and term of the last "
-            "applied entry, and the configuration at this entry. Then the node can delete applied entries from its "
-            "log. If the log is empty, the node uses the snapshot's index and term in elections. After a restart, "
-            "the snapshot's entries count as committed. A new node can't create its own snapshot until it has "
-            "applied a list of voters."
+            "applied entry, and the configuration at this entry. When the snapshot is on disk, the node can delete "
+            "the snapshot's entries from its log. If the log is empty, the node uses the snapshot's index and term "
+            "in elections. After a restart, the snapshot's entries count as committed. A new node can't create its "
+            "own snapshot until it has applied a list of voters."
         ),
         "State Machine Safety",
     ),
@@ -34,7 +34,8 @@ SNAPSHOTS: tuple[Rule, ...] = (
             "A follower installs a snapshot if the snapshot's last index is above the follower's commit index. The "
             "follower looks in its own log for the snapshot's last entry, with the same index and term. If it finds "
             "this entry, the follower keeps all later entries. Otherwise it deletes its whole log. The snapshot "
-            "replaces the follower's state machine. The follower confirms the snapshot only when it is on disk."
+            "replaces the follower's state machine, and its entries now count as committed and applied. The "
+            "follower confirms the snapshot only when it is on disk."
         ),
         "Log Matching",
     ),
