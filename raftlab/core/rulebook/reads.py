@@ -56,8 +56,9 @@ READING: tuple[Rule, ...] = (
         "confirm_lead",
         "dissertation 6.4",
         tr(
-            "To check that it is still the leader, a node sends a message to all other nodes. If a majority answers in "
-            "the same term, the node was still the leader when it sent the message."
+            "To check that it is still the leader, a node sends a message to all other nodes. If a majority answers "
+            "in the same term, the node was still the leader when it sent the message. Answers to earlier messages "
+            "don't count."
         ),
         "Linearizable Read",
     ),

@@ -67,11 +67,7 @@ class Reads:
         if node.role is LEADER and self._asks_others(name):
             draft = Draft(
                 tr("{node} first asks the others whether it still leads.", node=name),
-                tr(
-                    "If a majority answers this message (or a later one) in the same term, {node} was still the leader when "
-                    "it asked.",
-                    node=name,
-                ),
+                tr("If a majority answers in the same term, {node} was still the leader when it asked.", node=name),
             )
             client, words = walk.client_asking("read.ask", name), tr_as("client", "waits")
             beat = ClientBeat("read.proof", *walk.now, node=name, client=client, words=words, draft=draft)
