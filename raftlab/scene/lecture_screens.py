@@ -146,10 +146,10 @@ class LectureDrawing:
 
     def _modified_label(self) -> list[Shape]:
         text = tr("modified Raft: a rule is off")
-        width = width_of(text, 40, bold=True) + 40
+        width = width_of(text, 34, bold=True) + 40
         return [
-            Box("title modified", 1, 1872 - width, 4, width, 50, 12, self.theme.bad),
-            Text("title modified text", 1, 1852, 43, text, 40, self.theme.ground, "end", bold=True),
+            Box("title modified", 1, 1872 - width, 20, width, 42, 12, self.theme.bad),  # A projector can crop the edge.
+            Text("title modified text", 1, 1852, 53, text, 34, self.theme.ground, "end", bold=True),
         ]
 
     def _keys(self, view: LectureScreen) -> list[Shape]:

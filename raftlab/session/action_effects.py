@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
-from raftlab.core.commands import Propose
+from raftlab.core.commands import DropMessage, Propose, Restart
 from raftlab.core.model import PAUSED
 from raftlab.language import sentences, tr
 from raftlab.scene.details.commits import with_commit_news
@@ -44,7 +44,7 @@ _TIMEOUTS_AHEAD: Final = 3
 """A beat depends on later events. So the simulation runs for this many election timeouts, or for `_LEAST_AHEAD_US`."""
 
 
-def simulate_effects(lane: Lane, command: AnyCommand | None, most_events: int) -> None:
+def simulate_effects(lane: Lane, command: AnyCommand | None, most_events: int, *, is_lecture: bool) -> None:
     """Give a command at the lane's position, and let the cluster run on. The command None only lets time pass.
 
     Raises:
@@ -53,6 +53,11 @@ def simulate_effects(lane: Lane, command: AnyCommand | None, most_events: int) -
     """
     lane.scripted = False  # The scenario's script could hide the command's effect.
     at_us = lane.timeline.time_of(lane.position)
+    if is_lecture and isinstance(command, Restart):
+        # No time passes between two keys. So an old message would still arrive, even from a crashed sender.
+        for flight, sent in lane.state().flights.items():
+            if sent.to == command.node:
+                lane.do(DropMessage(flight), at_us - 1)
     if command is None:
         lane.fork()
     else:

@@ -333,7 +333,7 @@ class Player:
         timeline, position = self._moment()
         lane = Lane(timeline, title=self.lane.title)
         lane.position = position
-        simulate_effects(lane, command, most_events)
+        simulate_effects(lane, command, most_events, is_lecture=self.show.is_lecture)
         earlier = _Branch(self.lane, self.show, UserAction(self.beat, command), self._presses)
         self._before.append(earlier)
         self._ahead.clear()

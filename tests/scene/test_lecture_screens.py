@@ -20,3 +20,9 @@ def test_the_last_slide_has_the_promise_and_the_command_for_the_lessons() -> Non
     assert "Once Raft commits an entry, every later leader has it." in texts
     assert "raftlab learn" in texts
     assert "In Search of an Understandable Consensus Algorithm" in texts
+
+
+def test_the_red_label_stays_between_the_top_edge_and_the_sentence() -> None:
+    box, _ = LectureDrawing(DARK)._modified_label()
+
+    assert 20 <= box.y <= 62 - box.height

@@ -301,10 +301,8 @@ def test_after_a_broken_rule_no_run_ends_as_if_all_is_well() -> None:
     it.player.go(len(it.player.show.beats))
     press(it, "w")
 
-    assert it.player.show.beats[-1].sentence == "This run breaks State Machine Safety."
-    assert it.player.show.beats[-1].reason.startswith(
-        "This is what went wrong: n5 applies `x=Bob` (term 2) as entry 1."
-    )
+    assert it.player.show.beats[-1].sentence == "Earlier, nodes disagreed about a committed entry."
+    assert it.player.show.beats[-1].reason.startswith("Raft must never let this happen.")
 
 
 def test_a_second_o_returns_to_the_step_with_the_rule() -> None:
@@ -1671,3 +1669,30 @@ def test_no_bar_gives_away_how_many_followers_must_answer() -> None:
 def test_only_without_the_commit_rule_ann_gets_a_ticket_for_the_entry_that_is_lost() -> None:
     assert after(8, 1, "o > > > > > > >").after.tickets == ("x=Ann",)
     assert not scene_of(at_first("not-committed", "log.drop")).after.tickets
+
+
+def test_a_restarted_node_gets_no_message_from_before_its_restart() -> None:
+    it = acted(5, 1, "2c3cw.4c.....w1c5c2r3r")
+
+    nodes = it.player.lane.state().nodes
+    assert [len(nodes[name].log.tail(9)) for name in ("n1", "n2", "n3")] == [4, 2, 2]
+    assert scene_of(it).sentence == "n3 restarts."
+
+
+@pytest.mark.parametrize(
+    ("scene", "keys", "sentence"),
+    [
+        (4, "o.5c", "Earlier, a leader didn't have a committed entry."),
+        (8, "o..1c", "Earlier, a leader committed an old entry too soon."),
+        (13, "o..1c", "Earlier, a node answered a read with old data."),
+    ],
+)
+def test_the_last_step_says_that_the_damage_happened_earlier(scene: int, keys: str, sentence: str) -> None:
+    assert acted(scene, 1, keys).player.show.beats[-1].sentence == sentence
+
+
+def test_the_shortest_random_timer_is_different_in_each_election() -> None:
+    show = acted(2, 1, "").player.show
+    rows = (row for step in range(len(show.beats)) for row in show.act(step).end.rows)
+
+    assert len({it.time_left for it in rows if it.runs_out_next}) == 3

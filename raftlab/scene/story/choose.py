@@ -123,7 +123,7 @@ def tell(
     weigh(observed.beats, _ABOUT.get(topic, ()), has_setup=not _begins_with_forced_election(timeline, start))
     lift_causes(observed.beats)
     possible = [it for it in observed.beats if not (has_short_commits and it.is_about("entry.send", "entry.yes"))]
-    possible.append(last_beat(timeline, observed, teaches))
+    possible.append(last_beat(timeline, observed, teaches, is_lecture=is_lecture))
     if lines:
         possible = add_lines(possible, lines, timeline)
     beats = heaviest(possible, max(most + 1, sum(it.weight >= WRITTEN for it in possible)))

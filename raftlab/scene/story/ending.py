@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.origin import RANDOM_RUN
@@ -16,14 +16,22 @@ if TYPE_CHECKING:
     from raftlab.scene.story.observers import Observed
     from raftlab.trace import Timeline
 
+_EARLIER: Final = {
+    "Leader Completeness": tr("Earlier, a leader didn't have a committed entry."),
+    "Own Term": tr("Earlier, a leader committed an old entry too soon."),
+    "State Machine Safety": tr("Earlier, nodes disagreed about a committed entry."),
+    "Linearizable Read": tr("Earlier, a node answered a read with old data."),
+}
+"""A lecture uses these sentences, because its students don't know the names of the guarantees."""
 
-def last_beat(timeline: Timeline, observed: Observed, teaches: str) -> Beat:
+
+def last_beat(timeline: Timeline, observed: Observed, teaches: str, *, is_lecture: bool) -> Beat:
     """Return the last beat. `teaches` has the two sentences that sum up the scenario, or is ""."""
     cluster, end = observed.cluster, observed.end
     beat = Beat("stays", end, timeline.time_of(end), weight=ALWAYS)
     # The usual sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
     if not rival_leaders(cluster) and (damage := damage_in(timeline, end)) is not None:
-        beat.draft = _damage_draft(timeline, observed, damage)
+        beat.draft = _damage_draft(timeline, observed, damage, is_lecture=is_lecture)
         return beat
     beat.wording.is_summary = bool(teaches) and not cluster.off  # If a rule is off, `teaches` can be false.
     text, *rest = first_sentence_and_rest(teaches) if beat.wording.is_summary else [status(cluster)]
@@ -48,10 +56,12 @@ def damage_in(timeline: Timeline, end: int) -> int | None:
     return max(first.values(), default=None)
 
 
-def _damage_draft(timeline: Timeline, observed: Observed, damage: int) -> Draft:
+def _damage_draft(timeline: Timeline, observed: Observed, damage: int, *, is_lecture: bool) -> Draft:
     """Return the words for the last beat of a run that breaks a guarantee at the position `damage`."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
+    if is_lecture and observed.cluster.off and broken.invariant in _EARLIER:
+        return Draft(_EARLIER[broken.invariant], tr("Raft must never let this happen. But a rule is off in this run."))
     texts = (it.draft.sentence for it in observed.beats if it.is_about("broken") and it.position == damage)
     what = next(texts, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
