@@ -128,6 +128,7 @@ def command(
             )
         )
     if names and not any("{}" in it for it in test_command):
+        _warn_of_old_points(gradescope)
         raise RaftlabError(tr("--test needs `{}` in your command. raftlab replaces `{}` with the name of each test"))
     _check_report_names(gradescope, html, files)
     students, stop_code = None, 0

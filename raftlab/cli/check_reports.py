@@ -104,12 +104,14 @@ def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
             hint = shown(run.answer.hints[0].text) if run.answer.hints else run.advice
             command = shlex.join(["raftlab", "check", *run.answer.files])
             similar.setdefault((run.has_possible_bug, _kind_of_hint(run)), {})[name] = hint, command
-    for (is_bug, kind), examples in sorted(similar.items(), key=lambda it: it[0][1] != _kind_of_hint(explained)):
+    explained_kind = _kind_of_hint(explained)
+    explained_first = {(is_bug, kind): it for (is_bug, kind), it in similar.items() if kind == explained_kind} | similar
+    for (is_bug, kind), examples in explained_first.items():
         hint, command = next(iter(examples.values()))
         text = tr("To see a possible bug: {command}") if is_bug else tr("To see advice: {command}")
         if len(examples) > 1:
             heading, text = tr("{names} get a hint like this: {quotation}"), tr("To see it: {command}")
-            if kind == _kind_of_hint(explained):
+            if kind == explained_kind:
                 heading = tr("The same kind of hint also appears for {names}.")
             say("", *wrapped(heading.format(names=listed(examples), quotation=hint)))
         say(text.format(command=command))

@@ -986,6 +986,7 @@ def test_a_command_without_a_place_for_the_name_of_the_test_keeps_the_old_points
     ran = raftlab("check --gradescope r --test A -- true")
 
     assert (ran.exit_code, "--test needs `{}`" in ran.stderr, score()) == (2, True, 1)
+    assert "still has the points" in ran.stderr
 
 
 @pytest.mark.parametrize(

@@ -298,8 +298,11 @@ async def test_the_picture_fits_the_text(lesson: str, step: int, keys: str, expe
         assert expected in " ".join(words_on(app).split())
 
 
-async def test_a_text_with_the_whole_screen_keeps_its_empty_lines() -> None:
-    async with showing(lambda: screen_at("uses", 10), (80, 22)) as (app, _):
+async def test_a_text_with_the_whole_screen_keeps_its_empty_lines(monkeypatch) -> None:
+    screen = screen_at("partition-recovery", 8)
+    words = screen.play.words.steps[screen.play.step.id]
+    monkeypatch.setattr(words, "text", words.text + "\n\nThis line makes the text too long." * 3)
+    async with showing(lambda: screen, SMALL) as (app, _):
         rows = [row.strip() for row in words_in(app, "#text").strip().splitlines()]
 
         assert rows[-1] == "Press tab to see the picture."

@@ -127,7 +127,8 @@ class _Trace:
                 positions = self._log_events if proof.field in ("log", "last") else self._last_events
                 proofs.append((positions.get(id(proof.state), last), proof.text))
             text = violation.text.removesuffix(".")
-            term = state.log.snapshot_term if violation.proofs[-1].field == "before" else 0
+            is_about_snapshot_term = violation.proofs[-1].field == "before"
+            term = state.log.snapshot_term if is_about_snapshot_term else 0
             lacks_vote = state.previous.role is CANDIDATE and state.vote not in (None, state.node)
             old = tuple(it.state.node for it in violation.proofs if it.field == "vote" and it.state.term < state.term)
             self.emit(

@@ -44,12 +44,12 @@ def shown_state(view: DebugView, run: DiagnosedRun | None = None, *, whole_line:
         NodeObserved(event.at_us, event.node, None, None, status=UP).evolve(cluster)
     if run and whole_line:
         _add_whole_line(cluster, view.timeline, view.position, can_read_lines=bool(run.opened.files))
-    return _with_missing_nodes(cluster, run, view) if run else cluster
+    return _add_missing_nodes(cluster, run, view) if run else cluster
 
 
 def state_before(view: DebugView, run: DiagnosedRun) -> Cluster:
     """Return the corrected state just before the view's event, with the missing nodes."""
-    return _with_missing_nodes(_corrected_state(view, view.position - 1), run, view)
+    return _add_missing_nodes(_corrected_state(view, view.position - 1), run, view)
 
 
 def _corrected_state(view: DebugView, position: int) -> Cluster:
@@ -97,7 +97,7 @@ def _rest_of_line(timeline: Timeline, here: int) -> Iterator[Event]:
         yield event
 
 
-def _with_missing_nodes(cluster: Cluster, run: DiagnosedRun, view: DebugView) -> Cluster:
+def _add_missing_nodes(cluster: Cluster, run: DiagnosedRun, view: DebugView) -> Cluster:
     """Add the nodes that the picture needs before their first known state, and return the changed cluster."""
     # A node such as "n1+" starts later. Until then, the picture keeps "n1" in its place.
     later = [it for it in view.event_index.nodes if run.opened.files and original_name(it) not in members(cluster)]

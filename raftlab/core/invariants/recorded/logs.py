@@ -189,7 +189,7 @@ class Logs:
 
     def _is_new(self, rule: str, *needs: Assumption) -> bool:
         """Return whether a violation still needs a proof. One bug can repeat in a million entries."""
-        return not self._found.has(rule, (*needs, Assumption.ENTRIES))
+        return not self._found.has(rule, (*needs, Assumption.ENTRIES))  # Each violation with an index needs ENTRIES.
 
     def _compare_copies(self, first: _FirstCopy, state: State, entry: Entry, term_before: int | None) -> None:
         if term_before and first.term_before and term_before != first.term_before:
