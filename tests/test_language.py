@@ -51,6 +51,12 @@ def test_a_translation_has_the_values_of_its_source(catalog):
         assert one & many <= values(translation) <= one | many, source
 
 
+def test_a_translation_has_no_code_that_its_source_lacks(catalog):
+    for (_, source), translation in catalog.items():
+        code = [it for it in translation.split("`")[1::2] if it.isascii()]
+        assert [it for it in code if it not in "".join(source)] == [], source
+
+
 def test_no_text_is_a_piece_of_a_sentence(catalog):
     continues = r"^(so|but|because|which|[,;]) \S|^ [^ ]+$|\w[,;] $"
     takes_a_clause = r"\b([Ss]o|[Bb]ut|[Bb]ecause) \{\w+\}\.?$|\b(has|is|and) \{(reason|why|problem)\}|^\{reason\}"

@@ -269,9 +269,9 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "A node doesn't vote while it is the leader. After each heartbeat, entry or snapshot from its leader, a "
             "node waits the shortest election timeout before it votes. In both cases, the node also ignores the "
-            "term of a vote request. In raftlab, a higher term doesn't end the wait. In a real etcd, an answer with "
-            "a higher term ends it. A node can still vote in a leadership transfer. And if a leader gets an answer "
-            "with a higher term, it still steps down.\n"
+            "term of a vote request. Suppose that a waiting node gets an answer with a higher term. In raftlab, it "
+            "still waits. In a real etcd, it can vote again. A node can still vote in a leadership transfer. And if "
+            "a leader gets an answer with a higher term, it still steps down.\n"
             "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for real "
             "vote requests. `pre-vote-heeds-leader` turns it on only for PreVote requests.\n"
             "Without this rule, a leader with a read lease could answer a read with an old value. A node might "

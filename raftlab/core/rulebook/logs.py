@@ -226,8 +226,8 @@ LOGS: tuple[Rule, ...] = (
         tr(
             "A node keeps a session for each client that uses `retry`. Such a client sends one request at a time, "
             "with rising numbers. The session has the number and the result of the client's last applied request. "
-            "The node skips a request with this number or a lower one. For this number, it answers with the saved "
-            "result. Snapshots contain the sessions.\n"
+            "The node skips a request with this number or a lower one. If the client repeats its last request, it "
+            "gets the saved result. Snapshots contain the sessions.\n"
             "A real etcd has no sessions, so a repeated request can take effect twice."
         ),
         "At Most Once",
