@@ -202,7 +202,8 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
         yield "error", flag, text
     elif nodes[name] != own:
         # A host name and an IP address can mean the same computer, so such a difference is only a warning.
-        unsure = any(_needs_dns(a) or a.covers(b) or _needs_dns(b) for a in own for b in nodes[name])
+        pairs = [(a, b) for a in own for b in nodes[name] if a.port == b.port]
+        unsure = any(_needs_dns(a) or a.covers(b) or _needs_dns(b) for a, b in pairs)
         text = tr(
             "<{flag}> and <initial-advertise-peer-urls> must have the same address for `{name}`.", flag=flag, name=name
         )

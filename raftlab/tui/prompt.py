@@ -108,7 +108,7 @@ class SettingPrompt(Prompt):
     BINDINGS: ClassVar[list[BindingType]] = [Binding("backspace", "erase", show=False, priority=True)]
 
     def __init__(self, name: str, value: str) -> None:
-        hint = tr("Type a new value, or press ← to edit this one.")
+        hint = tr("Type a new value, or press → to edit this one.")
         super().__init__(name, value=value, hint=f"{hint}  {_HINT}")
 
     def compose(self) -> ComposeResult:

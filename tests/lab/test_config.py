@@ -141,6 +141,7 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b"---\nname: a\n---\n# end\n", 0, "no mistake"),
         (b"base: &d\n  name: a\n<<: *d\ndebug: true", 1, "f:3: warning: `<<`"),
         pytest.param(b"name: &a " + b"x" * 4000 + b"\ncors: [" + b"*a," * 300 + b"]", 2, "fewer aliases", id="aliases"),
+        (b"name: a\ninitial-cluster: a=http://db1:2381", 1, "f:2: error"),
         (b"snapshot-count: 1e30", 1, "from 0 to"),
         (b"name: [", 2, "YAML"),
     ],

@@ -253,6 +253,13 @@ async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
         assert screen.controls.reply() is not None
 
 
+async def test_backspace_deletes_the_character_before_the_cursor() -> None:
+    async with showing(lambda: screen_at("etcd-from-zero", 4)) as (app, pilot):
+        await pilot.press("e", "right", "left", "backspace", "m", "enter")
+
+        assert "ETCD_NAME=m1" in words_on(app)
+
+
 async def test_backspace_keeps_its_place_among_fast_keys() -> None:
     async with showing(lambda: screen_at("etcd-from-zero", 4)) as (app, pilot):
         await press_at_once(app, pilot, *"eabc", "backspace", "7", "enter")
