@@ -110,10 +110,13 @@ def _repair(case: Case) -> CaseOutcome | None:
     """Return the outcome `WORKS_AGAIN` if all nodes of the case are in the cluster again. Otherwise return None."""
     history = case.history
     if case.kind == "forced-new-cluster":
-        if sign := _replacement(case):
+        if sign := case.marks["elected"] if case.clusters.was_alone else _replacement(case):
             return CaseOutcome(State.WORKS_AGAIN, sign, (sign.node,))
         sign = _reunion(history, case.node, case.last.at_us)
         return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
+    is_alone_again = case.kind == "new-voter-missing" and history.voters(case.node) == [case.node]
+    if is_alone_again and (leads := history.first("leads", case.node, case.start_us)):
+        return CaseOutcome(State.WORKS_AGAIN, leads, (case.node,))
     if case.has("owner_panic") and history.period("down", history.newest_name(case.logged.owner), history.end_us):
         return None  # The node whose ID was copied still needs the advice.
     nodes = tuple(history.newest_name(it) for it in ([case.node] if case.node else case.nodes))

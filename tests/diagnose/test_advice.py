@@ -35,8 +35,8 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("torn-35", "copy n3's data directory to a safe place. Start n3 with `--force-new-cluster`"),
-        ("torn-35", "3b. If there is still no majority and only n3 has good data"),
+        ("torn-35", "First stop all nodes and clients, and copy each node's data directory"),
+        ("torn-35", "3b. If too few nodes have good data, rebuild"),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "3. If you don't find all old data, stop all nodes."),
         ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
@@ -73,7 +73,7 @@ def test_the_advice_starts_only_nodes_whose_data_can_be_good(tmp_path: Path) -> 
     text = as_text(diagnosed(tmp_path / "x"), 500)
 
     assert "The cluster needs a majority. If b is down and has good data, start it." in text
-    assert "copy the data directories of b and c" in text
+    assert "copy each node's data directory" in text
     assert "The cluster needs a majority" not in as_text(diagnosed(OUTAGES / "torn-35"), 500)
 
 
@@ -91,7 +91,7 @@ def test_a_cluster_that_has_a_leader_again_needs_no_forced_start() -> None:
     found = diagnosed(OUTAGES / "addrepair-35")
 
     assert found.findings[0].kind == "new-voter-missing"
-    assert "--force-new-cluster" not in as_text(found)
+    assert "rebuild the cluster" not in as_text(found)
 
 
 def test_a_removed_node_need_not_run(tmp_path: Path) -> None:
@@ -280,7 +280,7 @@ def test_a_node_with_damaged_data_gets_no_forced_start(tmp_path: Path) -> None:
         c=f"15.000000 {WRONG_CHECKSUM}",
     )
 
-    assert "restore the cluster from a backup" in text
+    assert "choose the database or backup" in text
     assert "--force-new-cluster" not in text
 
 
@@ -288,7 +288,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
     story = "healthy; 5 b stops; 8 a stops; 9 c stops"
     text = advice_after(tmp_path / "logs", story, a=f"20.000000 {WRONG_CHECKSUM}", b=f"15.000000 {WRONG_CHECKSUM}")
 
-    assert "If only c has good data" in text
+    assert "start each node alone with its old data" in text
     assert "The cluster needs a majority" not in text
 
 
@@ -320,7 +320,7 @@ def test_an_action_names_its_purpose_or_its_condition(kind: str, words: str) -> 
 
 
 def test_the_advice_repairs_a_node_that_cannot_start_before_it_forces_a_new_cluster() -> None:
-    text = as_text(diagnosed(OUTAGES.parent / "port-and-database"), 500).partition("--force-new-cluster")[0]
+    text = as_text(diagnosed(OUTAGES.parent / "port-and-database"), 500).partition("rebuild the cluster")[0]
 
     assert "So repair n3 first. This report has separate advice" in text
     assert "If n3 is down and has good data" not in text
@@ -411,7 +411,7 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
 @pytest.mark.parametrize(
     ("name", "pattern"),
     [
-        ("addstop-35", r"2\. If the cluster has a leader again.*3\. If there is still no leader.*4\. Do this only if"),
+        ("addstop-35", r"2\. If the cluster has a leader again.*3\. If there is still no leader.*4\. If the earlier"),
         ("forcenew-35", r'3\. If n3 is still running, save its keys.* get "" --prefix.*4\. Choose which cluster'),
         ("nofile-34", r"\d\. On each running node, find the client.*when \w+ has run again for a few minutes"),
     ],
@@ -491,7 +491,7 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 
 @pytest.mark.parametrize(
     ("name", "numbers"),
-    [("forcenew-35", "1 2 3 4 5a 5b"), ("torn-35", "1 2 3a 3b 4 5"), ("addstop-35", "1 2 3 4")],
+    [("forcenew-35", "1 2 3 4 5a 5b 6"), ("torn-35", "1 2 3a 3b 4 5 6 7 8"), ("addstop-35", "1 2 3 4 5 6 7 8")],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     found = diagnosed(OUTAGES / name)
@@ -508,7 +508,7 @@ def test_alternatives_share_one_number(name: str, numbers: str) -> None:
         ("copyrun-34", "Risk: n2 is down at the end of these files. So this step stops all writes"),
         ("copyrun-34", "Probably the process at n3's address confirmed them with n2's ID."),
         ("twodamaged-34", "Do this first: Copy the data directory of e2 to a safe place. Do this step for e3, too."),
-        ("twodamaged-34", "etcdctl member add NAME --peer-urls=PEER_URL"),
+        ("twodamaged-34", "snapshot restore FILE --name NAME"),
         ("torn-35", "etcdctl member add n2 --peer-urls="),
         ("oneway-35", "Run this command on n1."),
     ],
@@ -524,7 +524,7 @@ def test_a_moved_database_file_is_put_back_before_any_data_is_deleted(tmp_path: 
 
     assert "`member/snap/db` is missing or too old" in main.steps[0].text
     assert "put the file back" in main.do_first[1].text
-    assert "--force-new-cluster" in main.do_first[3].command
+    assert main.do_first[3].purpose == "prepare-rebuild"
 
 
 @pytest.mark.parametrize("read_so_far", ["11", "11 12"])
@@ -586,7 +586,7 @@ ALONE = "22 a gives-up 2; 23 a asks 3; 25 a asks 4; 27 a asks 5; 40 a asks 6"
 @pytest.mark.parametrize(
     ("outage", "advice"),
     [
-        (f"healthy; 20 c {CRC}; {ALONE}", "but b didn't answer. Check that its machine.*--force-new-cluster"),
+        (f"healthy; 20 c {CRC}; {ALONE}", "but b didn't answer. Check that its machine.*rebuild the cluster"),
         (f"healthy; 20 a reads-eof c; 21 a is-refused c; {ALONE}", "Check that b's machine.*If c is still down, start"),
         (f"healthy; 20 a reads-eof b; 21 a is-refused b; 21 c {CRC}; {ALONE}", "Also found.*Find out why b stopped"),
         (
@@ -613,7 +613,7 @@ def test_a_cluster_of_one_node_does_not_wait_for_a_majority(tmp_path: Path) -> N
 
     text = as_text(diagnosed(tmp_path / "logs"), 500)
 
-    assert "restore the cluster from a backup" in text
+    assert "choose the database or backup" in text
     assert "member remove" not in text
 
 

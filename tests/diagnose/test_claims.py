@@ -248,7 +248,7 @@ COPY = "healthy; 20 c stops; 21 b is-taken-for c; 22 b lacks-entries 3"
             "healthy; 20 abc voters 10 11 12 13; 25 b stops; 26 a gives-up 2; 27 a asks 3; 27.1 a hears-yes c 3; "
             "30 a asks 4; 30 c warns x",
             "abc",
-            "(?s)first: Start b with its old data.*you lose all changes that a doesn't have",
+            "(?s)first: Start b with its old data.*you lose all changes that are not in FILE",
             "Repair b",
         ),
         (f"{COPY}; 30 a is-refused c", "abc", "(?s)majority. c is down.*The process at c's address stops", "stop c"),
@@ -356,7 +356,7 @@ def test_the_advice_expects_no_majority_if_too_few_nodes_have_good_data() -> Non
     text = as_text(diagnosed(OUTAGES / "twodamaged-34"), 500)
 
     assert "If the cluster has a majority" not in text
-    assert "2. If only e1 has good data, stop all nodes." in text
+    assert "2. If too few nodes have good data, rebuild the cluster." in text
 
 
 FAILED_START = "healthy; 20 c stops; 20.1 c fails listen tcp c:1: bind: address already in use; 30 a connects b"

@@ -53,6 +53,8 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "leader-unknown",
         "unused-voter",
         "two-voters",
+        "disks-lost",
+        "rebuild",
         "not-promoted",
     }
     earlier = {"any", "node"}

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 
+from raftlab.diagnose import as_text
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
@@ -60,3 +62,24 @@ def test_connections_that_break_at_the_end_of_healthy_files_get_advice() -> None
 
 def test_the_ending_names_the_old_leader_whose_file_just_ends() -> None:
     assert "raftlab can't tell whether n3 still runs after 07:31:04." in diagnosed(OUTAGES / "emptyrepair-35").ending
+
+
+REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip-hash-check.*endpoint hashkv"
+
+
+@pytest.mark.parametrize(
+    ("outage", "right", "wrong"),
+    [
+        ("stale-survivor", REBUILD, "--force-new-cluster|`member/snap` away"),
+        ("two-databases", "copy each node's data.*`member/snap` away", "Enough nodes ran again"),
+        ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),
+        ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.json", "snapshot save"),
+        ("corrupt-majority", "compare the values.*member remove", "remove the node with the different hash"),
+        ("forced-alone", "has a leader again", "no sign that|Start the other nodes|Remove `--force|rebuild"),
+    ],
+)
+def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wrong: str) -> None:
+    text = as_text(diagnosed(OUTAGES.parent / "rebuilds" / outage), 500)
+
+    assert re.search(right, text, re.DOTALL)
+    assert not re.search(wrong, text)

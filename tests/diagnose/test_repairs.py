@@ -42,7 +42,9 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             if DESTROYS.search(f"{it.text} {it.command} {it.reason}") and kind != "needed-voter-removed":
                 assert it.wipes, it.text
                 # These are no kinds of trouble. The voters at the end of the files decide whether they appear.
-                assert kind in ("already-removed", "added-again", "not-promoted") or kinds()[kind].until, kind
+                assert kind in ("already-removed", "added-again", "not-promoted", "rebuild") or kinds()[kind].until, (
+                    kind
+                )
 
 
 @pytest.mark.parametrize(
@@ -71,7 +73,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             r"A majority is 2 of the 3 voters(?s:.*)n2 \(new ID\)",
             r"n2\+",
         ),
-        ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
+        ("torn-35", "(?s)snapshot restore", "already repaired"),
         ("wipe-34", "client URL", "already repaired"),
         ("wipe-34", "The log files name", "ONE_NODE"),
         (

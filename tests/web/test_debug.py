@@ -803,7 +803,7 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
 def test_an_action_that_replaces_another_starts_with_otherwise():
     reader = dropped(*sorted((OUTAGES / "torn-35").glob("n*")))
 
-    assert "3b. If there is still no majority and only n3 has good data" in texts(reader, "aside")[0]
+    assert "3b. If too few nodes have good data" in texts(reader, "aside")[0]
 
 
 def test_the_list_has_no_lost_message_without_a_log_line():
@@ -1021,7 +1021,7 @@ def test_files_with_the_same_name_keep_their_folders(tmp_path):
 def test_a_risk_comes_before_the_button_that_copies_the_command():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
 
-    assert re.search(r"Risk:.*removes all other nodes.*--force-new-cluster\s*Copy", texts(reader, "aside")[0], re.S)
+    assert re.search(r"Risk:.*not in FILE.*--skip-hash-check\s*Copy", texts(reader, "aside")[0], re.S)
 
 
 def test_the_steps_name_the_files_in_an_archive(tmp_path):
@@ -1179,7 +1179,7 @@ def test_the_steps_for_the_whole_cluster_are_not_repeated_for_each_node():
     advice = texts(outage("twodamaged-34"), "aside")[0]
 
     assert "Copy the data directory of e2 to a safe place. Do this step for e3, too." in advice
-    assert "Start e1 with --force-new-cluster. Do this step" not in advice.replace("`", "")
+    assert "restore each node from it. Do this step" not in advice.replace("`", "")
 
 
 def test_the_picture_shows_the_last_entry_of_a_voter_if_the_quoted_line_has_it():

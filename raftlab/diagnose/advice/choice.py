@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from typing import Any, Final
 
 from msgspec.structs import replace
@@ -46,8 +47,16 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
     # If a start can still help, keep this advice: the next step can destroy data.
     cannot_start = without_id & known.history.gone()
     values = values | {key: [it for it in values.get(key) or () if it not in cannot_start] for key in _TO_START}
-    actions = (filled(it, values) for it in with_own_commands(known, advice) if fill(it.text, values))
-    return tuple(sorted(actions, key=lambda it: not it.repair_first))
+    return tuple(sorted(fitting(known, advice, values), key=lambda it: not it.repair_first))
+
+
+def fitting(known: Evidence, advice: tuple[Advice, ...], values: dict[str, Any]) -> Iterator[Action]:
+    """Yield the actions whose conditions fit, with their values."""
+    for action in with_own_commands(known, advice):
+        if fill(action.text, values):
+            yield filled(action, values)
+            if action.purpose == "prepare-rebuild":
+                yield from fitting(known, known.system.advice["rebuild"], values)
 
 
 def with_own_commands(known: Evidence, advice: tuple[Advice, ...]) -> list[Advice]:

@@ -30,7 +30,6 @@ _PLACEHOLDERS: Final = {
     "DISCOVERY_URL": tr("DISCOVERY_URL is the value of `--discovery`."),
     "EACH_NODE": EACH_NODE,
     "FILE": tr("FILE is the snapshot file."),
-    "FLAGS": tr("FLAGS are the node's usual flags."),
     "GROUP": tr("GROUP is the number of the region."),
     "HOST": tr("HOST is the host name in the error."),
     "ID": tr("ID is the node's ID in `etcdctl member list`."),

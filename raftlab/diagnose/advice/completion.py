@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.advice.choice import with_own_commands
+from raftlab.diagnose.advice.choice import fitting, with_own_commands
 from raftlab.diagnose.advice.commands import filled, with_endpoints
 from raftlab.diagnose.advice.membership import (
     with_other_voters_first,
@@ -15,6 +15,7 @@ from raftlab.diagnose.advice.membership import (
 from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_a_crash, with_starts_for_a_majority
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.language import sentences, tr
 
@@ -25,6 +26,7 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     main = with_removals(known, with_start_after_a_crash(known, findings))
     others = [without_second_repair(it, main) for it in findings[1:]]
     main = _with_leader_check(known, _with_earlier_error(known, main, others))
+    main = _with_rebuild(known, main)
     findings = tuple(with_endpoints(known, it) for it in (main, *others))  # The later passes add no commands.
     ordered = (with_other_voters_first(known, it, findings) for it in findings)
     return tuple(with_safe_stops(known, it, findings) for it in ordered)
@@ -43,6 +45,15 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
         tr("If the node still can't start after that, return here and do the next step."),
     )
     return main.with_action(0, replace(first, reason=reason, repair_first=main.nodes))
+
+
+def _with_rebuild(known: Evidence, main: Finding) -> Finding:
+    """If the majority needs a node that has ended without a signal, add the advice for lost disks."""
+    stops = (known.history.final_stop(it) for it in known.ending.down)
+    vanished = {it.node for it in stops if it and not it.is_signal and it.position not in known.history.commanded}
+    if main.kind != "majority-lost" or not vanished or is_majority(known.voters - vanished, known.voters):
+        return main
+    return replace(main, do_first=(*main.do_first, *fitting(known, known.system.advice.get("disks-lost", ()), {})))
 
 
 def _with_leader_check(known: Evidence, main: Finding) -> Finding:

@@ -24,7 +24,8 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
         left = [it for it in left if not (it in removals and main.has_command(it.command))]
     if all(it.text in in_main and main.has_command(it.command) for it in left):
         return replace(finding, do_first=main.do_first)
-    place = next((at for at, it in enumerate(left) if it.purpose == "new-cluster" and it.text in in_main), None)
+    rebuilds = ("prepare-rebuild", "new-cluster")
+    place = next((at for at, it in enumerate(left) if it.purpose in rebuilds and it.text in in_main), None)
     if place is not None:  # The main advice can rebuild the cluster, and this repairs all nodes.
         left[place:] = [it for it in left[place:] if it.text not in in_main]
         if finding.nodes and any(it.purpose == "add-node" for it in left):

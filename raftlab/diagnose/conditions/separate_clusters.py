@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.counts import is_most_of_cluster
 from raftlab.diagnose.ending.splits import old_side_leader, rival_of
 from raftlab.diagnose.history import ANY_NODE
@@ -144,6 +145,8 @@ def add_leaders_after_the_forced_start(case: Case) -> None:
     elected = history.first("new-leader", case.node, case.first.at_us)
     if elected and history.voters(case.node, elected.at_us) == [case.node]:
         case.mark("elected", elected)
+        old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
+        case.clusters.was_alone = bool(old) and all(never_answered(history, it) for it in old)
     if case.clusters.only_one and not _stops_at_once(case):
         case.mark("rival", rival_of(history, case.node, case.start_us))
     leads, stop = old_side_leader(history, case.node), history.period("down", case.node, history.end_us)

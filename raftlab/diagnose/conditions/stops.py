@@ -113,8 +113,10 @@ def _until_a_majority_runs(case: Case) -> Sign:
         downs = history.down_at(case.voters, min(at_us, history.end_us))
         downs = [it for it in downs if it.end_us >= at_us or not it.is_back]
         if len(case.voters) - len(downs) >= case.majority:
-            again = history.first("down", needed.node, at_us + 1, at_us + SLACK)
-            if not again or again.how != "fatal":
+            # If no line shows the stop of another voter, this voter can already be down.
+            soon = (it for it in history.all("down", ANY_NODE, at_us + 1, at_us + SLACK) if it.node in case.voters)
+            again = next((it for it in soon if (it.how == "fatal" if it.node == needed.node else it.unseen)), None)
+            if not again:
                 return needed
             short_run = at_us, again.at_us + MOMENT
             if history.first("leads", ANY_NODE, *short_run) or history.first("follows", needed.node, *short_run):

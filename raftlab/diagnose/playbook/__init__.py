@@ -71,6 +71,7 @@ Purpose = Literal[
     "check-running",  # The action checks the nodes that it names, and starts them with their old data.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
+    "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
     "save-snapshot",  # The command saves a snapshot, before a risky step.
     "start-if-down",  # The text only says: if these nodes are still down, start them with their old data.

@@ -277,6 +277,38 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If another process has this ID, stop that process. Then start {node} with its old data."
       reason: "If {node} then stops with the error `tocommit`, restart the leader, and start {node} again."
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
+  disks-lost:
+    - &before-rebuild
+      text: "If too many disks are lost for ever, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      wipes: true
+      purpose: prepare-rebuild
+      command: cp -a DATA_DIR BACKUP_DIR
+      reason: Also copy the data of damaged or removed nodes. They can have the newest keys.
+  # After a crash, the database can be behind the WAL's commit index, or ahead of it. A short start repairs the first case.
+  # In the second case, `--force-new-cluster` gives the added nodes different data. So we restore the database instead.
+  rebuild:
+    - text: "{?has_bad_database}If you rebuild a cluster that was never restored, move `member/snap` away on each node with a bad database."
+      wipes: true
+      reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step.
+    - text: "If you rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Then choose the database or backup with the highest revision."
+      command: etcdutl snapshot status DB -w table
+      reason: "DB is a backup, or `member/snap/db` in a data directory. The start applies the committed entries in the WAL. Even if a node can't start, test its database. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+    - &restore-chosen
+      text: "If you have chosen a file, use it as FILE, and restore each node from it."
+      wipes: true
+      purpose: new-cluster
+      command: |-
+        etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
+          --initial-cluster ALL --initial-cluster-token NEW \
+          --initial-advertise-peer-urls PEER_URL --skip-hash-check
+      risk: "Risk: you lose all changes that are not in FILE, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
+    - &same-hashes
+      text: If you have restored the nodes, check that they have the same hash. Then start the clients.
+      command: etcdctl endpoint hashkv --cluster
+      reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database.
+    - &watchers
+      text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
+      reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`, if your version of etcd has these flags.
   empty-majority:
     - &keep-stopped
       text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
@@ -307,6 +339,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: *from-copy
       risk: *from-copy-risk
+    - &other-keys
+      text: If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`.
+      wipes: true
+      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
+      reason: Give this node its own ports. `keys.json` has the keys and values in Base64.
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
       reason: A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
@@ -342,42 +379,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         removes_node: true
         command: *add-again
         reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
-      - &one-survivor
-        text: "{?cannot_commit}{?can_recover}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
-        wipes: true
+      - <<: *before-rebuild
+        text: "{?cannot_commit}{?can_recover}If too few nodes have good data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
         is_fallback: true
-        purpose: new-cluster
-        command: &force |-
-          cp -a DATA_DIR BACKUP_DIR &&
-          etcd FLAGS --force-new-cluster
-        reason: "Remove `--force-new-cluster` before you start this node again."
-        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have. You can even lose writes that etcd has confirmed to clients."
-      - <<: *one-survivor
-        text: "{?cannot_commit}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
-        is_fallback: false
-      - <<: *one-survivor
-        text: "{?cannot_commit}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and use the flag `--force-new-cluster`."
-        reason: &newest "To choose, first start each node briefly without this flag. Find the last line in its log file that contains `newRaft`. The node with the highest `commit` has the newest data. After the forced start, remove the flag."
-      - <<: *one-survivor
-        reason: *newest
-        text: "{?cannot_commit}{?!can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and use the flag `--force-new-cluster`."
-        is_fallback: false
-      - text: "{?cannot_commit}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
-        wipes: true
-        purpose: add-node
-        command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
-        reason: &start-one "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
-        risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
-      - &from-backup
-        text: "{?no_survivor}{?no_other_way}If too few nodes have good data, restore the cluster from a backup."
-        wipes: true
-        purpose: new-cluster
-        command: *restore
-        reason: *from-copy
-        risk: *from-copy-risk
-      - <<: *from-backup
-        text: "{?no_survivor}{?cannot_commit}{?can_recover}If too few nodes have good data, restore the cluster from a backup."
-        is_fallback: true
+      - <<: *before-rebuild
+        text: "{?no_other_way}If too few nodes have good data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       - text: "{?enough}{?!is_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
         purpose: start-if-down
         starts: [also_down]
@@ -503,7 +509,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Find the node whose hash differs from the other hashes at the same revision.
       command: etcdctl endpoint hashkv --cluster --rev=REVISION -w json
       reason: REVISION is the lowest `revision` in the output of `etcdctl endpoint status --cluster -w json`. Without `--rev`, a healthy node that is behind can have a different hash, too. Compare only hashes that have the same `compact_revision`. The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
-    - text: If all other nodes are running, remove the node with the different hash, and add it again.
+    - text: Read the keys of each node, and compare the values that differ. Decide which values are right.
+      wipes: true
+      command: etcdctl --endpoints=CLIENT_URL get "" --prefix --consistency=s
+      reason: A majority can be wrong, too. In that case, skip the next steps, and restore all nodes from a good node's snapshot. Then run `etcdctl alarm disarm`.
+    - text: If all other nodes are running and have the right values, remove the bad node, and add it again.
       wipes: true
       purpose: add-node
       command: |-
@@ -551,9 +561,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: &old-tool "If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: "Risk: you lose the changes that only the other nodes have."
-    - &watchers
-      text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
-      reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`, if your version of etcd has these flags.
+    - *watchers
   restored-differently:
     - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and add it again with an empty directory.
       wipes: true
@@ -566,16 +574,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   different-snapshots:
-    - &save-each {text: "Stop the clients, and save a snapshot of each node.", purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
-    - &restore-again
-      text: Stop all nodes. Restore the same snapshot on each node, with a new `--initial-cluster-token`.
-      wipes: true
-      purpose: new-cluster
-      command: *restore
-      reason: *old-tool
-      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
-    - *watchers
-  not-restored: [*save-each, *restore-again, *watchers]
+    - &copy-each {text: "Stop all nodes and clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
+    - &choose-version
+      text: "Raft can't merge the versions of the data, so choose one node's file `member/snap/db`."
+      reason: A restored node has the keys of its snapshot, and the changes since the restore. Only the old data directories have the changes between the snapshot and the restore. So a higher revision doesn't prove that a node has all keys.
+    - &restore-version
+      - {<<: *restore-chosen, reason: *old-tool}
+      - *other-keys
+      - *same-hashes
+      - *watchers
+  not-restored: [*copy-each, *choose-version, *restore-version]
   restored-too-few:
     - text: "If the whole cluster is lost, restore the same snapshot on {other_voters}, too. Then start all nodes."
       wipes: true
@@ -628,8 +636,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl member remove ID
         etcdctl member add NAME --peer-urls=PEER_URL
-      reason: *start-one
-      risk: *start-one-risk
+      reason: &start-one "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
+      risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
     - text: If the chosen cluster can't get a majority, stop all nodes. Restore each node from the same snapshot of this cluster.
       is_fallback: true
       wipes: true
@@ -685,13 +693,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!only_one}Choose the cluster whose data you want to keep. Stop the other nodes, and add them to this cluster one by one."
       wipes: true
       purpose: add-node
-      command: *add-one
+      command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
       reason: *start-one
       risk: *start-one-risk
-    - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
+    - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
       reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
+    - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
     - text: Replace each certificate that has expired. Don't restart a running node until you have done this.
       purpose: before-restarts
@@ -791,7 +800,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   unused-address: *correct-address
   removed-still-running:
     - text: "If somebody removed {node} on purpose, turn off the etcd service on its machine."
-    - text: "If you still need {node}, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
+    - text: "If you still need {node}, keep a copy of its data, and add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
       purpose: add-node
       command: "etcdctl member add {name} --peer-urls={peer_url}"
@@ -925,13 +934,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new_voter}. Without a majority, you can't remove {new_voter} or change its address."
     - text: "{?!back}{?!new_address}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       reason: *all-urls
-    - text: "{?!back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
-      wipes: true
-      purpose: new-cluster
-      command: |-
-        cp -a {directory} BACKUP_DIR &&
-        etcd FLAGS --force-new-cluster
-      risk: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory."
+    - <<: *before-rebuild
+      text: "{?!back}If the earlier steps have failed, and there is still no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      reason: Leave the added node out of the new cluster.
   late-answers: &measure-delay
     - text: "{?back}In your monitoring system, look at the network delay from shortly before {time} until {end}."
       reason: "The elections have ended, so perhaps the network is fast again. A test shows only the current delay."

@@ -416,7 +416,7 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, but {rival} probably still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
-  effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {forced_out} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
+  effect: ["{?was_alone}The start at {time} removed only added nodes, and the files show no answer from them.", "{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {forced_out} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
   steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", expelled: ["{expelled} gets the message that it was removed, and stops. The same happens to {also_expelled}.", "{expelled} gets the message that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   only_restart: start

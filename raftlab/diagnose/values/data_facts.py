@@ -41,24 +41,10 @@ class DataFacts:
         return sorted(self._lost.intersection(self._voters) - {self._case.node})
 
     @property
-    def survivor(self) -> list[str]:
-        """The voter with good data, if there is exactly one."""
-        return self._good if len(self._good) == 1 else []
-
-    @property
-    def survivors(self) -> list[str]:
-        """The voters with good data, if there are several."""
-        return self._good if len(self._good) > 1 else []
-
-    @property
-    def has_survivor(self) -> bool:
-        """Some voter has good data."""
-        return bool(self._good)
-
-    @property
-    def no_survivor(self) -> bool:
-        """The voters are known, and none of them is known to have good data."""
-        return bool(self._voters) and not self._good
+    def has_bad_database(self) -> bool:
+        """Some node can't start because its database is damaged, missing or too old."""
+        errors = (it.logged for it in self._history.all("damaged-files") if it.node in self._bad)
+        return any(it.behind or it.database for it in errors)
 
     @property
     def misplaced(self) -> list[str]:
@@ -76,8 +62,10 @@ class DataFacts:
 
     @property
     def no_other_way(self) -> bool:
-        """The advice offers no way to get a lost majority back."""
-        return not (self._known.lacks_majority_for_repair(self._case) and self.can_recover)
+        """Too few voters have good data, and only a rebuild can help."""
+        if self._known.lacks_majority_for_repair(self._case):
+            return not self.can_recover
+        return bool(self._voters) and not self._good
 
     @cached_property
     def _wanted(self) -> list[str]:
