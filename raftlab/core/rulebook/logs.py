@@ -246,8 +246,9 @@ LOGS: tuple[Rule, ...] = (
         "dissertation 3.8",
         tr(
             "A node sends a vote only after this vote and its current term are on disk. It confirms entries only "
-            "after these entries and its current term are on disk. A leader counts its own copy of an entry only "
-            "when this copy is on disk. One fsync can save several entries."
+            "after these entries and its current term are on disk. A candidate asks for votes only when its term, "
+            "vote and log are on disk. A leader counts its own copy of an entry only when this copy is on disk. One "
+            "fsync can save several entries."
         ),
         "Quorum Commit",
         (

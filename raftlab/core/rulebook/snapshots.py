@@ -35,7 +35,7 @@ SNAPSHOTS: tuple[Rule, ...] = (
             "follower looks in its own log for the snapshot's last entry, with the same index and term. If it finds "
             "this entry, the follower keeps all later entries. Otherwise it deletes its whole log. The snapshot "
             "replaces the follower's state machine, and its entries now count as committed and applied. The "
-            "follower confirms the snapshot only when it is on disk."
+            "snapshot must be on disk before the follower deletes entries or confirms the snapshot."
         ),
         "Log Matching",
     ),
