@@ -18,7 +18,7 @@ from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.ending.splits import stopped_by_removal
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import ONLY_AN_ID, UNNAMED, ClusterHistory, is_majority
-from raftlab.diagnose.outcome import CaseOutcome, State
+from raftlab.diagnose.outcome import CaseOutcome, State, empty_vote
 from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, MINUTE, SECOND, SLACK, START_TIME
@@ -244,6 +244,11 @@ class Evidence:
         continues = case.kind == "paused" or (case.kind == "paused-follower" and case.has("wakes"))
         return continues or case.is_back or self.outcomes[case].state in (State.WORKS_AGAIN, State.UNDONE)
 
+    def empty_votes(self) -> list[Sign]:
+        """Return the votes with which wiped nodes helped to elect a leader. This leader can lack confirmed writes."""
+        wipes = (sign for case in self.outcomes if case.kind == "wiped" for sign in case.signs)
+        return [vote for it in wipes if (vote := empty_vote(self.history, it))]
+
     def each_case_has_ended(self) -> bool:
         """Return whether the files show the end of each trouble. If a trouble repeats, only its last case counts."""
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
@@ -256,7 +261,7 @@ class Evidence:
         if any(not it.is_minor and it.first.name != "down" for it in lasts):
             # No line shows the end of a small delay. But next to a mere restart, it can be the user's real trouble.
             rest = (it for it in rest if not it.is_small_delay)
-        return not can_last and all(map(self.has_ended, rest))
+        return not (can_last or self.empty_votes()) and all(map(self.has_ended, rest))
 
     def still_troubled(self, finding: Finding) -> set[str]:
         """Return the voters of a finding whose trouble needs a repair, if the files show no such repair."""

@@ -106,6 +106,15 @@ def later_restore(case: Case) -> Sign | None:
     return next((it for it in reversed(starts) if it.restored), None)
 
 
+def empty_vote(history: ClusterHistory, wipe: Sign) -> Sign | None:
+    """Return the vote of a node that has lost its data, if the candidate becomes this process's first leader."""
+    follows = history.first("follows", wipe.node, wipe.at_us)
+    if not follows or history.first("down", wipe.node, wipe.at_us + 1, follows.at_us):
+        return None
+    vote = history.last("voted", wipe.node, wipe.at_us, follows.at_us)
+    return vote if vote and (vote.peer, vote.term) == (follows.peer, follows.term) else None
+
+
 def _repair(case: Case) -> CaseOutcome | None:
     """Return the outcome `WORKS_AGAIN` if all nodes of the case are in the cluster again. Otherwise return None."""
     history = case.history
@@ -121,6 +130,8 @@ def _repair(case: Case) -> CaseOutcome | None:
         return None  # The node whose ID was copied still needs the advice.
     nodes = tuple(history.newest_name(it) for it in ([case.node] if case.node else case.nodes))
     after_us = max(_shown_us(case), _last_trouble_us(case))
+    if case.kind == "wiped" and empty_vote(history, case.last):
+        after_us = case.last.at_us - SLACK  # A new leader sends its whole log, so the node needs no other start.
     signs = [sign for node in nodes if (sign := comeback(history, node, after_us))]
     if case.kind == "swapped" and len(signs) < len(nodes):
         signs = reconnections(history, nodes)

@@ -75,6 +75,11 @@ REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip
         ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),
         ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.json", "snapshot save"),
         ("corrupt-majority", "compare the values.*member remove", "remove the node with the different hash"),
+        ("two-databases", "` away.*nodes together.*oldest keys.*node alone", "applies the committed|never restored"),
+        ("empty-voter", "first: Copy the old data.*n1 and n2.*keys.json.*member remove", "mount, restart|that ended"),
+        ("empty-voter-repaired", "first: Copy the old data", "seems to be over"),
+        ("empty-voter-restarted", "first: Copy the old data", " start n2 with this data|mount, and start n2"),
+        ("quick-restart", "Start n2, n3, n4 and n5", "write: n3, n4 and n5 are down"),
         ("forced-alone", "has a leader again", "no sign that|Start the other nodes|Remove `--force|rebuild"),
     ],
 )

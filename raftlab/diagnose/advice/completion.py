@@ -26,7 +26,7 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     main = with_removals(known, with_start_after_a_crash(known, findings))
     others = [without_second_repair(it, main) for it in findings[1:]]
     main = _with_leader_check(known, _with_earlier_error(known, main, others))
-    main = _with_rebuild(known, main)
+    main = _with_old_keys(known, _with_rebuild(known, main))
     findings = tuple(with_endpoints(known, it) for it in (main, *others))  # The later passes add no commands.
     ordered = (with_other_voters_first(known, it, findings) for it in findings)
     return tuple(with_safe_stops(known, it, findings) for it in ordered)
@@ -54,6 +54,16 @@ def _with_rebuild(known: Evidence, main: Finding) -> Finding:
     if main.kind != "majority-lost" or not vanished or is_majority(known.voters - vanished, known.voters):
         return main
     return replace(main, do_first=(*main.do_first, *fitting(known, known.system.advice.get("disks-lost", ()), {})))
+
+
+def _with_old_keys(known: Evidence, main: Finding) -> Finding:
+    """If a node without its data has helped to elect a leader, first advise to save the keys that can be lost."""
+    vote = next(iter(known.empty_votes()), None)
+    if not vote or main.kind in kinds_with("loses-data"):
+        return main
+    others = {vote.node, *known.history.voters(vote.peer, vote.at_us)} - {vote.peer}
+    values = {"node": vote.node, "peer": vote.peer, "nodes": sorted(others)}
+    return replace(main, do_first=(*fitting(known, known.system.advice.get("empty-voter", ()), values), *main.do_first))
 
 
 def _with_leader_check(known: Evidence, main: Finding) -> Finding:

@@ -140,7 +140,7 @@ def _end_after_the_file(history: ClusterHistory, node: str, started_us: int) -> 
     if seen and last_us - MOMENT <= seen.at_us < history.end_us - LAST_MOMENT:
         return _down(history, node, seen, "sudden")
     # If all nodes lose power together, no node logs a broken connection. But a node that restarts finds a closed port.
-    for start in history.all("restarted", start_us=last_us + SLACK):
+    for start in history.all("restarted", start_us=last_us + MOMENT):
         for sign in history.all("unreachable", start.node, start.at_us, start.at_us + REPORT_DELAY):
             if _finds_closed_port(history, sign, node):
                 return _down(history, node, sign, "unknown", unseen=True)

@@ -287,12 +287,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   # After a crash, the database can be behind the WAL's commit index, or ahead of it. A short start repairs the first case.
   # In the second case, `--force-new-cluster` gives the added nodes different data. So we restore the database instead.
   rebuild:
-    - text: "{?has_bad_database}If you rebuild a cluster that was never restored, move `member/snap` away on each node with a bad database."
+    - text: "{?has_bad_database}If you rebuild the cluster, move `member/snap` away on each node with a bad database."
       wipes: true
-      reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step.
-    - text: "If you rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Then choose the database or backup with the highest revision."
+      reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest keys.
+    - text: "{?has_bad_database}If you have moved `member/snap`, start the nodes together. If a majority runs, with the same hash and your oldest keys, skip the restore. Otherwise stop all nodes again."
+      command: etcdctl endpoint hashkv --cluster
+      risk: "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node."
+      reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again.
+    - text: "If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Then choose the database or backup with the highest revision."
       command: etcdutl snapshot status DB -w table
-      reason: "DB is a backup, or `member/snap/db` in a data directory. The start applies the committed entries in the WAL. Even if a node can't start, test its database. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+      reason: "DB is a backup, or `member/snap/db` in a data directory. The start updates the database from the WAL, but it can leave out the last confirmed writes. Even if a node can't start, test its database. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
     - &restore-chosen
       text: "If you have chosen a file, use it as FILE, and restore each node from it."
       wipes: true
@@ -344,6 +348,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
       reason: Give this node its own ports. `keys.json` has the keys and values in Base64.
+  empty-voter:
+    - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
+      reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
+    - text: Before you delete any old data, compare its keys and values with those of the cluster. Write the lost ones again with `etcdctl put`.
+      wipes: true
+      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
+      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. Then start one etcd with `--data-dir separate` and its own ports. `keys.json` has the keys and values in Base64.
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
       reason: A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
@@ -358,7 +369,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Give raftlab the complete log files of all nodes.
   empty-disk: &lost-data
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
-    - text: "{?!directory_flag}Check {node}'s `--data-dir`, and whether its disk is mounted. If you find its newest data, start {node} with this data, and skip the next steps."
+    - text: "{?!voted_empty}{?!directory_flag}Check {node}'s `--data-dir`, and whether its disk is mounted. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
       - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
@@ -380,10 +391,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: *add-again
         reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
       - <<: *before-rebuild
-        text: "{?cannot_commit}{?can_recover}If too few nodes have good data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+        text: "{?cannot_commit}{?can_recover}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
         is_fallback: true
       - <<: *before-rebuild
-        text: "{?no_other_way}If too few nodes have good data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+        text: "{?no_other_way}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       - text: "{?enough}{?!is_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
         purpose: start-if-down
         starts: [also_down]
@@ -411,7 +422,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
-    - text: "Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, restart {node}, and skip the next steps."
+    - text: "{?!voted_empty}Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, restart {node}, and skip the next steps."
+      reason: "Copy the old data first. If {node} has followed a leader since its empty start, only keep the copy. With the old data, {node} could crash."
       stops: [node]
     - *repair
   damaged-files:

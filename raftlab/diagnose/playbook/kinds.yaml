@@ -134,7 +134,7 @@ lost-commits:
   headline:
     - "{first} became the leader without the committed entries {first_lost} to {last_lost}."
     - "{first} became the leader without the committed entry {first_lost}."
-  effect: "Perhaps the missing data is now only on {other_voters}. Other voters probably restarted with older copies of their data, or their disks lost writes."
+  effect: "Perhaps the missing data is now only on {other_voters}. Other voters probably restarted without their data or with older copies, or their disks lost writes."
   steps:
     first: "{first} becomes the leader of term {term}."
     vote_request: "{vote_request} asks for votes. Its log ends at entry {vote_request.log_end}."

@@ -20,6 +20,7 @@ class DataFacts:
         self._running = known.history.not_down_at_the_end(self._voters)
         self._lost = not_back_after(known.history, DATA_IS_GONE)
         self._bad = self._lost | not_back_after(known.history, DATA_IS_DAMAGED)
+        self._empty_voters = {it.node for it in known.empty_votes()}
 
     @cached_property
     def _startable(self) -> list[str]:
@@ -51,7 +52,12 @@ class DataFacts:
         """The other voters that find no data. Perhaps their data is only in another place."""
         # The first action for these kinds already looks for the data of each node in the finding.
         covered = self._together if self._case.kind in ("wiped", "files-gone", "already-bootstrapped") else ()
-        return [it for it in self._others_without_data if it not in covered]
+        return [it for it in self._others_without_data if it not in {*covered, *self._empty_voters}]
+
+    @property
+    def voted_empty(self) -> bool:
+        """The node has helped to elect a leader without its data. Its old data can conflict with this leader's log."""
+        return self._case.node in self._empty_voters
 
     @property
     def can_recover(self) -> bool:
