@@ -20,7 +20,7 @@ from raftlab.diagnose.windows import REPORT_DELAY, SLACK, START_TIME
 
 REPEATS_OLD_ERRORS: Final = re.compile("prober detected|health check for peer")
 """Matches the lines in which etcd reports its last error for a peer, although this error can be over."""
-DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
+DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone", "nobody-to-join")
 DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
 
 

@@ -88,3 +88,22 @@ def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wro
 
     assert re.search(right, text, re.DOTALL)
     assert not re.search(wrong, text)
+
+
+@pytest.mark.parametrize(
+    ("folder", "right", "wrong"),
+    [
+        ("empty-and-damaged", "Don't start such a node to get a majority", "[Rr]epair n1 (first|before)|Start n1"),
+        ("two-empty", "Stop the clients, and save a snapshot of n1.*`etcdctl put`", "snapshot of n3"),
+        ("two-empty", "If n3 works again now, skip the next steps", "Start n1"),
+        ("two-empty-restored", "If the old keys are there, don't stop", "can now mix"),
+        ("database-and-wal", "The first node stopped at 03:46:30", "The nodes stopped at"),
+        ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),
+        ("two-backups", "A majority can be wrong", "Repair n1, n2 and n3"),
+    ],
+)
+def test_after_a_loss_of_data_the_answer_protects_the_remaining_keys(folder: str, right: str, wrong: str) -> None:
+    text = as_text(diagnosed(OUTAGES.parent / folder), 5000)
+
+    assert re.search(right, text, re.DOTALL)
+    assert not re.search(wrong, text)

@@ -1171,7 +1171,7 @@ def test_a_removed_node_is_not_described_as_a_learner():
 def test_a_lost_majority_comes_before_the_trouble_of_a_node_that_it_does_not_need():
     reader = outage("removedown-35")
 
-    assert texts(reader, "h2") == ["Start e3, unless you know that its data is damaged."]
+    assert texts(reader, "h2") == ["Start e3, unless you know that its data is damaged or missing."]
     assert texts(reader, "urgent") == ["At the end of these files, nobody can write: e3 is down."]
 
 

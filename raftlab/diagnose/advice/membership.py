@@ -9,6 +9,7 @@ from raftlab.diagnose.advice.starts import NEEDS_A_MAJORITY
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import is_majority
+from raftlab.diagnose.outcome import DATA_IS_GONE, not_back_after
 from raftlab.diagnose.playbook import Advice
 from raftlab.language import sentences, tr
 
@@ -59,6 +60,8 @@ def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[F
     for other in findings:
         (remove if _adds_a_node(other) else repair).update(known.still_troubled(other).difference(finding.nodes))
     repair = repair.difference(remove, *(it.repair_first for it in finding.do_first))
+    if known.ending.cannot_commit:  # A node without its data could help to elect a leader that lacks entries.
+        repair -= not_back_after(known.history, DATA_IS_GONE)
     working = known.working_voters().difference(remove, finding.nodes)
     remove = remove.intersection(known.ending.down) if is_majority(working, known.voters) else set()
     why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
@@ -72,7 +75,7 @@ def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[F
             "Later, follow the advice for {nodes}, but skip `etcdctl member remove`."
         )
         finding = finding.with_action(place, filled(Advice(text, reason=why), {"nodes": sorted(remove)}))
-    if repair:
+    if repair and repair != known.voters:
         text = tr("Repair {nodes} before you add a node to the cluster. This report has separate advice for that.")
         advice = Advice(text, reason=sentences(NEEDS_A_MAJORITY, why), repair_first=("nodes",))
         finding = finding.with_action(place, filled(advice, {"nodes": sorted(repair)}))

@@ -6,7 +6,7 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.playbook import Action, Advice
+from raftlab.diagnose.playbook import Action, Advice, kinds_with
 from raftlab.language import tr
 
 
@@ -28,9 +28,10 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
     place = next((at for at, it in enumerate(left) if it.purpose in rebuilds and it.text in in_main), None)
     if place is not None:  # The main advice can rebuild the cluster, and this repairs all nodes.
         left[place:] = [it for it in left[place:] if it.text not in in_main]
-        if finding.nodes and any(it.purpose == "add-node" for it in left):
-            skip = Advice(tr("If {nodes} <nodes:works|work> again now, skip the next steps."))
-            left.insert(0, filled(skip, {"nodes": list(finding.nodes)}))
+    can_be_repaired = place is not None or main.kind in kinds_with("loses-data")
+    if can_be_repaired and finding.nodes and any(it.purpose == "add-node" for it in left):
+        skip = Advice(tr("If {nodes} <nodes:works|work> again now, skip the next steps."))
+        left.insert(0, filled(skip, {"nodes": list(finding.nodes)}))
     return replace(finding, do_first=tuple(left) or main.do_first)
 
 
@@ -45,7 +46,7 @@ def _rest_of(action: Action, main: Finding) -> Action | None:
         return None
     if action.purpose not in ("start", "start-if-down") or started.isdisjoint(action.starts):
         return action
-    text = tr("Start {to_restart}, unless you know that <to_restart:its|their> data is damaged.")
+    text = tr("Start {to_restart}, unless you know that <to_restart:its|their> data is damaged or missing.")
     nodes = sorted({*action.starts} - started)
     start = filled(Advice(text, purpose="start", starts=("to_restart",)), {"to_restart": nodes})
     return replace(start, reason=action.reason) if nodes else None

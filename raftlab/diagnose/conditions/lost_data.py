@@ -51,7 +51,9 @@ def add_the_old_cluster(case: Case) -> None:
     first_starts = {it.node: it for it in reversed(case.signs)}
     case.mark("last_start", max(first_starts.values(), key=lambda it: it.at_us))
     for name in case.general.other_voters:
-        case.mark("joins", history.first("follows", name, case.marks["new_leader"].at_us))
+        joins = history.first("follows", name, case.marks["new_leader"].at_us)
+        if joins and not any(it.restored for it in history.all("started", joins.peer, case.start_us, joins.at_us)):
+            case.mark("joins", joins)
     case.end_us = history.end_us
 
 

@@ -204,7 +204,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
-      reason: OLD_KEY is a key that the cluster had before the trouble. If the old keys are there, don't restore again.
+      reason: OLD_KEY is a key that the cluster had before the trouble. If the old keys are there, don't stop the restored nodes, and don't restore again.
     - text: "{?!later_restore}Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
@@ -287,12 +287,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   # After a crash, the database can be behind the WAL's commit index, or ahead of it. A short start repairs the first case.
   # In the second case, `--force-new-cluster` gives the added nodes different data. So we restore the database instead.
   rebuild:
-    - text: "{?has_bad_database}If you rebuild the cluster, move `member/snap` away on each node with a bad database."
+    - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest keys.
-    - text: "{?has_bad_database}If you have moved `member/snap`, start the nodes together. If a majority runs, with the same hash and your oldest keys, skip the restore. Otherwise stop all nodes again."
+    - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. If a majority runs, with the same hash and your oldest keys, skip the restore. Otherwise stop all nodes again."
       command: etcdctl endpoint hashkv --cluster
-      risk: "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node."
+      risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
       reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again.
     - text: "If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Then choose the database or backup with the highest revision."
       command: etcdutl snapshot status DB -w table
@@ -320,6 +320,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
+    - text: "Stop the clients, and save a snapshot of {new_leader}. Perhaps clients have written new keys to this version of the data."
+      purpose: save-snapshot
+      command: etcdctl --endpoints=CLIENT_URL snapshot save new-keys.db
     - text: Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore.
     - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
       wipes: true
@@ -330,6 +333,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-advertise-peer-urls PEER_URL
       reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: &from-copy-risk "Risk: you lose all changes that are not in FILE."
+    - &other-keys
+      text: If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`.
+      wipes: true
+      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
+      reason: Give this node its own ports. `keys.json` has the keys and values in Base64.
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   lost-commits:
     - *keep-stopped
@@ -343,11 +351,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: *from-copy
       risk: *from-copy-risk
-    - &other-keys
-      text: If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`.
-      wipes: true
-      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-      reason: Give this node its own ports. `keys.json` has the keys and values in Base64.
+    - *other-keys
   empty-voter:
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
       reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
@@ -372,9 +376,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!voted_empty}{?!directory_flag}Check {node}'s `--data-dir`, and whether its disk is mounted. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
       - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
+        starts: [misplaced]
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
+        risk: *empty-vote
       - text: "{?cannot_commit}Without {to_repair}, the cluster has no majority. So repair {to_repair} first. This report has separate advice for that."
         repair_first: [to_repair]
+        risk: *empty-vote
       - text: &start-others "{?cannot_commit}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         starts: [to_start]
         reason: &needs-majority "Without a majority, you can't remove or add a node. A node has good data if nobody has changed its data directory, and etcd reports no damaged file."
@@ -476,6 +483,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   nobody-to-join:
     - text: If the cluster exists, check that its nodes are running. They must answer at the addresses in `--initial-cluster`.
       reason: If a node had data before, check that `--data-dir` names the right directory. Also check that the disk is mounted.
+      risk: *empty-vote
     - text: If the cluster has never run, start all nodes with `--initial-cluster-state=new`. Don't do this in any other case.
       is_fallback: true
   proxy-directory: [{text: "Move the directory `proxy` out of the data directory, and start {node}.", reason: Keep the directory `member`. It contains the node's data.}]
@@ -934,7 +942,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!back}{?only_stopped}Start {also_silent} with <also_silent:its|their> old data."
       purpose: start
       starts: [also_silent]
-    - text: "Start {to_restart}, unless you know that <to_restart:its|their> data is damaged."
+    - text: "Start {to_restart}, unless you know that <to_restart:its|their> data is damaged or missing."
       starts: [to_restart]
     - text: "{?!back}Somebody also added {also_silent}, and the files show no answer from it. Start it at `{also_url}` with `--initial-cluster-state=existing`."
     - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also_silent} <also_silent:is|are> running. If a node is down, start it with its old data."

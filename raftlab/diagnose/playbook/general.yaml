@@ -73,7 +73,7 @@ advice:
       reason: "{fatal} logs this message: `{fatal.text}`."
     - text: "Check whether {blocked} still <blocked:waits|wait> for a locked database file. When the lock is free, a waiting node continues without a restart."
       purpose: find-error
-    - text: "{?!back}Start {to_restart}, unless you know that <to_restart:its|their> data is damaged."
+    - text: "{?!back}Start {to_restart}, unless you know that <to_restart:its|their> data is damaged or missing."
       purpose: start
       starts: [to_restart]
       reason: When a majority is running, the cluster works again without your help. If disks are lost for ever, keep the data of all other nodes. It can be newer than your backup.

@@ -912,8 +912,8 @@ all-ended:
   effect:
     - "{?unseen}The nodes stopped between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
     - "{?unseen}The nodes stopped between {alive.time} and {time}."
-    - "The nodes stopped at {time} or earlier. At {leader_again.time} the cluster had a leader again."
-    - "The nodes stopped at {time} or earlier."
+    - "The first node stopped at {time} or earlier. At {leader_again.time} the cluster had a leader again."
+    - "The first node stopped at {time} or earlier."
   steps:
     first: &seen-to-end "{observer} loses its connection to {node}."
     back: "{node} restarts. Its log file shows no shutdown before this start."

@@ -42,10 +42,10 @@ class DataFacts:
         return sorted(self._lost.intersection(self._voters) - {self._case.node})
 
     @property
-    def has_bad_database(self) -> bool:
-        """Some node can't start because its database is damaged, missing or too old."""
-        errors = (it.logged for it in self._history.all("damaged-files") if it.node in self._bad)
-        return any(it.behind or it.database for it in errors)
+    def with_bad_database(self) -> list[str]:
+        """The nodes that can't start because their database is damaged, missing or too old."""
+        errors = (it for it in self._history.all("damaged-files") if it.node in self._bad)
+        return sorted({it.node for it in errors if it.logged.behind or it.logged.database})
 
     @property
     def misplaced(self) -> list[str]:
