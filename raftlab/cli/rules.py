@@ -24,8 +24,6 @@ def command(form: str) -> None:
 
     You see the source of each rule, such as section 5.2 of the Raft paper. The words in [brackets] name the guarantee
     that the rule protects. For some rules, you also see ways to break them. Each way has a command that you can try.
-
-    These texts are summaries. If you build your own Raft, also follow Figures 2 and 13 of the paper.
     """
     from raftlab.view.describe import mark_section
 
@@ -42,6 +40,7 @@ def command(form: str) -> None:
             names = ", ".join(map(shown, it.breaks))
             run = tr("raftlab run {scenario} --off {id}  breaks {names}", scenario=it.scenario, id=it.id, names=names)
             say(f"    {run}", "")
+    say(tr("These texts are summaries. If you build your own Raft, also follow Figures 2 and 13 of the paper."), "")
     say(tr("The names in [brackets] mean:"))
     for name, meaning in (GUARANTEES | OTHER_PROPERTIES).items():
         say(f"  [{shown(name)}]  {meaning}")

@@ -363,7 +363,7 @@ class Picture(Struct, frozen=True):
     @property
     def restart_note(self) -> str:
         """Return why a committed entry of a recording is dashed, or ""."""
-        text = tr("Dashed again: a restart has reset {node}'s commit index. This is normal.")
+        text = tr("Entries are dashed again because a restart has reset {node}'s commit index.")
         return next((text.format(node=row.name) for row in self.rows if row.forgot_commit), "")
 
     @property

@@ -9,7 +9,11 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "randomize_timeout",
         "5.2",
-        tr("A node sets its election timer to a random time. So two nodes rarely start elections at the same time."),
+        tr(
+            "A node sets its election timer to a random time. So two nodes rarely start elections at the same time."
+            " When this timer ends, a voter tries to become the leader. The timer restarts when the node votes, or "
+            "gets a heartbeat, entry or snapshot from its leader."
+        ),
         "Liveness",
         (
             Variant(
@@ -267,18 +271,18 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "A node doesn't vote while it is the leader. After each heartbeat, entry or snapshot from its leader, a "
-            "node waits the shortest election timeout before it votes. In both cases, the node also ignores the "
-            "term of a vote request.\n"
-            "Suppose that a waiting node gets an answer with a higher term. In raftlab, it still waits. In a real "
-            "etcd, it can vote again.\n"
-            "A node can still vote in a leadership transfer. And if a leader gets an answer with a higher term, it "
-            "still steps down.\n"
-            "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for real "
-            "vote requests. `pre-vote-heeds-leader` turns it on only for PreVote requests.\n"
+            "A node doesn't vote while it is the leader. After each heartbeat, entry or snapshot from its "
+            "leader, a node waits the shortest election timeout before it votes. In both cases, the node also "
+            "ignores the term of a vote request.\n"
+            "Suppose that a waiting node gets an answer with a higher term. In raftlab, it still waits. In a "
+            "real etcd, it can vote again.\n"
+            "The vote request that `TimeoutNow` causes has a special mark. A node can vote for such a request "
+            "at once. If a leader gets an answer with a higher term, it still steps down.\n"
+            "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for "
+            "real vote requests. `pre-vote-heeds-leader` turns it on only for PreVote requests.\n"
             "Without this rule, a leader with a read lease could answer a read with an old value. A node might "
-            "restart while the leader's read lease is still valid. So with `read-mode: lease`, a restarted node "
-            "doesn't vote until the shortest election timeout has passed. In a leadership transfer, even a "
+            "restart while the leader's read lease is still valid. So with `read-mode: lease`, a restarted node"
+            " doesn't vote until the shortest election timeout has passed. In a leadership transfer, even a "
             "restarted node can vote immediately."
         ),
         "Liveness",

@@ -20,10 +20,11 @@ LOGS: tuple[Rule, ...] = (
         "accept_proposal",
         "5.3",
         tr(
-            "A leader stores a client's command in its log and sends the command to the other nodes. A follower "
-            "refuses a client's command. If the follower knows the leader, it sends the leader's name to the client.\n"
-            "With `forward-proposals`, as in etcd, the follower forwards the command to the leader instead. If a "
-            "forwarded command reaches a node that is no longer the leader, this node ignores the command.\n"
+            "A leader adds a client's command to the end of its log, as an entry of its current term. The entry"
+            " keeps this term for ever. The leader sends the entry to the other nodes. A follower refuses a "
+            "client's command. If the follower knows the leader, it sends the leader's name to the client.\n"
+            "With `forward-proposals`, as in etcd, the follower forwards the command to the leader instead. If "
+            "a forwarded command reaches a node that is no longer the leader, this node ignores the command.\n"
             "In a real etcd, this node can forward the command to the new leader."
         ),
         "Leader Append-Only",
@@ -83,7 +84,8 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "A follower deletes an entry if the leader's entry at the same index has a different term. It also "
-            "deletes all later entries. Then it stores the leader's entries."
+            "deletes all later entries. With or without such a conflict, the follower then stores the entries "
+            "that it doesn't have yet."
         ),
         "Leader Completeness",
         (
@@ -245,10 +247,11 @@ LOGS: tuple[Rule, ...] = (
         "persist",
         "dissertation 3.8",
         tr(
-            "A node sends a vote only after this vote and its current term are on disk. It confirms entries only "
-            "after these entries and its current term are on disk. A candidate asks for votes only when its term, "
-            "vote and log are on disk. A leader counts its own copy of an entry only when this copy is on disk. One "
-            "fsync can save several entries."
+            "A node sends a vote only after this vote and its current term are on disk. It confirms entries "
+            "only after these entries and its current term are on disk. A candidate asks for votes only when "
+            "its term, vote and log are on disk. A leader counts its own copy of an entry only when this copy "
+            "is on disk. One fsync can save several entries.\n"
+            "A node always restarts as a follower, with its saved term, vote and log."
         ),
         "Quorum Commit",
         (

@@ -66,12 +66,14 @@ READING: tuple[Rule, ...] = (
         "lease_us",
         "dissertation 6.4.1",
         tr(
-            "While a leader has a read lease, it answers a read without asking other nodes. The leader gets a lease "
-            "when a majority answers one of its messages. The lease's time starts when the leader sends this message, "
-            "not when the answers arrive. The lease lasts for the shortest election timeout, minus a safety margin. "
-            "The leader needs this margin because clocks run at different speeds.\n"
-            "After a leadership transfer has started, the leader uses no read lease for the rest of its term. Even "
-            "with a lease, a new leader must first commit an entry of its own term."
+            "While a leader has a read lease, it answers a read without asking other nodes. The leader gets a "
+            "lease when a majority answers one of its messages. The lease's time starts when the leader sends "
+            "this message, not when the answers arrive. The lease lasts for the shortest election timeout, "
+            "minus a safety margin. The leader needs this margin because clocks run at different speeds.\n"
+            "After a leadership transfer has started, the leader uses no read lease for the rest of its term. "
+            "Even with a lease, a new leader must first commit an entry of its own term.\n"
+            "A lease is safe only if all nodes follow the rule `keep_to_leader`, with the same shortest "
+            "election timeout. The leader's clock must never stop."
         ),
         "Linearizable Read",
         (

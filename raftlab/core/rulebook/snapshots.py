@@ -23,7 +23,8 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "7",
         tr(
             "A leader sends its snapshot if a follower needs entries that the leader has deleted. A large "
-            "snapshot can arrive in pieces."
+            "snapshot can arrive in pieces. The follower installs it only when it has all pieces of this same "
+            "snapshot."
         ),
         "Liveness",
     ),
@@ -31,11 +32,14 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "install_snapshot",
         "7",
         tr(
-            "A follower installs a snapshot if the snapshot's last index is above the follower's commit index. The "
-            "follower looks in its own log for the snapshot's last entry, with the same index and term. If it finds "
-            "this entry, the follower keeps all later entries. Otherwise it deletes its whole log. The snapshot "
-            "replaces the follower's state machine, and its entries now count as committed and applied. The "
-            "snapshot must be on disk before the follower deletes entries or confirms the snapshot."
+            "A follower installs a snapshot if the snapshot's last index is above the follower's commit index. "
+            "The follower looks in its own log for the snapshot's last entry, with the same index and term. If "
+            "it finds this entry, the follower keeps all later entries. Otherwise it deletes its whole log. The"
+            " snapshot replaces the follower's state machine, and its entries now count as committed and "
+            "applied. The snapshot must be on disk before the follower deletes entries or confirms the "
+            "snapshot.\n"
+            "A real node can crash after it saves the snapshot, and before it deletes the entries. So it must "
+            "compare its log with its snapshot again after a restart."
         ),
         "Log Matching",
     ),
