@@ -47,7 +47,10 @@ _QUIET_ROUNDS: Final = 3
 _MOST_ROUNDS: Final = 40
 """The next key waits until the event loop has made 3 rounds without a message. It waits at most 40 rounds."""
 _MOVES: Final = ("up", "down", "left", "right", "pageup", "pagedown")
-"""These keys open no dialog, and people hold them down. So raftlab handles the next key without waiting."""
+"""These keys open no dialog, and people hold them down. So raftlab handles the next key without waiting.
+
+In a dialog, the next key does wait. Otherwise, a letter would reach a text field before the cursor has moved.
+"""
 _CHINESE_KEYS: Final = {
     "？": "question_mark", "、": "slash", "：": "colon", "，": "comma", "。": "full_stop",
     "【": "left_square_bracket", "】": "right_square_bracket",
@@ -214,8 +217,8 @@ class RaftlabApp(App[None]):
         while self.screen_stack and not self.screen.is_mounted:
             await asyncio.sleep(0)
         if self.screen_stack:  # Otherwise the application is closing.
+            is_move = isinstance(event, events.Key) and event.key in _MOVES and not self.screen.is_modal
             await super().on_event(event)
-            is_move = isinstance(event, events.Key) and event.key in _MOVES
             self.call_later(self._next_key if is_move else self._wait_for_effect)
 
     async def _wait_for_effect(self, rounds: int = 0, quiet_rounds: int = 0) -> None:

@@ -14,7 +14,7 @@ from raftlab.tui.columns import CutScreen
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.learn import LearnScreen
-from raftlab.tui.prompt import Prompt
+from raftlab.tui.prompt import Prompt, SettingPrompt
 from raftlab.tui.watch import WatchScreen
 from tests.tui.screens import debugger, press_at_once, showing
 from tests.tui.test_home_screen import a_trace
@@ -67,6 +67,17 @@ async def test_letters_that_come_before_their_prompt_are_typed_into_it() -> None
 
         assert isinstance(app.screen, DebugScreen)
         assert app.screen.session.position == 12
+
+
+@pytest.mark.parametrize(
+    ("keys", "value"), [("right x", "abcx"), ("right left backspace", "ac"), ("x y left left z right backspace", "zy")]
+)
+async def test_no_key_overtakes_an_arrow_in_a_text_field(keys: str, value: str) -> None:
+    prompt = SettingPrompt("name", "abc")
+    async with showing(lambda: prompt) as (app, pilot):
+        await press_at_once(app, pilot, *keys.split())
+
+        assert prompt.unfinished == value
 
 
 async def test_keys_in_one_piece_act_as_if_they_were_typed_slowly() -> None:
