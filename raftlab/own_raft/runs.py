@@ -223,7 +223,7 @@ def failure_words(runs: list[Run]) -> str:
         return tr_as("test", "failed") if failed else tr_as("test", "timed out")
     text = tr("failed in {failed} of {total} runs") if failed else tr("timed out in {late} of {total} runs")
     if failed and late:
-        text = tr("failed in {failed}, timed out in {late} of {total} runs")
+        text = tr("{total} runs: {failed} failed, {late} timed out")
     return text.format(failed=failed, late=late, total=len(runs))
 
 

@@ -994,7 +994,7 @@ def test_a_command_without_a_place_for_the_name_of_the_test_keeps_the_old_points
     [
         ("timeout", "timed out"),
         ("timeout passed timeout", "timed out in 2 of 3 runs"),
-        ("timeout failed passed timeout", "failed in 1, timed out in 2 of 4 runs"),
+        ("timeout failed passed timeout", "4 runs: 1 failed, 2 timed out"),
         ("failed passed", "failed in 1 of 2 runs"),
     ],
 )
