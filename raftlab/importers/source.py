@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import io
 import re
 from itertools import chain
@@ -110,6 +111,8 @@ def _why_unreadable(error: Exception) -> str:
         return tr("there is no such file")
     if isinstance(error, DAMAGE_ERRORS):
         return tr("this compressed file is damaged ({error}). Copy it again", error=shown(str(error)))
+    if isinstance(error, OSError) and error.errno == errno.ESTALE:  # see `reportReadErrors` in worker.js
+        return tr("this file can't be read. Perhaps it has changed. Open it again")
     return tr("this file can't be read: {error}", error=getattr(error, "strerror", None) or error)
 
 

@@ -37,7 +37,7 @@ class Host:
     def __init__(self, send: Callable[[str], object] = lambda answer: None) -> None:
         self.browser = Browser(show_now=self._show_now, go=self._go)
         self.page: Page = Problem("")
-        # An address can't store the reader's files. So Back and Forward need the pages that the reader has left.
+        # An address can't store the reader's files. So Back and Forward need the last page that had files.
         self._left: dict[str, Page] = {}
         self._send = send
         self._actions: dict[str, Callable[..., Any]] = {}
@@ -84,10 +84,10 @@ class Host:
         next(fields, partial(self._go, _DEBUG))(paths)
 
     def _open(self, address: Address, *, is_return: bool = False) -> Page:
-        if (left := self.page.address()) in _WITH_FILES:
+        if (left := self.page.address()) in _WITH_FILES and self.page.has_files():
             self._left[left] = self.page
         for link in _WITH_FILES:
-            if address == Address.read(link) and (kept := self._left.pop(link, None)) and is_return:
+            if is_return and address == Address.read(link) and (kept := self._left.pop(link, None)):
                 return kept
         if address.page not in PAGES:
             return Problem(tr("raftlab has no page with this address."))

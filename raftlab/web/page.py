@@ -76,6 +76,10 @@ class Page:
         """Return an address that opens the page in its current state, or None to keep the browser's address."""
         return None
 
+    def has_files(self) -> bool:
+        """Return whether the page has open files."""
+        return False
+
     def is_moving(self) -> bool:
         """Return whether the page changes with time. `tick` is called only while this is true."""
         return False

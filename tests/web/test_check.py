@@ -1,6 +1,8 @@
 """The page for your own Raft."""
 
+import errno
 import re
+from unittest.mock import Mock
 
 import pytest
 from click.testing import CliRunner
@@ -9,6 +11,7 @@ from raftlab.cli import main
 from raftlab.own_raft.go_output import Panic
 from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import RESULTS, Run
+from raftlab.session.debug.source_lines import line_of
 from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, STORED, recording
 from tests.web.reader import Reader
 
@@ -182,6 +185,30 @@ def test_back_returns_to_the_results_but_a_link_opens_an_empty_page(files, other
     reader.send({"open": "#/check", "is_return": is_return})
 
     assert ("1 of 2 recordings" in reader.view.text) == is_return
+
+
+@pytest.mark.parametrize("other", ["#/", "#/debug"])
+def test_back_returns_to_the_results_after_a_link_has_opened_an_empty_page(files, other):
+    reader = Reader("#/check")
+    reader.use("Choose recordings", "files", files)
+
+    for address, is_return in (other, False), ("#/check", False), (other, True), ("#/check", True):
+        reader.send({"open": address, "is_return": is_return})
+
+    assert "1 of 2 recordings" in reader.view.text
+
+
+def test_the_page_asks_for_a_file_again_if_the_browser_refuses_to_read_it(files, monkeypatch):
+    reader = Reader("#/check")
+    reader.use("Choose recordings", "files", files)
+    monkeypatch.setattr("raftlab.importers.source.open_unpacked", Mock(side_effect=OSError(errno.ESTALE, "stale")))
+    line_of.cache_clear()
+
+    reader.use("good")
+
+    words = "this file can't be read. Perhaps it has changed. Open it again"
+    assert reader.now["error"] == f"good.jsonl: {words}"
+    assert re.search(rf"line \d+ {words}", reader.view.text)
 
 
 def test_the_list_names_a_timeout(files, tmp_path):

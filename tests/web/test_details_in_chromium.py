@@ -168,6 +168,24 @@ def test_the_page_for_your_own_raft_has_room_for_events(visit):
     assert page.locator("#panel-why").bounding_box()["height"] > 200
 
 
+def test_a_recording_that_has_changed_on_disk_can_be_opened_again(visit, tmp_path):
+    text = data_path("assets", "recorders", "double-vote.jsonl").read_text()
+    files = [tmp_path / "a.jsonl", tmp_path / "b.jsonl"]
+    for file in files:
+        file.write_text(text)
+    page = visit("#/check")
+    page.set_input_files("input[type=file]", files)
+    page.wait_for_selector(".recording")
+    files[1].write_text(text + "\n")
+
+    page.locator(".recording").last.click()
+
+    error = page.inner_text("#error:not(:empty)")
+    assert error == "b.jsonl: this file can't be read. Perhaps it has changed. Open it again"
+    page.set_input_files("input[type=file]", files[1])
+    page.locator("header").get_by_text("b.jsonl").wait_for()
+
+
 def test_a_click_on_a_node_counts_even_if_the_node_moves_away(visit):
     page = visit("", reduced_motion="reduce")
     page.hover("#node-n1")

@@ -78,6 +78,9 @@ class Check(Page):
     def address(self) -> str:
         return self.link
 
+    def has_files(self) -> bool:
+        return bool(self._answers)
+
     def is_moving(self) -> bool:
         return self._chosen is not None and self._chosen.stepper.cursor.is_busy
 
@@ -123,7 +126,11 @@ class Check(Page):
     def _choose(self, answer: Answer) -> None:
         if answer.lines >= _LEAST_LINES_FOR_PROGRESS:
             self._show_progress(answer.file)
-        opened = open_traces(answer.files, OWN_RAFT)
+        try:
+            opened = open_traces(answer.files, OWN_RAFT)
+        except TraceError as error:  # The reader doesn't know the folder in which the browser keeps the files.
+            path = error.file or answer.file
+            raise TraceError(str(error).replace(path, _name(path))) from None
         run = DiagnosedRun.without_findings(opened)  # This page shows the checker's answer instead.
         stepper = Stepper(self._browser, run, partial(_place, answer))
         if not answer.first:

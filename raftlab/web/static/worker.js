@@ -206,7 +206,7 @@ function reportReadErrors({ FS, ERRNO_CODES }) {
     try {
       return read(...values);
     } catch {
-      throw new FS.ErrnoError(ERRNO_CODES.EIO);
+      throw new FS.ErrnoError(ERRNO_CODES.ESTALE);
     }
   };
 }

@@ -88,6 +88,9 @@ class Debug(Page):
     def address(self) -> str:
         return f"#/debug/{self._name}".rstrip("/")
 
+    def has_files(self) -> bool:
+        return bool(self._names)
+
     def is_moving(self) -> bool:
         return self._replay is not None or (self._run is not None and self._run.cursor.is_busy)
 

@@ -55,7 +55,9 @@ def _readable_origin(cursor: Cursor, position: int) -> Origin | None:
 
 
 def _text_of(origin: Origin) -> str:
-    return screen_text(line_of(origin.file, origin.line, is_trusted=True)[:LONGEST_LINE])
+    text = line_of(origin.file, origin.line, is_trusted=True)
+    # An error begins with the browser's own path of the file. The page already shows the file's name.
+    return screen_text(text.removeprefix(f"{origin.file}: ")[:LONGEST_LINE])
 
 
 def _whole_line(cursor: Cursor, origin: Origin, search_text: str) -> Child:
