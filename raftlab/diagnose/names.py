@@ -6,7 +6,8 @@ SignName = Literal[
     # `signs` makes these signs from events.
     "broken-rule", "clock-speed", "cut", "damaged-files", "disk-stalled", "election", "ended", "follower", "follows",
     "handover", "healed", "higher-term", "leaderless", "leads", "lost-majority", "no", "note", "pause", "refused-lease",
-    "refused-log", "refused-term", "refused-voted", "removed", "restarted", "resumed", "started", "voted", "voters",
+    "refused-log", "refused-term", "refused-unknown", "refused-voted", "removed", "restarted", "resumed", "started",
+    "voted", "voters",
     "yes",
     # `signs` finds these signs in the importers' own notes.
     "late-answer", "place", "poll", "second-process", "second-process-stops",

@@ -12,7 +12,7 @@ from typing import Final
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.errors import RaftlabError
-from raftlab.core.events import TURN
+from raftlab.core.events import MAJOR
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_count
 from raftlab.trace import Timeline
@@ -89,7 +89,7 @@ class _Diagram:
             self._arrow(
                 event.sender, event.node, self._carried(event), event.cause, _FATES.get(event.reason, tr("lost"))
             )
-        elif event.importance() >= TURN or isinstance(event, _NOTED):
+        elif event.importance() >= MAJOR or isinstance(event, _NOTED):
             self._lines.append(self._note_line(event.node, describe(event).removesuffix(".").removesuffix("。")))
 
     def _carried(self, event: e.MessageReceived | e.MessageDropped) -> m.AnyMessage | None:

@@ -15,7 +15,7 @@ from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.errors import TraceError
-from raftlab.core.events import ALARM, TURN
+from raftlab.core.events import ALARM, MAJOR
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_us
 from raftlab.core.widths import cells, cut
@@ -222,7 +222,7 @@ class _Diagram:
             self.mark(place)
         else:
             self.across(place, text, level)
-        classes = "bad turn" if level >= ALARM else "turn" if level >= TURN else "muted"  # not translated
+        classes = "bad turn" if level >= ALARM else "turn" if level >= MAJOR else "muted"  # not translated
         tip = f"<title>{safe(tr('event {position:,}: {sentence}', position=moment.main, sentence=text))}</title>"
         short = safe(_cut(text, _SENTENCE_CELLS))
         self.elements.append(f'<text x="{self.notes_x:.1f}" y="{y + 4:.1f}" class="{classes}">{short}{tip}</text>')
@@ -244,7 +244,7 @@ class _Diagram:
         words = moment_words(row.moment, received=False)
         if words:
             bad = any(isinstance(event, e.NodeCrashed | e.InvariantBroken) for event in row.moment.events)
-            turn = max(event.importance() for event in row.moment.events) >= TURN
+            turn = max(event.importance() for event in row.moment.events) >= MAJOR
             classes = f"halo{' bad' if bad else ''}{' turn' if turn else ''}"
             self.write(at, y + 4, _cut(words[0], _LABEL_CELLS), classes, _AT_END if side < 0 else "")
 

@@ -50,7 +50,7 @@ class KnownNode:
     def hear_term(self, term: int, *, just_now: bool = False) -> None:
         """Record the node's term. In a new term, its vote and its leader become unknown.
 
-        There is one exception: `just_now` is true, and we know that the node had a lower term.
+        But if a known term has risen `just_now`, we know that the node has no vote and no leader yet.
         """
         if term is UNKNOWN or term == self["term"]:
             return

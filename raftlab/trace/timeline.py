@@ -200,11 +200,11 @@ class Timeline:
     # -- searching -------------------------------------------------------------------------------------------
 
     def next(self, key: str, position: int) -> int | None:
-        """Return the first event after `position` that has an index key, such as "node:n1", or None."""
+        """Return the position of the first event after `position` with an index key, such as "node:n1", or None."""
         return nearest(self, KeyMatcher((key,)), position + 1, len(self), 1)
 
     def prev(self, key: str, position: int) -> int | None:
-        """Return the last event before `position` that has an index key, such as "node:n1", or None."""
+        """Return the position of the last event before `position` with an index key, such as "node:n1", or None."""
         return nearest(self, KeyMatcher((key,)), 0, position, -1)
 
     def postings(self, key: str) -> array[int]:

@@ -18,7 +18,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
-from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.what_if import compared, first_difference, summary_of
 from raftlab.session.debug.workbench import Workbench
 from raftlab.tui.bars import TitleLine
@@ -60,7 +60,7 @@ class CompareScreen(Screen[None]):
         super().__init__()
         self.session = session
         self.playing = Playing(self, session, self.update_views, speed)
-        self._scans = [Scans(Workbench(lane.timeline)) for lane in session.lanes]
+        self._scans = [DebugScans(Workbench(lane.timeline)) for lane in session.lanes]
         self._moments = [Moments(lane.timeline) for lane in session.lanes]
         self._first_difference = first_difference(session.lanes[0].timeline, session.lanes[1].timeline)
         self._summaries = [summary_of(lane.timeline) for lane in session.lanes]

@@ -104,6 +104,9 @@ class KeyLine(Cells):
         self._status = ""
         self._columns: dict[range, str] = {}  # A click in these columns runs this action.
 
+    def on_mount(self) -> None:
+        self.app.screen_change_signal.subscribe(self, lambda _: self.redraw())
+
     def say(self, status: str) -> None:
         """Show a status message. An empty text removes the message."""
         self._status = status
@@ -159,6 +162,10 @@ class KeyLine(Cells):
 
     def _labelled(self) -> Iterator[_Key]:
         """Yield the keys with their current labels. A screen's method `key_label` can change or hide a label."""
+        # A dialog gets all keys, but this line stays visible below it. While raftlab ends, the stack is empty.
+        if self.app.screen_stack and (front := self.app.screen).is_modal:
+            yield from (_Key(key_words(it), it.description, it.action) for it in bindings_of(front) if it.show)
+            return
         label_of = getattr(self.screen, "key_label", lambda action: "")
         # Above another screen, `q` doesn't leave raftlab. Textual's own empty screen is always at the bottom.
         renamed = {tr_as("key", "quit"): tr_as("key", "close")} if len(self.app.screen_stack) > 2 else {}

@@ -157,7 +157,10 @@ class Progress:
 
     @classmethod
     def open(cls) -> Progress:
-        """Return the learner's progress. A teacher's course has a file of its own."""
+        """Return the learner's progress. For a teacher's course, the file has the name of the course's folder.
+
+        So a learner can move the folder, or download it again. But two folders with the same name share one file.
+        """
         course = own_course()
         return cls(
             state_directory() / (FILE if course is None else f"progress-{Path(os.path.realpath(course)).name}.json")

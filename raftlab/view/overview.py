@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from raftlab.core import commands as c
 from raftlab.core import events as e
-from raftlab.core.events import TURN
+from raftlab.core.events import MAJOR
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER, REMOVED
 from raftlab.view.space_time.lanes import scripted_members
@@ -131,7 +131,7 @@ def _is_important(event: e.Event, leading: dict[str, int]) -> bool:
     """Return whether an event is important. A commit or a new configuration is important only on a leader."""
     if type(event) is e.CommitAdvanced or type(event) is e.ConfigChanged:
         return event.node in leading
-    return type(event) is e.ClusterCreated or event.importance() >= TURN
+    return type(event) is e.ClusterCreated or event.importance() >= MAJOR
 
 
 _ROUTINE: Final = frozenset({e.MessageSent, e.MessageReceived, e.MessageDuplicated, e.TimerSet, e.ProgressChanged})

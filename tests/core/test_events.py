@@ -480,7 +480,7 @@ WEIGHTS = {
         ConfigChanged DiskChanged EntriesAppended EntryAppended NodeJoined ParameterSet PeerForgotten ReadAbandoned
         ReadAnswered ReadStarted RequestIgnored RetryDue SnapshotTaken SourceNoted VoteGranted VoteRefused
         WatchStarted""",
-    e.TURN: """BecameCandidate BecameLeader CatchUpEnded CommandGiven CommandLeftOut CommitAdvanced ConfigRefused
+    e.MAJOR: """BecameCandidate BecameLeader CatchUpEnded CommandGiven CommandLeftOut CommitAdvanced ConfigRefused
         DiskFoundTorn LogTruncated NodeCrashed NodePaused NodeRemoved NodeRestarted NodeResumed SnapshotInstalled
         TransferStarted""",
     e.ALARM: "InvariantBroken",
@@ -496,11 +496,11 @@ def test_each_kind_of_event_has_its_weight() -> None:
 @pytest.mark.parametrize(
     ("event", "importance"),
     [
-        (at_n1(e.BecameFollower, rule="check_quorum"), e.TURN),
-        (at_n1(e.BecameFollower, rule="leave_cluster"), e.TURN),
+        (at_n1(e.BecameFollower, rule="check_quorum"), e.MAJOR),
+        (at_n1(e.BecameFollower, rule="leave_cluster"), e.MAJOR),
         (at_n1(e.BecameFollower, rule="adopt_term"), e.DETAIL),
         (at_n1(e.CommitAdvanced, 3, rule="follow_commit"), e.NORMAL),
-        (at_n1(e.CommitAdvanced, 3, rule="advance_commit"), e.TURN),
+        (at_n1(e.CommitAdvanced, 3, rule="advance_commit"), e.MAJOR),
         (e.NodeObserved(0, "n1", None, None, role=LEADER), e.NORMAL),
         (e.NodeObserved(0, "n1", None, None, status=UP), e.NORMAL),
         (e.NodeObserved(0, "n1", None, None, term=3), e.DETAIL),

@@ -75,7 +75,7 @@ def pictures(name: str, step: int) -> list[str]:
         ("uses", 4, "missing"),
         ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
-        ("single-server-changes", 9, "-n1"),
+        ("single-server-changes", 10, "-n1"),
         ("partition-recovery", 1, "Alice ┈"),
     ],
 )
@@ -143,7 +143,7 @@ def test_a_step_ends_with_the_picture_that_its_explanation_is_about(name: str, s
 
 
 def test_the_lesson_about_the_bug_of_2015_says_which_nodes_disagree() -> None:
-    show = at("single-server-changes", 8)
+    show = at("single-server-changes", 9)
     show.answer("wins")
     show.finish()
 
@@ -846,7 +846,7 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
 
 
 def test_the_refusal_of_an_early_membership_change_stays_on_the_screen() -> None:
-    controls = LessonControls(at("single-server-changes", 11).play, lambda: None)
+    controls = LessonControls(at("single-server-changes", 12).play, lambda: None)
     remove, _, add = controls.play.step.solution
 
     controls.give(remove.command)
@@ -943,7 +943,7 @@ def test_the_bars_count_like_a_node_that_merges_old_and_new_voters() -> None:
 
 
 def test_the_learner_sees_the_commit_of_a_membership_change_before_the_next_turn() -> None:
-    show = at("single-server-changes", 11)
+    show = at("single-server-changes", 12)
     show.do(ChangeMembers(voters=("n1", "n2"), learners=("n4",)))
     show.finish()
 
@@ -987,7 +987,7 @@ def test_a_command_for_the_leader_gets_a_reply_if_there_is_no_leader() -> None:
 
 
 def test_an_entry_that_changes_only_the_learners_says_so() -> None:
-    show = at("joint-consensus", 9)
+    show = at("joint-consensus", 10)
     show.solve()
     show.finish()
 
@@ -1192,7 +1192,7 @@ def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> No
 
 
 def test_the_story_of_july_2015_stops_at_the_two_lists() -> None:
-    assert captions_of("single-server-changes", 7)[-1] == "n2 commits its list: n2, n3 and n4."
+    assert captions_of("single-server-changes", 8)[-1] == "n2 commits its list: n2, n3 and n4."
 
 
 def captions_of(name: str, step: int) -> list[str]:
@@ -1300,7 +1300,7 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
 
 
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
-    show = at("joint-consensus", 11)
+    show = at("joint-consensus", 12)
     before = show.players[0].scene().after
     show.solve()
     show.finish()
@@ -1632,11 +1632,11 @@ def test_after_going_back_the_last_picture_shows_the_stored_entry() -> None:
 
 
 def test_a_commit_does_not_change_the_label_of_the_joint_entry() -> None:
-    assert all("old+new" in it and "joint" not in it for it in pictures("joint-consensus", 8))
+    assert all("old+new" in it and "joint" not in it for it in pictures("joint-consensus", 9))
 
 
 def test_two_candidates_with_two_lists_get_one_count_each() -> None:
-    assert re.findall(r". of 3 ... voters", pictures("joint-consensus", 11)[0]) == ["0 of 3 new voters"] * 2
+    assert re.findall(r". of 3 ... voters", pictures("joint-consensus", 12)[0]) == ["0 of 3 new voters"] * 2
 
 
 def test_after_the_first_of_two_commands_the_table_agrees_with_the_picture() -> None:

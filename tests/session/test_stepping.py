@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 
-from raftlab.core.events import TURN, NodeObserved, TermAdvanced
+from raftlab.core.events import MAJOR, NodeObserved, TermAdvanced
 from raftlab.session import open_traces
 from raftlab.session.debug.criteria import Criteria, parse_criteria
 from raftlab.session.debug.event_index import Listing
@@ -130,14 +130,14 @@ def test_out_is_the_first_consequence() -> None:
 def test_a_listing_keeps_what_meets_the_criteria_and_weighs_enough() -> None:
     timeline = recorded()
     criteria = parse_criteria('node n1 text "term"', timeline.header.nodes)
-    listing = Listing(timeline, criteria, TURN)
+    listing = Listing(timeline, criteria, MAJOR)
     while listing.behind:
         listing.catch_up(0.0)
 
     expected = [
         at
         for at, event in enumerate(timeline)
-        if event.node == "n1" and criteria.matches(event, at, timeline) and event.importance() >= TURN
+        if event.node == "n1" and criteria.matches(event, at, timeline) and event.importance() >= MAJOR
     ]
     assert list(listing.positions) == expected
     assert expected

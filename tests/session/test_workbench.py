@@ -5,7 +5,7 @@ from __future__ import annotations
 from raftlab.session.debug.breakpoints import Breakpoint
 from raftlab.session.debug.criteria import KINDS, MESSAGES, WORDS, parse_criteria
 from raftlab.session.debug.event_index import Listing
-from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.workbench import Workbench
 from tests.session.searches import find_now
 from tests.tui.screens import recorded
@@ -92,7 +92,7 @@ def test_a_row_of_the_list_is_found_by_the_position_of_an_event() -> None:
         listing.catch_up(0.0)
     first, second = listing.positions
 
-    scans = Scans(Workbench(timeline))
+    scans = DebugScans(Workbench(timeline))
     scans.listing = listing
     rows = scans.view_at(timeline, -1)
     assert [rows.row_of(at) for at in (first - 1, first, first + 1, second - 1, second, second + 1)] == [

@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from raftlab.core.errors import QueryError
-from raftlab.core.events import TURN, Event, SourceNoted, TimerFired
+from raftlab.core.events import MAJOR, Event, SourceNoted, TimerFired
 from raftlab.session.debug.event_index import EventIndex
 from raftlab.session.debug.text_search import LineMatcher, TextSearch
 from raftlab.trace import Timeline
@@ -249,7 +249,7 @@ def test_jumps_reach_what_nobody_has_looked_at_yet(jump: str, kinds: tuple[str, 
     places = [
         at
         for at, event in enumerate(EVENTS)
-        if type(event).__name__ in kinds and (jump != "commit" or event.importance() == TURN)
+        if type(event).__name__ in kinds and (jump != "commit" or event.importance() == MAJOR)
     ]
     assert len(places) > 2
     for position in (-1, places[0], places[1] - 1, places[1], places[-1], len(EVENTS) - 1):

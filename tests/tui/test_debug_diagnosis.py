@@ -15,7 +15,7 @@ from raftlab.own_raft.rules import RULES
 from raftlab.session import Lane, Session, open_traces
 from raftlab.session.debug.diagnosed_run import DiagnosedRun
 from raftlab.session.debug.loaded_run import LoadedRun
-from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.workbench import Workbench
 from raftlab.tui.debug import DebugScreen, details
 from raftlab.tui.pane import Pane, Piece
@@ -251,7 +251,7 @@ async def test_a_small_screen_shows_the_whole_proof_and_the_checklist(
 @pytest.mark.parametrize("outage", ["restore-35", "pause-34"])
 async def test_the_picture_has_the_same_nodes_and_names_as_on_the_site(outage: str) -> None:
     opened = open_traces([str(OUTAGES / outage)])
-    site = LoadedRun(DiagnosedRun.of(opened), Scans(Workbench(opened.timeline)))
+    site = LoadedRun(DiagnosedRun.of(opened), DebugScans(Workbench(opened.timeline)))
     screen = DebugScreen(Session([Lane(opened.timeline)]), opened, "logs")
     async with showing(lambda: screen, WIDE):
         for position in range(len(opened.timeline)):

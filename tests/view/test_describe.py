@@ -9,7 +9,7 @@ import pytest
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.commands import AnyCommand
-from raftlab.core.events import ALARM, NOISE, NORMAL, TURN
+from raftlab.core.events import ALARM, MAJOR, NOISE, NORMAL
 from raftlab.core.log import Entry
 from raftlab.core.model import Cluster
 from raftlab.view.command_words import describe_command
@@ -97,7 +97,7 @@ def test_importance() -> None:
     heartbeat = e.MessageSent(0, "n1", None, None, "n2", m.AppendEntries(3, 3, 2), 10)
     assert heartbeat.importance() == bare(e.TimerSet).importance() == NOISE
     assert bare(e.EntryAppended).importance() == NORMAL
-    assert bare(e.BecameLeader).importance() == TURN
+    assert bare(e.BecameLeader).importance() == MAJOR
     assert bare(e.InvariantBroken).importance() == ALARM
     assert all(NOISE <= event.importance() <= ALARM for event in every_event())
 

@@ -18,7 +18,7 @@ Every event has four fields:
 # ruff: noqa: F403
 from __future__ import annotations
 
-from raftlab.core.events.base import ALARM, DETAIL, NOISE, NORMAL, TURN, Event
+from raftlab.core.events.base import ALARM, DETAIL, MAJOR, NOISE, NORMAL, Event
 from raftlab.core.events.clients import *
 from raftlab.core.events.cluster import *
 from raftlab.core.events.disk import *
@@ -32,4 +32,4 @@ from raftlab.core.events.transport import *
 KINDS: tuple[type[Event], ...] = tuple(Event.__subclasses__())
 """The classes of all events."""
 
-__all__ = ["ALARM", "DETAIL", "KINDS", "NOISE", "NORMAL", "TURN", "Event", *(kind.__name__ for kind in KINDS)]
+__all__ = ["ALARM", "DETAIL", "KINDS", "NOISE", "NORMAL", "MAJOR", "Event", *(kind.__name__ for kind in KINDS)]

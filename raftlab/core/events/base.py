@@ -11,12 +11,12 @@ from raftlab.core.model import Cluster
 NOISE: Final = 0
 DETAIL: Final = 1
 NORMAL: Final = 2
-TURN: Final = 3
+MAJOR: Final = 3
 ALARM: Final = 4
 """These five levels say how important an event is for a reader.
 
 Timers and heartbeats are NOISE. A message or a counted vote is a DETAIL. A stored entry or a vote is NORMAL. An
-election, a commit or a fault is a TURN. A broken invariant is an ALARM.
+election, a commit or a fault is MAJOR. A broken invariant is an ALARM.
 """
 
 

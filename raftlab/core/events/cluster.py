@@ -6,7 +6,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
-from raftlab.core.events.base import NOISE, NORMAL, TURN, Event, name_of
+from raftlab.core.events.base import MAJOR, NOISE, NORMAL, Event, name_of
 from raftlab.core.log import UNKNOWN, Entry, Log
 from raftlab.core.model import (
     CRASHED,
@@ -125,7 +125,7 @@ class CommandGiven(Event, frozen=True, gc=False):
     If the command is not possible, `refused` gives the reason.
     """
 
-    weight = TURN
+    weight = MAJOR
     needs_node = False
 
     command: AnyCommand
@@ -144,7 +144,7 @@ class CommandGiven(Event, frozen=True, gc=False):
 class CommandLeftOut(Event, frozen=True, gc=False):
     """The run skips a command of the scenario, to show what happens without this command."""
 
-    weight = TURN
+    weight = MAJOR
     needs_node = False
 
     command: AnyCommand
@@ -188,7 +188,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
     If `earlier` is set, the log file shows only a restart. The node crashed at an unknown time before this restart.
     """
 
-    weight = TURN
+    weight = MAJOR
     section = "5.5"
 
     last_index: int = UNKNOWN
@@ -221,7 +221,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
 class NodeRestarted(Event, frozen=True, gc=False):
     """A node restarts as a follower, with only the state that it has saved on disk (5.2)."""
 
-    weight = TURN
+    weight = MAJOR
     section = "5.5"
 
     def evolve(self, cluster: Cluster) -> None:
@@ -235,7 +235,7 @@ class NodeRestarted(Event, frozen=True, gc=False):
 class NodePaused(Event, frozen=True, gc=False):
     """A node pauses. It handles no messages and no timers until it resumes."""
 
-    weight = TURN
+    weight = MAJOR
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.nodes[self.node].status = PAUSED
@@ -244,7 +244,7 @@ class NodePaused(Event, frozen=True, gc=False):
 class NodeResumed(Event, frozen=True, gc=False):
     """A paused node continues. It handles the waiting messages first, and then the timers that have run out."""
 
-    weight = TURN
+    weight = MAJOR
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.nodes[self.node].status = UP
@@ -253,7 +253,7 @@ class NodeResumed(Event, frozen=True, gc=False):
 class NodeRemoved(Event, frozen=True, gc=False):
     """A node has left the cluster for ever."""
 
-    weight = TURN
+    weight = MAJOR
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

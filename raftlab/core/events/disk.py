@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from raftlab.core.events.base import NOISE, NORMAL, TURN, Event
+from raftlab.core.events.base import MAJOR, NOISE, NORMAL, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import AnyMessage
 from raftlab.core.model import Cluster, Disk, DiskModel, Fsync, Held
@@ -59,7 +59,7 @@ class DiskFoundTorn(Event, frozen=True, gc=False):
     The lost data can include a vote or confirmed entries. With such a disk, etcd stops with a CRC error.
     """
 
-    weight = TURN
+    weight = MAJOR
 
 
 class MessageHeld(Event, frozen=True, gc=False):

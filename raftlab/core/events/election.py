@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.events.base import DETAIL, NORMAL, TURN, Event
+from raftlab.core.events.base import DETAIL, MAJOR, NORMAL, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Cluster
 
@@ -29,8 +29,8 @@ class BecameFollower(Event, frozen=True, gc=False):
     reason: str = ""
 
     def importance(self) -> int:
-        """Return TURN if a leader steps down without seeing a higher term, and DETAIL otherwise."""
-        return TURN if self.rule in ("check_quorum", "leave_cluster") else DETAIL
+        """Return MAJOR if a leader steps down without seeing a higher term, and DETAIL otherwise."""
+        return MAJOR if self.rule in ("check_quorum", "leave_cluster") else DETAIL
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
@@ -64,7 +64,7 @@ class BecamePreCandidate(Event, frozen=True, gc=False):
 class BecameCandidate(Event, frozen=True, gc=False):
     """A node becomes a candidate and starts an election (5.2). A separate event has already raised its term."""
 
-    weight = TURN
+    weight = MAJOR
     section = "5.2"
     default_rule = "start_election"
 
@@ -80,7 +80,7 @@ class BecameCandidate(Event, frozen=True, gc=False):
 class BecameLeader(Event, frozen=True, gc=False):
     """A candidate has votes from a majority, so it is the leader of its term (5.2)."""
 
-    weight = TURN
+    weight = MAJOR
     section = "5.2"
     default_rule = "become_leader"
 
@@ -181,7 +181,7 @@ class VoteCounted(Event, frozen=True, gc=False):
 class TransferStarted(Event, frozen=True, gc=False):
     """A leader starts to transfer its leadership. If `target` is None, the transfer ends (dissertation 3.10)."""
 
-    weight = TURN
+    weight = MAJOR
     section = "dissertation 3.10"
 
     target: str | None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec import field
 
-from raftlab.core.events.base import NORMAL, TURN, Event
+from raftlab.core.events.base import MAJOR, NORMAL, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CatchUp, Cluster, Config
 from raftlab.core.node_parts import Round
@@ -48,7 +48,7 @@ class ConfigRefused(Event, frozen=True, gc=False):
     - "transferring": The leader is transferring its leadership.
     """
 
-    weight = TURN
+    weight = MAJOR
     section = "6"
 
     config: Config
@@ -112,7 +112,7 @@ class CatchUpEnded(Event, frozen=True, gc=False):
     `new_node` doesn't answer. `stays_learner` is set if `new_node` is a learner in the leader's configuration.
     """
 
-    weight = TURN
+    weight = MAJOR
     section = "dissertation 4.2.1"
     default_rule = "catch_up"
 

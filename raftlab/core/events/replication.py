@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.events.base import NOISE, NORMAL, TURN, Event
+from raftlab.core.events.base import MAJOR, NOISE, NORMAL, Event
 from raftlab.core.log import UNKNOWN, Entry
 from raftlab.core.machine import Result
 from raftlab.core.model import Cluster, Progress
@@ -23,7 +23,7 @@ class EntryAppended(Event, frozen=True, gc=False):
 class LogTruncated(Event, frozen=True, gc=False):
     """A follower deletes entry `from_index` and all later entries, because the leader's log differs there (5.3)."""
 
-    weight = TURN
+    weight = MAJOR
     section = "5.3"
     default_rule = "append_entries"
 
@@ -69,8 +69,8 @@ class CommitAdvanced(Event, frozen=True, gc=False):
     index: int
 
     def importance(self) -> int:
-        """Return NORMAL if a follower only learns of a commit, and TURN otherwise."""
-        return NORMAL if self.rule == "follow_commit" else TURN
+        """Return NORMAL if a follower only learns of a commit, and MAJOR otherwise."""
+        return NORMAL if self.rule == "follow_commit" else MAJOR
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.nodes[self.node].commit_index = self.index

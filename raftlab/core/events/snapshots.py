@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.events.base import NORMAL, TURN, Event
+from raftlab.core.events.base import MAJOR, NORMAL, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Cluster, Config, Disk, Receiving, Snapshot
 
@@ -63,7 +63,7 @@ class SnapshotInstalled(Event, frozen=True, gc=False):
     `deleted_up_to` is the index of the last such entry, or 0 if there is none.
     """
 
-    weight = TURN
+    weight = MAJOR
     section = "7"
     default_rule = "install_snapshot"
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from raftlab.session.debug.view import DebugView
 
 
-class Scenes:
+class DebugScenes:
     """Makes the scene for any event. It keeps what all scenes of a run share, until the run changes."""
 
     def __init__(self) -> None:

@@ -15,7 +15,7 @@ from raftlab.diagnose.evidence import UNTIMED, has_whole_seconds
 from raftlab.language import tr
 from raftlab.scene.picture import UNTOLD
 from raftlab.session.clock import short_time
-from raftlab.session.debug.diagnosed_picture import Scenes
+from raftlab.session.debug.diagnosed_picture import DebugScenes
 from raftlab.session.debug.shown_state import shown_state
 from raftlab.session.debug.source_lines import LONGEST_LINE, line_of
 from raftlab.session.debug.view import corrected_event
@@ -25,7 +25,7 @@ from raftlab.session.time_of_day import typed_time_us
 if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
     from raftlab.session.debug.diagnosed_run import DiagnosedRun
-    from raftlab.session.debug.scans import Scans
+    from raftlab.session.debug.scans import DebugScans
     from raftlab.session.debug.view import DebugView
 
 _SECOND_US: Final = 1_000_000
@@ -42,13 +42,13 @@ class LoadedRun:
     any file.
     """
 
-    def __init__(self, diagnosed: DiagnosedRun, scans: Scans) -> None:
+    def __init__(self, diagnosed: DiagnosedRun, scans: DebugScans) -> None:
         self.diagnosed, self.scans, self.timeline = diagnosed, scans, diagnosed.timeline
         self.has_lines = bool(diagnosed.opened.files)
         scans.follow(self.timeline, inf)
         scans.workbench.breakpoints.set_losses(diagnosed.losses)
         self.nodes = scans.event_index.nodes
-        self._scenes = Scenes()
+        self._scenes = DebugScenes()
 
     # -- the state and its picture ------------------------------------------------------------------------------------
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-class Scans:
+class DebugScans:
     """Three scans read the events of a timeline, each in short pieces.
 
     They fill the `event_index`, the filtered `listing`, and the hits of the `workbench`'s breakpoints and watches.

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 from rich.cells import cell_len
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import ALARM, NOISE, TURN
+from raftlab.core.events import ALARM, MAJOR, NOISE
 from raftlab.core.widths import wrap
 from raftlab.language import tr
 from raftlab.scene.cells import BOLD
@@ -157,7 +157,7 @@ class EventList(Cells):
         when, level = row_time(event.at_us, view.timeline.header.unit), event.importance()
         is_cause = position in view.causes
         time_ink = palette.muted if level > NOISE or is_cause else palette.slot
-        ink = palette.ink if level >= TURN or is_cause else time_ink
+        ink = palette.ink if level >= MAJOR or is_cause else time_ink
         if is_chosen:
             ink = time_ink = palette.ground
             canvas.fill(1, y, canvas.width - 1, len(lines), palette.ink)
@@ -168,7 +168,7 @@ class EventList(Cells):
         if when != before or is_chosen:
             canvas.text(2, y, when.rjust(left - 3), time_ink)
         for line_y, line in enumerate(lines, y):
-            canvas.text(left, line_y, line, ink, style=BOLD if level >= TURN or is_chosen else 0)
+            canvas.text(left, line_y, line, ink, style=BOLD if level >= MAJOR or is_chosen else 0)
             if is_cause and not is_chosen:
                 canvas.text(0, line_y, "┃", palette.lines[hue(view.term)], style=BOLD)
         if view.search_text and not is_chosen:

@@ -16,8 +16,8 @@ from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.language import tr, tr_count
 from raftlab.session.debug.breakpoints import example_node
 from raftlab.session.debug.criteria import Criteria, parse_criteria
-from raftlab.session.debug.diagnosed_picture import Scenes
-from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.diagnosed_picture import DebugScenes
+from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.shown_state import shown_state
 from raftlab.session.debug.view import FILTERS, DebugView
 from raftlab.session.debug.workbench import Workbench
@@ -86,12 +86,12 @@ class DebugScreen(Screen[None]):
         self.session = session
         self.opened, self._title = opened, title or session.lane.title
         self.workbench = Workbench(timeline, timeline.header.nodes, broken, notes)
-        self.scans = Scans(self.workbench)
+        self.scans = DebugScans(self.workbench)
         self.playing = Playing(self, session, self.show_frame, speed)
         self.moves, self.searches, self.tabs = Moves(self), Searches(self), Tabs(self)
         self.breaks, self.watches, self.notes = BreakKeys(self), WatchKeys(self), NoteKeys(self)
         self.diagnosing = Diagnosing(self, self._title)
-        self._background, self._scenes = Background(self), Scenes()
+        self._background, self._scenes = Background(self), DebugScenes()
         self.following = following
         self._follow = None if following is None else Follow(self, following)
         self._message = ""

@@ -8,7 +8,7 @@ from msgspec import Struct
 from rich.cells import cell_len
 
 from raftlab.core import events as e
-from raftlab.core.events import ALARM, TURN
+from raftlab.core.events import ALARM, MAJOR
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.fitting import fit
@@ -105,7 +105,7 @@ class Rows:
             taken = page.chip(at, y, term) + 1
             page.put(at + taken - 1, y, " ", ink)
             at, room = at + taken, room - taken
-        bold = BOLD if words.level >= TURN or relation is Relation.HERE else 0
+        bold = BOLD if words.level >= MAJOR or relation is Relation.HERE else 0
         if words.labels:
             room = _room_for(words.labels, room)
             page.write(at, y, words_that_fit(words.labels, room), room, ink, style | bold)
@@ -179,7 +179,7 @@ class Rows:
         page = self._page
         theme, left = page.theme, page.plan.sentences
         ink = theme.bad_text if level >= ALARM else theme.muted if page.is_future(place) else theme.ink
-        bold = BOLD if here or level >= TURN else 0
+        bold = BOLD if here or level >= MAJOR else 0
         page.canvas.text(left, y, fit(text, page.canvas.width - left - 1), ink, "", style | bold)
 
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import commands as c
 from raftlab.core import events as e
-from raftlab.core.events import DETAIL, NOISE, TURN
+from raftlab.core.events import DETAIL, MAJOR, NOISE
 from raftlab.core.log import UNKNOWN
 from raftlab.language import shown, tr, tr_as
 from raftlab.view.command_words import describe_command, timer_name
@@ -52,7 +52,7 @@ def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
     if received and isinstance(first, e.MessageReceived) and first.message is not None:
         label = message_label(first.message)
         # The message comes first, unless the row has an important event, such as a new leader.
-        place = 1 if found and found[0][0] >= TURN else 0
+        place = 1 if found and found[0][0] >= MAJOR else 0
         labels.insert(place, label)
     return list(dict.fromkeys(labels))
 

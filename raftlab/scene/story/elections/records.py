@@ -41,13 +41,13 @@ class Election(Struct):
     at_us: int
     is_pre_vote: bool
     is_forced: bool  # A command has started the election, and not a timeout.
-    cause: str  # This text says why the election starts.
+    start_reason: str  # This text says why the election starts.
     config: Config
     yes: list[str]  # The candidate has counted the votes of these nodes. The candidate itself comes first.
     sent_votes: list[e.MessageSent]  # all votes for this candidate in this term, even if they never arrive
     no: list[Refusal] = []
     last_vote: int = 0  # the position at which the candidate counts its last vote, or 0
-    won: int = 0  # the position of the win, or 0
+    won_at: int = 0  # the position of the win, or 0
     end_us: int | None = None  # This is None while the election goes on.
     is_held: bool = False  # If true, the vote requests still wait for the candidate's disk.
 
@@ -131,7 +131,7 @@ class Elections:
         term = walk.cluster.nodes[name].current_term
         election = Election(
             name, term, *walk.now, is_pre_vote=isinstance(event, e.BecamePreCandidate), is_forced=is_forced,
-            cause=cause, config=config_of(walk.cluster, name), yes=[name], sent_votes=self._sent_votes[name, term],
+            start_reason=cause, config=config_of(walk.cluster, name), yes=[name], sent_votes=self._sent_votes[name, term],
         )  # fmt: skip
         self.all.append(election)
         self.latest[name] = election
@@ -193,7 +193,7 @@ class Elections:
     def count(self, event: e.VoteCounted) -> None:
         """Record a vote that a candidate has counted."""
         election = self.latest.get(str(event.node))
-        if election is None or election.won or election.is_pre_vote != event.pre or event.voter in election.yes:
+        if election is None or election.won_at or election.is_pre_vote != event.pre or event.voter in election.yes:
             return
         if event.granted:
             election.yes.append(event.voter)
@@ -202,7 +202,7 @@ class Elections:
     def refuse(self, event: e.VoteRefused) -> None:
         """Record that a node refuses to vote for a candidate, and why."""
         election = self.latest.get(event.candidate)
-        if election is None or election.is_pre_vote != event.pre or election.won:
+        if election is None or election.is_pre_vote != event.pre or election.won_at:
             return
         if not event.pre and event.term not in (UNKNOWN, election.term):
             return  # The request belongs to an earlier election.
@@ -216,7 +216,7 @@ class Elections:
         name, walk = str(event.node), self.walk
         term = self.leader_terms[name] = walk.cluster.nodes[name].current_term
         if election := self.latest.get(name):
-            election.won, election.end_us = walk.position, event.at_us
+            election.won_at, election.end_us = walk.position, event.at_us
         elif walk.timeline.header.is_simulation:
             self._win_with_earlier_votes(name, term)
         else:

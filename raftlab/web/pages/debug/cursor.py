@@ -11,7 +11,7 @@ from raftlab.language import tr
 from raftlab.session.debug.diagnosed_run import DiagnosedRun
 from raftlab.session.debug.hit_search import HitSearch
 from raftlab.session.debug.loaded_run import LoadedRun
-from raftlab.session.debug.scans import Scans
+from raftlab.session.debug.scans import DebugScans
 from raftlab.session.debug.selection import Selection
 from raftlab.session.debug.text_search import TextSearch
 from raftlab.session.debug.workbench import Workbench
@@ -39,7 +39,7 @@ class Cursor:
 
     def __init__(self, browser: Browser, diagnosed: DiagnosedRun, place: Callable[[str, int], str]) -> None:
         self.browser, self.place = browser, place
-        self.scans = Scans(Workbench(diagnosed.timeline, broken={it.position for it in diagnosed.opened.broken}))
+        self.scans = DebugScans(Workbench(diagnosed.timeline, broken={it.position for it in diagnosed.opened.broken}))
         self.search: Iterator[str] | None = None
         self.message = ""
         self.found_line: Origin | None = None

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from raftlab.core.events import ALARM, TURN
+from raftlab.core.events import ALARM, MAJOR
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr
 from raftlab.scene.colours import term_line
@@ -47,7 +47,7 @@ class EventRow:
         # Without times, the row shows no number: it would look like a step of the diagnosis, or like a line.
         time = "" if unit == "step" else row_time(event.at_us if self.at_us is None else self.at_us, unit)
         looks = {
-            "cause": self.is_cause, "routine": event.importance() < TURN, "alarm": event.importance() >= ALARM,
+            "cause": self.is_cause, "routine": event.importance() < MAJOR, "alarm": event.importance() >= ALARM,
             "hit": cursor.scans.workbench.breakpoints.at(position),
         }  # fmt: skip
         return tag(
