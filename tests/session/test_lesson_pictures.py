@@ -1580,7 +1580,7 @@ def test_a_page_of_a_board_stays_until_people_have_read_its_second_sentence() ->
 
     show.tick(3_000)
 
-    assert show.board.sheet.sentence == "So entry 2 matches."
+    assert show.board.sheet.sentence == "A and B got entry 3 from the one leader of term 2."
 
 
 def test_figure_8_has_no_test_of_the_new_entry_if_n5_restarts_first() -> None:

@@ -281,9 +281,10 @@ ELECTIONS: tuple[Rule, ...] = (
             "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for "
             "real vote requests. `pre-vote-heeds-leader` turns it on only for PreVote requests.\n"
             "Without this rule, a leader with a read lease could answer a read with an old value. A node might "
-            "restart while the leader's read lease is still valid. So with `read-mode: lease`, a restarted node"
-            " doesn't vote until the shortest election timeout has passed. In a leadership transfer, even a "
-            "restarted node can vote immediately."
+            "restart while the leader's read lease is still valid. Then it forgets the last heartbeat, and "
+            "could vote too early. So with `read-mode: lease`, a restarted node doesn't vote until the shortest"
+            " election timeout has passed. In a leadership transfer, even a restarted node can vote "
+            "immediately."
         ),
         "Liveness",
         (

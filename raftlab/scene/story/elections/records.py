@@ -131,7 +131,8 @@ class Elections:
         term = walk.cluster.nodes[name].current_term
         election = Election(
             name, term, *walk.now, is_pre_vote=isinstance(event, e.BecamePreCandidate), is_forced=is_forced,
-            start_reason=cause, config=config_of(walk.cluster, name), yes=[name], sent_votes=self._sent_votes[name, term],
+            start_reason=cause, config=config_of(walk.cluster, name), yes=[name],
+            sent_votes=self._sent_votes[name, term],
         )  # fmt: skip
         self.all.append(election)
         self.latest[name] = election
