@@ -13,7 +13,7 @@ from pathlib import Path
 from shutil import get_terminal_size
 from typing import Any, Final
 
-from raftlab.cli.check_text import RED, rule_text, step_cells, wrapped
+from raftlab.cli.check_text import RED, end_lines, rule_text, step_cells, wrapped
 from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
@@ -110,10 +110,11 @@ def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
         hint, command = next(iter(examples.values()))
         text = tr("To see a possible bug: {command}") if is_bug else tr("To see advice: {command}")
         if len(examples) > 1:
-            heading, text = tr("{names} get a hint like this: {quotation}"), tr("To see it: {command}")
+            heading = tr("A hint like this appears for {count} rows of the table: {quotation}")
+            text = tr("To see it: {command}")
             if kind == explained_kind:
                 heading = tr("The same kind of hint also appears for {names}.")
-            say("", *wrapped(heading.format(names=listed(examples), quotation=hint)))
+            say("", *wrapped(heading.format(names=listed(examples), count=len(examples), quotation=hint)))
         say(text.format(command=command))
 
 
@@ -142,6 +143,7 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
     if run.answer:
         main, remarks = run.answer.paragraphs(with_facts=run.needs_facts, has_failed=run.failed)
         parts += [("p", it) for it in main + remarks]
+        parts.append(("pre", "\n".join(end_lines(run.answer)) if run.needs_facts else ""))
     if run.result == "timeout":
         parts.append(("p", tr("The test didn't end in time, so raftlab stopped it.")))
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]

@@ -150,7 +150,9 @@ def print_failure(run: Run) -> None:
     if run.panic and run.panic.is_in_recorder:
         advice = tr(
             "The panic happens while the recorder reads your state. Check the indexes in your function `raftlab()`. "
-            "`Entry(i)` must work for each `i` from `First` to `Last`."
+            "`Entry(i)` must work for each `i` from `First` to `Last`. "
+            'The list of roles needs a name for each of your roles. For a role such as `Dead`, write `"follower"` '
+            "and set `Down`."
         )
         say(*wrapped(advice), "")
 

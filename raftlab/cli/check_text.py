@@ -55,6 +55,8 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
     for note in main + remarks:
         _paragraph(note)
         say()
+    if with_facts and answer.end_table:
+        say(*(f"  {it}" for it in end_lines(answer)), "")
     if with_facts and not first:
         _paragraph(tr("A recording doesn't show how nodes send or apply entries. So raftlab can miss bugs there."))
         say()
@@ -64,6 +66,12 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
     if first and offers_page:
         command = shlex.join(["raftlab", "check", *answer.files, "--html", "bug.html"])
         say(tr("As a web page: {command}", command=command))
+
+
+def end_lines(answer: Answer) -> list[str]:
+    """Return the lines of the table that shows how far each node got."""
+    widths = [max(map(cells, column)) + 3 for column in zip(*answer.end_table, strict=True)]
+    return ["".join(map(padded, row, widths)).rstrip() for row in answer.end_table]
 
 
 def print_limits(answers: list[Answer]) -> None:

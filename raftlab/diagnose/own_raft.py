@@ -10,7 +10,7 @@ from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft.facts import facts
+from raftlab.own_raft.facts import end_table, facts
 from raftlab.own_raft.notes import perhaps_broken
 from raftlab.own_raft.rules import RULES, texts_for
 from raftlab.trace import Timeline
@@ -76,9 +76,14 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     logs = {name: it.log for name, it in nodes.items()}
     last = {name: it.committed_at_crash if it.status is CRASHED else it.commit_index for name, it in nodes.items()}
     commits = {name: it for name, it in last.items() if it is not UNKNOWN}
-    advice, numbers = facts(list(timeline.events(0, len(timeline))), logs, commits, timeline.header.has_real_times)
+    events = list(timeline.events(0, len(timeline)))
+    advice, numbers = facts(events, logs, timeline.header.has_real_times)
+    ends = (
+        tr("{node} ends with commit index {commit} and last log index {index}.", node=node, commit=commit, index=index)
+        for node, commit, index in end_table(events, logs, commits)[1:]
+    )
     verdict = tr("raftlab finds no broken rule in this recording.")
-    return Diagnosis(True, sentences(verdict, advice, numbers), hint=advice)
+    return Diagnosis(True, sentences(verdict, advice, numbers, *ends), hint=advice)
 
 
 def _report(*findings: Finding) -> Diagnosis:

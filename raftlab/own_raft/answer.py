@@ -18,7 +18,7 @@ from raftlab.importers.own_raft.events import trace_of
 from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft.facts import conflict, facts, stuck_leader
+from raftlab.own_raft.facts import Table, conflict, end_table, facts, stuck_leader
 from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
@@ -70,6 +70,7 @@ class Answer(Struct, frozen=True):
     notes: tuple[str, ...]
     clusters: int = 1
     facts: str = ""
+    end_table: Table = ()  # This table belongs to `facts`. Its first row is the heading.
     advice: str = ""
     hints: tuple[PossibleBug, ...] = ()
     stuck_leader: str = ""  # This advice is only for a run whose test is known to have failed.
@@ -120,7 +121,8 @@ def check(*paths: Path | str) -> Answer:
     notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace))
     logs = {it.node: it.log for it in states}
     commits = {it.node: it.commit for it in states if not it.dead}
-    advice, summary = ("", "") if broken else facts(trace.events, logs, commits, recording.has_clock)
+    advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
+    table = end_table(trace.events, logs, commits) if summary else ()
     if recording.clusters > 1 and not broken:
         scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.")
         summary = sentences(scope, summary)
@@ -134,6 +136,7 @@ def check(*paths: Path | str) -> Answer:
         notes=(shown(recording.cut_short), *notes) if recording.cut_short else tuple(notes),
         clusters=recording.clusters,
         facts=summary,
+        end_table=table,
         advice=advice,
         stuck_leader="" if broken or advice or hints else stuck_leader(trace.events, logs),
         hints=hints,

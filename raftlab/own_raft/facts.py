@@ -16,6 +16,8 @@ if TYPE_CHECKING:
 
     from raftlab.core.log import Log
 
+Table = tuple[tuple[str, str, str], ...]
+
 _COMMITS: Final = (e.CommitAdvanced, e.SnapshotInstalled)
 _ALMOST_TOGETHER: Final = 0.05
 """Candidates start almost together if their times differ by less than this part of the time since the last term."""
@@ -24,9 +26,7 @@ _IN_A_ROW: Final = 8
 """With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
 
 
-def facts(
-    events: Sequence[e.Event], logs: Mapping[str, Log], commits: Mapping[str, int], has_clock: bool
-) -> tuple[str, str]:
+def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> tuple[str, str]:
     """Return advice or "", and sentences about the leaders, commits and last logs. Without a leader, both are ""."""
     wins = [it for it in events if type(it) is e.BecameLeader]
     if not wins:
@@ -45,41 +45,41 @@ def facts(
         timers if len(wins) - restarts >= _MANY_WINS else "",
         _last_terms(events, max(it.term for it in wins) + 1, sorted(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
-        _last_commits(events, commits),
         _log_ends(logs),
         conflict(logs, wins[-1].node),
     )
     advice = _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
+    if has_clock and not advice:
+        starts = (it for it in events if type(it) is e.BecameCandidate and it.term < wins[0].term)
+        advice = _equal_timeouts(starts, len(logs))
     return advice, summary
 
 
-def _last_commits(events: Sequence[e.Event], commits: Mapping[str, int]) -> str:
-    """Return a sentence with each node's last commit index, or "" if all are equal."""
-    if len(set(commits.values())) < 2:
-        return ""
+def end_table(events: Sequence[e.Event], logs: Mapping[str, Log], commits: Mapping[str, int]) -> Table:
+    """Return a heading and each node's last commit index and log index. If all nodes agree, return no rows."""
+    if len(set(commits.values())) < 2 and len({it.last_index for it in logs.values()}) < 2:
+        return ()
     was_higher, forgot = set[str](), set[str]()
     for event in events:
         if isinstance(event, _COMMITS) and event.node and event.index > commits.get(event.node, 0):
             was_higher.add(event.node)
         elif type(event) is e.NodeRestarted and event.node in was_higher:
             forgot.add(event.node)
-    plain, restarted = tr("{index} on {node}"), tr("{index} on {node} (after its restart)")
-    each = ((restarted if it in forgot else plain).format(index=commits[it], node=it) for it in sorted(commits))
-    return tr("The nodes' last commit indexes differ: {indexes}.", indexes=listed(each))
+    rows = [(tr("node"), tr("last commit index"), tr("last log index"))]
+    for node in sorted(logs):
+        commit = str(commits.get(node, "?"))
+        if node in forgot:
+            commit = tr("{index} (after its restart)", index=commit)
+        rows.append((node, commit, str(logs[node].last_index)))
+    return tuple(rows)
 
 
 def _log_ends(logs: Mapping[str, Log]) -> str:
-    """Return a sentence with the last index of each log."""
+    """Return a sentence if all logs end at the same index. Otherwise return ""."""
     last, *others = {it.last_index for it in logs.values()}
-    if not others:
-        return tr("All logs end at index {index}.", index=last) if last else tr("At the end, all logs are empty.")
-    ends = (
-        tr("entry {index} on {node}", index=logs[it].last_index, node=it)
-        if logs[it].last_index != 0
-        else tr("no entry on {node}", node=it)
-        for it in sorted(logs)
-    )
-    return tr("The logs end with these entries: {entries}.", entries=listed(ends))
+    if others:
+        return ""
+    return tr("All logs end at index {index}.", index=last) if last else tr("At the end, all logs are empty.")
 
 
 def conflict(logs: Mapping[str, Log], leader: str | None = None) -> str:
@@ -95,7 +95,7 @@ def conflict(logs: Mapping[str, Log], leader: str | None = None) -> str:
 
 
 def stuck_leader(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
-    """Return advice if the last leader doesn't commit its entry on a majority, or doesn't repair a follower's log.
+    """Return advice if the last leader doesn't commit its entry on a majority, or if its followers don't catch up.
 
     A correct run can also end like this. So show this advice only if the test has failed.
     """
@@ -108,7 +108,8 @@ def stuck_leader(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
     if is_replaced or stops:
         return ""
     if index <= max((it.index for it in events if isinstance(it, _COMMITS)), default=0):
-        return _kept_conflict(events, logs, win)
+        has_just_won = events[-1].at_us == win.at_us
+        return "" if has_just_won else _kept_conflict(events, logs, win) or _late_commits(events, logs, win)
     return tr(
         "A majority has entry {index} from the term of leader {leader}, but {leader} doesn't commit it. Check the "
         "code that increases the leader's commit index. The leader must also count itself. But perhaps the followers' "
@@ -132,6 +133,26 @@ def _kept_conflict(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.Be
                 leader=leader,
             )
     return ""
+
+
+def _late_commits(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
+    """Return advice if only the last leader commits its last entry, and its followers commit only when they store."""
+    log, later = logs[str(win.node)], events[events.index(win) :]
+    followers = set(_running_in(win.term, events)) - {str(win.node)}
+    if {(logs[it].last_index, logs[it].last_term) for it in followers} != {(log.last_index, win.term)}:
+        return ""
+    commits = [it for it in later if isinstance(it, _COMMITS)]
+    stores = {(it.node, it.at_us) for it in later if appended_by(it)}
+    uses_heartbeats = any(it.node in followers and (it.node, it.at_us) not in stores for it in commits)
+    if uses_heartbeats or {it.node for it in commits if it.index == log.last_index} != {win.node}:
+        return ""
+    return tr(
+        "Only leader {leader} commits entry {index}, although this entry is also on {nodes}. "
+        "Check that followers use `leaderCommit` in heartbeats, too. But perhaps the test has ended too early.",
+        leader=win.node,
+        index=log.last_index,
+        nodes=listed(sorted(followers)),
+    )
 
 
 def _running_in(term: int, events: Sequence[e.Event]) -> list[str]:
@@ -208,12 +229,7 @@ def _last_terms(events: Sequence[e.Event], first: int, nodes: Sequence[str], has
         return tr("raftlab sees no winner in term {term}.", term=last) if last == first else ""
     text = tr("raftlab sees no winner in terms {first} to {last}.", first=first, last=last)
     starts = (it for it in events if type(it) is e.BecameCandidate and it.term >= first)
-    if has_clock and (count := _close_elections(starts, len(nodes))) >= _IN_A_ROW:
-        advice = tr(
-            "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
-            "each node chooses a new random timeout for each election, from a wide range.",
-            count=count,
-        )
+    if has_clock and (advice := _equal_timeouts(starts, len(nodes))):
         return sentences(text, advice)
     reached = {it.node for it in events if type(it) is e.TermAdvanced and it.term >= first}
     if last - first >= _IN_A_ROW and (behind := set(nodes).difference(reached, _down_at_end(events))):
@@ -222,6 +238,17 @@ def _last_terms(events: Sequence[e.Event], first: int, nodes: Sequence[str], has
         if behind.difference(it.node for it in later):
             return sentences(text, tr("If your test doesn't cut off or crash nodes, look for a deadlock."))
     return text
+
+
+def _equal_timeouts(starts: Iterable[e.BecameCandidate], nodes: int) -> str:
+    """Return advice if candidates start almost together in many terms in a row. Otherwise return ""."""
+    if (count := _close_elections(starts, nodes)) < _IN_A_ROW:
+        return ""
+    return tr(
+        "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
+        "each node chooses a new random timeout for each election, from a wide range.",
+        count=count,
+    )
 
 
 def _close_elections(starts: Iterable[e.BecameCandidate], nodes: int) -> int:

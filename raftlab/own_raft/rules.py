@@ -14,7 +14,7 @@ from raftlab.language import sentences, shown, tr
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.core.log import Log
+    from raftlab.core.log import Entry, Log
 
 
 class RuleTexts(Struct, frozen=True):
@@ -316,6 +316,16 @@ def _may_keep_conflicts(broken: InvariantBroken, events: Sequence[Event], *, is_
     return not any(type(it) is LogTruncated or (type(it) is EntriesAppended and it.in_place) for it in events)
 
 
+def _has_changed_term(entry: Entry | None, events: Sequence[Event]) -> bool:
+    """Return whether the winner of this entry's term stores its command at this index, but never with this term."""
+    if entry is None or not entry.text:
+        return False
+    winners = {it.node for it in events if type(it) is BecameLeader and it.term == entry.term}
+    copies = (it for event in events if event.node in winners for it in appended_by(event))
+    terms = [it.term for it in copies if (it.index, it.text) == (entry.index, entry.text)]
+    return bool(terms) and terms[0] < entry.term and entry.term not in terms
+
+
 def texts_for(
     broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
 ) -> RuleTexts:
@@ -364,6 +374,8 @@ def texts_for(
         return RULES[invariant].after(_SNAPSHOT, advice)
     if broken.is_about_kept_entry:
         return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
+    if invariant == "State Machine Safety" and log is not None and _has_changed_term(log.entry(broken.index), events):
+        return replace(RULES[invariant], look_at=_APPEND_ENTRIES, advice=sentences(_KEEP_TERM, _CREATOR))
     if _may_keep_conflicts(broken, events, is_leader=is_leader):
         why = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
         return RULES[invariant].after(_APPEND_ENTRIES, sentences(why, _CONFLICT))

@@ -106,7 +106,9 @@ class Run(Struct):
         lines = self.answer.lines if self.answer else 0
         is_harmless = self.first is not None and self.first.is_harmless
         is_indirect = self.first is not None and self.first.has_earlier_cause
-        problems = self.error, self.failed, self.is_undecided, self.has_possible_bug, self.advice
+        # Many elections prove this hint. Advice about the end of a run is less certain.
+        has_timer_hint = self.answer and any(it.kind == "timer-not-reset" for it in self.answer.hints)
+        problems = self.error, self.failed, self.is_undecided, self.has_possible_bug, has_timer_hint, self.advice
         return not self.first, is_harmless, is_indirect, *(not it for it in problems), -notes, lines
 
     def read(self, *files: str) -> Run:

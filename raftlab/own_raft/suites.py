@@ -33,6 +33,7 @@ _PORTS_OR_FILES: Final = re.compile(
     rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
     rb"|os\.Create\(|OpenFile|WriteFile|\.Open\("
 )
+_STARTS_PROGRAMS: Final = re.compile(rb"subprocess|pexpect|os\.(system|popen|exec|\w*spawn)|os/exec|\bCommand::")
 
 
 def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tests:
@@ -107,6 +108,10 @@ def why_not_together(command: list[str]) -> str:
         code += [Path(folder, it) for it in files if it.endswith((".go", ".py", ".rs")) and "raftlab" not in it]
         if number + len(code) > 1000:
             return unknown
+    suffix = {"go": ".go", "cargo": ".rs"}.get(Path(command[0]).name, ".py")
+    own = [it for it in code if it.suffix == suffix and it.is_file()]
+    if not any(_STARTS_PROGRAMS.search(it.read_bytes()) for it in own):
+        code = own  # Otherwise a test can start nodes that are written in another language.
     if file := next((it for it in sorted(code) if it.is_file() and _PORTS_OR_FILES.search(it.read_bytes())), None):
         return tr("{file} seems to open ports or files.", file=file)
     return "" if code else unknown

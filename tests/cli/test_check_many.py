@@ -794,8 +794,8 @@ def test_hints_that_differ_only_in_nodes_and_numbers_share_a_command() -> None:
 
     assert raftlab("check bug one two other").stdout.splitlines()[-5:] == [
         "",
-        "one and two get a hint like this: b resets its vote, although it is still in",
-        "term 1.",
+        "A hint like this appears for 2 rows of the table: b resets its vote, although",
+        "it is still in term 1.",
         "To see it: raftlab check one",
         "To see a possible bug: raftlab check other",
     ]
@@ -909,6 +909,7 @@ def test_the_results_of_an_older_version_keep_their_panic(place: str) -> None:
 
     assert ("The test panics at raft.go:12." in text) == bool(place)
     assert "while the recorder reads" in text
+    assert "`Dead`" in text
     assert "nextIndex" not in text
 
 
@@ -1012,3 +1013,21 @@ def test_a_hint_that_is_already_explained_is_not_repeated() -> None:
 
     assert text.count("resets its vote") == 1
     assert "\n\nThe same kind of hint also appears for two and three." in text
+
+
+@pytest.mark.parametrize(("code", "can_use_go"), [("import random", False), ("import subprocess", True)])
+def test_code_in_another_language_counts_only_if_the_tests_start_programs(code: str, can_use_go: bool) -> None:
+    Path("my.py").write_text(code)
+    Path("server.go").write_text('import "net"')
+
+    assert bool(why_not_together(["python3", "my.py"])) == can_use_go
+    assert "server.go" in why_not_together(["go", "test"])
+
+
+def test_a_run_with_many_needless_elections_comes_before_advice_about_the_end_of_a_run() -> None:
+    Path("end").write_text(recording(STORED))
+    Path("timers").write_text(recording(UNREST))
+
+    runs = [Run(it, result="failed").read(it) for it in ("end", "timers")]
+
+    assert min(runs, key=Run.rank).test == "timers"

@@ -476,7 +476,7 @@ def test_a_leader_that_has_stepped_down_is_not_disturbed(path):
 )
 def test_a_recording_without_a_broken_rule_gets_facts(path, changes, commits):
     for text in (said(path, changes), " ".join(run("diagnose", path).stdout.split())):
-        for part in ("2 elections with a winner", "winner is b, in term 2", commits, "entry 1 on b and no entry on c"):
+        for part in ("2 elections with a winner", "winner is b, in term 2", commits):
             assert part in text
 
 
@@ -756,7 +756,7 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{ELECTED}; a commit=1", "placeholder", "leaderCommit"),
         (f"{ELECTED}; b commit=1", "leaderCommit", "placeholder"),
         (f"{STORED}; a commit=1", "leaderCommit", "nextIndex"),
-        (f"{STORED}; a commit=1; b commit=1", "entry 1 on b", "leaderCommit"),
+        (f"{STORED}; a commit=1; b commit=1", "last log index", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can have a lower", "placeholder"),
         (f"{STORED}; a commit=1; b term=2 role=candidate vote=b", "no winner", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1", "b and c also reach", "leaderCommit"),
@@ -888,12 +888,12 @@ _THIRD = "b log=12; b term=3 role=candidate; c term=3; b role=leader; b log=123"
     [
         (f"{SECOND}; a log=111; b log=122", "conflict: entry 2 has term 2 on b, but term 1 on a.", "never conflict"),
         (f"{SECOND}; a log=111", "never conflict", "logs conflict"),
-        (ELECTED, "all logs are empty", "no entry on"),
+        (ELECTED, "all logs are empty", "last log index"),
         (ELECTED, "To step through the run: raftlab debug", "deadlock"),
         (f"{ELECTED}; {_ALONE}", "raftlab doesn't see a and b reach these terms. If your test", "see c"),
         (f"{ELECTED}; {_ALONE}; a log=1; b log=1", "see a and b reach these terms", "deadlock"),
         (f"{ELECTED}; {_ALONE}; a down=true; b down=true", "no winner", "deadlock"),
-        (f"{SECOND}; c log=1; {_THIRD}", "entry 3 on b", "nextIndex"),
+        (f"{SECOND}; c log=1; {_THIRD}", "b 0 3", "nextIndex"),
         (f"{SECOND}; {_THIRD}", "nextIndex", "deadlock"),
         (f"{STORED}; a commit=1; b commit=1; b log=", "If your code takes snapshots", "first entries"),
     ],
@@ -1318,18 +1318,22 @@ def test_a_trace_has_the_timer_hint_too(path):
 @pytest.mark.parametrize(
     ("end", "commits"),
     [
-        ("c", "1 on a, 1 on b and 0 on c"),
-        ("b down=true", "1 on a, 1 on b and 0 on c"),
-        ("b boot=5 commit=0", "1 on a, 0 on b (after its restart) and 0 on c"),
-        ("b boot=5 commit=0; b commit=1; c boot=5", "1 on a, 1 on b and 0 on c"),
+        ("c", "a 1 1 b 1 1 c 0 0"),
+        ("b down=true", "a 1 1 b 1 1 c 0 0"),
+        ("b boot=5 commit=0", "a 1 1 b 0 (after its restart) 1 c 0 0"),
+        ("b boot=5 commit=0; b commit=1; c boot=5", "a 1 1 b 1 1 c 0 0"),
         ("c term=1 log=1 commit=1", ""),
+        ("c term=1 log=1 commit=1; a log=11", "a 1 2 b 1 1 c 1 1"),
     ],
 )
 def test_the_last_commit_indexes_are_named_if_they_differ(path, end, commits):
     checked = said(path, f"{STORED}; a commit=1; b commit=1; {end}")
 
-    for text in (checked, " ".join(run("diagnose", path).stdout.split())):
-        assert "".join(re.findall(r"commit indexes differ: (.*?)\.", text)) == commits
+    diagnosed = " ".join(run("diagnose", path).stdout.split())
+    ends = re.findall(r"(\w) ends with commit index (.*?) and last log index (\d)", diagnosed)
+
+    assert "".join(re.findall(r"node last commit index last log index (.*?) A recording", checked)) == commits
+    assert " ".join(map(" ".join, ends)) == commits
 
 
 def test_candidates_are_told_to_try_again_in_a_new_term(path):
@@ -1451,7 +1455,13 @@ FOLLOWS = "a term=2 role=follower vote=none"
 
 @pytest.mark.parametrize(
     ("changes", "has_advice"),
-    [(FOLLOWS, True), ("a", False), (f"{FOLLOWS}; a down=true", False), (f"{FOLLOWS}; b down=true", False)],
+    [
+        (FOLLOWS, True),
+        ("a", False),
+        (f"{FOLLOWS}; a term=3; {WINS_AGAIN}", False),
+        (f"{FOLLOWS}; a down=true", False),
+        (f"{FOLLOWS}; b down=true", False),
+    ],
 )
 def test_a_failed_test_gets_advice_about_a_follower_that_keeps_a_conflict(path, changes, has_advice):
     path.write_text(recording(f"{CONFLICT}; {changes}"))
@@ -1500,3 +1510,43 @@ def test_a_leader_that_does_not_commit_must_count_itself(path):
     path.write_text(recording(STORED))
 
     assert "must also count itself" in check(path).stuck_leader
+
+
+@pytest.mark.parametrize(
+    ("end", "has_changed_term"),
+    [("c log=2 commit=1", True), ("c log=2; c commit=1", True), ("c log=2 commit=1 command=y", False)],
+)
+def test_a_follower_that_changes_the_term_of_an_entry_is_told_to_keep_it(path, end, has_changed_term):
+    path.write_text(recording(f"{SECOND}; a commit=1; {end}"))
+    first = check(path).first
+
+    assert first.invariant == "State Machine Safety"
+    assert ("answers AppendEntries" in first.rule.look_at) == has_changed_term
+    assert any(it.marked.startswith('"log":[[1,2,') for it in first.steps) == has_changed_term
+    assert first.rule.look_at in run("diagnose", path).stdout
+
+
+@pytest.mark.parametrize(
+    ("changes", "has_advice"),
+    [
+        ("b log=11 commit=1; a commit=2", True),
+        ("b log=11 commit=1; a commit=2; b commit=2", False),
+        ("b log=11 commit=1; a commit=2; b down=true", False),
+        ("b commit=1; b log=11; a commit=2", False),  # A heartbeat has raised the commit index before.
+    ],
+)
+def test_a_failed_test_gets_advice_if_followers_commit_only_with_new_entries(path, changes, has_advice):
+    path.write_text(recording(f"{STORED}; a commit=1; a log=11; {changes}"))
+    failed, other = (str(check(path).paragraphs(with_facts=True, has_failed=it)) for it in (True, False))
+
+    assert ("`leaderCommit` in heartbeats" in failed) == has_advice
+    assert "leaderCommit" not in other
+
+
+@pytest.mark.parametrize(("terms", "gap_ms", "has_advice"), [(12, 1, True), (12, 80, False), (5, 1, False)])
+def test_many_close_elections_before_the_first_winner_point_to_the_timeouts(path, terms, gap_ms, has_advice):
+    term = "a term={0} role=candidate vote=a ms=300; b term={0} role=candidate vote=b ms={1}"
+    elections = ";".join(term.format(it + 1, gap_ms) for it in range(terms))
+    path.write_text(recording(f"{elections}; c term={terms} vote=a; a role=leader"))
+
+    assert ("random timeout" in check(path).advice) == has_advice

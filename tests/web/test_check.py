@@ -218,3 +218,10 @@ def test_the_list_names_a_timeout(files, tmp_path):
     reader.use("Choose recordings", "files", files)
 
     assert "timed out, no rule broken" in reader.view.text
+
+
+def test_a_table_shows_how_far_each_node_got(files):
+    reader = Reader("#/check")
+    reader.use("Choose recordings", "files", files[:1])
+
+    assert [it.text for it in reader.view.walk() if it.tag == "td"][-3:] == ["c", "0", "0"]

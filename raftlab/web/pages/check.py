@@ -158,8 +158,11 @@ class Check(Page):
         other = tag("nav", chooser("label", tr("Open other files"), self.take_files))
         run = self._runs[answer.file]
         result = _test_result(run, Path(answer.file).parent)
-        main, rest = answer.paragraphs(with_facts=run.needs_facts or not run.result, has_failed=run.failed)
+        with_facts = run.needs_facts or not run.result
+        main, rest = answer.paragraphs(with_facts=with_facts, has_failed=run.failed)
         remarks = _paragraphs("p.effect", main, answer.file) + _paragraphs("p.remarks", rest, answer.file)
+        if with_facts and answer.end_table:
+            remarks.append(_end_table(answer))
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
             texts: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps, result
@@ -241,6 +244,15 @@ class Check(Page):
 
 def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:
     return [tag(kind, marked(screen_text(it.replace(path, Path(path).name)))) for it in texts]
+
+
+def _end_table(answer: Answer) -> Element:
+    heading, *rows = answer.end_table
+    return tag(
+        "table",
+        tag("tr", [tag("th", it, scope="col") for it in heading]),
+        [tag("tr", [tag("td", screen_text(it)) for it in row]) for row in rows],
+    )
 
 
 def _test_result(run: Run, folder: Path) -> Child:

@@ -192,6 +192,12 @@ class Commits:
                 term=entry.term,
             )
             proofs, mine = in_order([*proofs, has]), Proof(state, "commit", text)
+            if entry.term == state.term and entry.text and entry.text == first.entry.text:
+                changed = _changes_term(state, entry, first.entry)
+                if changed.state is state:
+                    mine = changed
+                else:
+                    proofs = in_order([*proofs, changed])
         text = stored("Two different entries are committed at index {shared}.", shared=entry.index)
         self._found.add("State Machine Safety", text, *proofs, mine, index=entry.index)
 
@@ -314,3 +320,14 @@ def _lacking(state: State, entry: Entry) -> Proof:
 def _commit_index(state: State) -> Proof:
     text = stored("The commit index of {node} is {commit}.", node=state.node, commit=state.commit)
     return Proof(state, "commit", text)
+
+
+def _changes_term(state: State, entry: Entry, original: Entry) -> Proof:
+    """Return the proof that a node stores its leader's entry `original` with another term. `state` commits it."""
+    storing = state.since(entry)
+    text = stored("{node} stores entry {index} with term {term}, but its leader has this entry with term {other}.")
+    if storing is state:
+        text = stored(
+            "{node} stores and commits entry {index} with term {term}, but its leader has this entry with term {other}."
+        )
+    return Proof(storing, "log", text.format(node=state.node, index=entry.index, term=entry.term, other=original.term))
