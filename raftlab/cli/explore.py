@@ -84,8 +84,9 @@ class _WithLimits(click.Command):
     type=click.Choice(["engine", "tla", "tla-symmetry"]),
     default="engine",
     help=tr(
-        "`engine` checks raftlab's Raft code (the default). `tla` checks the TLA+ specification of Raft. "
-        "`tla-symmetry` is like `tla`, but merges states that differ only in the names of the nodes."
+        "`engine` checks raftlab's Raft code (the default). `tla` checks a simplified Python version of Raft's "
+        "TLA+ specification. `tla-symmetry` is like `tla`, but merges states that differ only in the names of "
+        "the nodes."
     ),
 )
 @click.option(

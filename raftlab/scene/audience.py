@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from raftlab.scene.story import Beat, Story
     from raftlab.trace import Timeline
 
-OLD_ENTRY: Final = tr("For safety, a leader commits an older term's entry only with a new entry.")
+OLD_ENTRY: Final = tr("For safety, an older term's entry waits until a new entry is committed.")
 
 
 def simplify_commit(beat: Beat, timeline: Timeline, *, is_lecture: bool) -> None:

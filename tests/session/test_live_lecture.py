@@ -369,7 +369,7 @@ def test_after_an_action_the_caption_states_the_rule_about_older_terms() -> None
     it.player.go([beat.kind for beat in it.player.show.beats].index("entry.old"))
 
     assert (scene_of(it).sentence, scene_of(it).after.bars) == ("n3 can't commit `x=Ann` yet.", ())
-    assert "only with a new entry" in scene_of(it).reason
+    assert "waits until a new entry is committed" in scene_of(it).reason
 
 
 def test_the_logs_of_the_live_scene_never_move_back_and_never_jump() -> None:

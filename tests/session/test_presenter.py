@@ -454,7 +454,7 @@ def test_after_an_action_the_prepared_story_goes_on_where_it_was() -> None:
     press(it, "pagedown")
 
     assert (it.part.name, it.player.beat, given(it)) == ("one", 1, [])
-    assert it.view().scene.sentence == "We undo your change. PageUp brings it back."
+    assert it.view().scene.reason == "We undo your change. PageUp brings it back."
     press(it, "pageup")
     assert given(it)
 

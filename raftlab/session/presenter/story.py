@@ -176,7 +176,7 @@ class Story(Layer):
         """Say that the teacher's actions are undone. Or name the part that explains why an old entry must wait."""
         presenter = self.presenter
         if presenter.reply.undone:
-            scene = replace(scene, sentence=tr("We undo your change. PageUp brings it back."), reason=scene.sentence)
+            scene = replace(scene, reason=tr("We undo your change. PageUp brings it back."))
         if scene.reason == OLD_ENTRY:
             for number, part in enumerate(presenter.planned, 1):
                 if part.explains_old_entries and part is not presenter.part:
