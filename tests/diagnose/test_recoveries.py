@@ -81,18 +81,6 @@ REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip
         ("empty-voter-restarted", "first: Copy the old data", " start n2 with this data|mount, and start n2"),
         ("quick-restart", "Start n2, n3, n4 and n5", "write: n3, n4 and n5 are down"),
         ("forced-alone", "has a leader again", "no sign that|Start the other nodes|Remove `--force|rebuild"),
-    ],
-)
-def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wrong: str) -> None:
-    text = as_text(diagnosed(OUTAGES.parent / "rebuilds" / outage), 500)
-
-    assert re.search(right, text, re.DOTALL)
-    assert not re.search(wrong, text)
-
-
-@pytest.mark.parametrize(
-    ("folder", "right", "wrong"),
-    [
         ("empty-and-damaged", "Don't start such a node to get a majority", "[Rr]epair n1 (first|before)|Start n1"),
         ("two-empty", "Stop the clients, and save a snapshot of n1.*`etcdctl put`", "snapshot of n3"),
         ("two-empty", "If n3 works again now, skip the next steps", "Start n1"),
@@ -102,8 +90,8 @@ def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wro
         ("two-backups", "A majority can be wrong", "Repair n1, n2 and n3"),
     ],
 )
-def test_after_a_loss_of_data_the_answer_protects_the_remaining_keys(folder: str, right: str, wrong: str) -> None:
-    text = as_text(diagnosed(OUTAGES.parent / folder), 5000)
+def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wrong: str) -> None:
+    text = as_text(diagnosed(OUTAGES.parent / "rebuilds" / outage), 5000)
 
     assert re.search(right, text, re.DOTALL)
     assert not re.search(wrong, text)
