@@ -284,6 +284,11 @@ class Evidence:
         lasts = {it.kind: it for it in self.outcomes if it.kind in kinds_with("alarm")}
         return any(not it.is_back and not self.outcomes[it].works_again for it in lasts.values())
 
+    def can_have_two_versions(self) -> bool:
+        """Return whether two databases or backups can each have keys that the other one lacks."""
+        has_lost_data = self.empty_votes() or any(it.kind in kinds_with("loses-data") for it in self.outcomes)
+        return bool(has_lost_data) or self.history.can_be_two_clusters(EVER)
+
     def lacks_old_data(self) -> bool:
         """Return whether a leader lacks committed data, and the files show no attempt to repair this."""
         cases = (it for it in self.outcomes if it.kind in kinds_with("loses-data"))
@@ -294,6 +299,9 @@ class Evidence:
 
     def is_untimed(self, sign: Sign) -> bool:
         """Return whether an error can be later than it seems. Only a broken connection shows when Go has crashed."""
+        if sign.name == "down":  # A stop can get its time from such an error.
+            errors = (it for it in self.history.all("line", sign.node, sign.at_us, sign.at_us) if it.logged.fatal)
+            return not (sign.is_signal or sign.observer) and any(map(self.is_untimed, errors))
         if not (self.history.is_etcd and _GO_CRASH.match(sign.logged.text)):
             return bool(UNTIMED.search(sign.logged.error))
         reason = sign.logged.text.removeprefix("panic: ")
@@ -308,6 +316,11 @@ class Evidence:
             for it in self.history.all("line", node, sign.at_us - SECOND, sign.at_us + SECOND)
         )
         return not any(it.name == "connection-broke" and it.peer == sign.node for it in lines)
+
+    def has_untimed_stop(self, at_us: int) -> bool:
+        """Return whether a node seems to stop at this time, but can have run for much longer."""
+        stops = self.history.all("down", start_us=at_us, end_us=at_us)
+        return any(map(self.is_untimed, stops))
 
     def step(self, text: str, sign: Sign, at_us: int) -> ProofStep:
         """Return a step with this text, and with the file and line that prove the event `sign`."""

@@ -33,7 +33,8 @@ def time_without_leader(known: Evidence, findings: Sequence[Finding]) -> str:
     if any(it.kind == "forced-new-cluster" for it in findings):
         return ""
     all_periods = periods(known.history, findings, known.timeline.end_us)
-    if not (gaps := _gaps_to_report(known.history, main, all_periods)):
+    gaps = _gaps_to_report(known.history, main, all_periods)
+    if not gaps or any(known.has_untimed_stop(it.from_us) for it in gaps):
         return ""
     length = known.span(sum(it.to_us - it.from_us for it in gaps))
     if (len(gaps) == 1 and _is_in_a_finding(known, findings, gaps[0])) or length in map(known.span, main.leaderless_us):
@@ -52,7 +53,7 @@ def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
     """Return when too few nodes were running, if only a later finding says so."""
     losses = (it for it in findings if it.kind == "majority-lost" and it.leaderless_us)
     loss = max(losses, key=lambda it: it.to_us - it.from_us, default=None)
-    if not loss or findings[0].leaderless_us or known.ending.cannot_commit:
+    if not loss or findings[0].leaderless_us or known.ending.cannot_commit or known.has_untimed_stop(loss.from_us):
         return ""
     text = tr("From about {time} on, nobody could write for at least {length}, because too few nodes were running.")
     return fill(text, {"time": known.time(loss.from_us), "length": known.span(loss.to_us - loss.from_us)})

@@ -260,6 +260,12 @@ class ClusterHistory:
         """Return whether no node ever leads. Only a simulation can show this, because log files can miss a leader."""
         return self.simulated and not self.first("new-leader")
 
+    def can_be_two_clusters(self, end_us: int) -> bool:
+        """Return whether a second cluster can have begun until this time. Its terms and indexes prove nothing."""
+        names: Final = ("forced-new-cluster", "other-cluster", "stranger", "wrong-id")
+        is_restored = any(it.restored for it in self.all("started", end_us=end_us))
+        return is_restored or any(self.first(it, end_us=end_us) for it in names)
+
     def lone_leaders(self) -> list[Sign]:
         """Return a "leads" event for each node that still runs at the end, as the only voter of its own cluster."""
         leads = (self.last("leads", node) for node in self.files if self.voters(node) == [node])

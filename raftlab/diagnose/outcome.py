@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import Change, undoing_changes
+from raftlab.diagnose.changes import Change, never_answered, undoing_changes
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import System, kinds, kinds_with
@@ -104,6 +104,17 @@ def later_restore(case: Case) -> Sign | None:
     """Return the last start from a restored snapshot after the cluster has lost committed data, or None."""
     starts = case.history.all("started", start_us=case.start_us) if case.kind in kinds_with("loses-data") else []
     return next((it for it in reversed(starts) if it.restored), None)
+
+
+def is_rebuilt(case: Case) -> bool:
+    """Return whether all voters start from a restored snapshot after the trouble, and then have the same leader."""
+    history, leaders = case.history, []
+    for node in {*case.voters, *case.nodes}:
+        starts = [it for it in history.all("started", node, case.last.at_us + 1) if it.restored]
+        if not starts:
+            return False
+        leaders.append({it.peer for role in ("follows", "leads") for it in history.all(role, node, starts[-1].at_us)})
+    return bool(case.voters and set.intersection(*leaders))
 
 
 def empty_vote(history: ClusterHistory, wipe: Sign) -> Sign | None:
@@ -220,10 +231,16 @@ def reconnections(history: ClusterHistory, nodes: Collection[str]) -> list[Sign]
 
 
 def not_back_after(history: ClusterHistory, names: tuple[SignName, ...]) -> set[str]:
-    """Return the nodes that log one of these signs, and don't work again after that."""
+    """Return the nodes that log one of these signs, and don't work again after that. Skip a failed first join."""
     signs = sorted((it for name in names for it in history.all(name)), key=lambda it: it.at_us)
-    last_us = {it.node: it.at_us for it in signs}
+    last_us = {it.node: it.at_us for it in signs if not _is_first_join(history, it)}
     return {node for node, at_us in last_us.items() if not comeback(history, node, at_us)}
+
+
+def _is_first_join(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether an added voter fails to join before it has ever run. Such a node has no data to lose."""
+    has_run = history.first("started", sign.node, end_us=sign.at_us)
+    return sign.name == "nobody-to-join" and not has_run and never_answered(history, sign.node)
 
 
 def _replacement(case: Case) -> Sign | None:

@@ -54,6 +54,7 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "unused-voter",
         "two-voters",
         "disks-lost",
+        "rebuilt",
         "empty-voter",
         "rebuild",
         "not-promoted",

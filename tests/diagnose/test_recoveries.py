@@ -84,7 +84,10 @@ REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip
         ("empty-and-damaged", "Don't start such a node to get a majority", "[Rr]epair n1 (first|before)|Start n1"),
         ("two-empty", "Stop the clients, and save a snapshot of n1.*`etcdctl put`", "snapshot of n3"),
         ("two-empty", "If n3 works again now, skip the next steps", "Start n1"),
-        ("two-empty-restored", "If the old keys are there, don't stop", "can now mix"),
+        ("two-empty-restored", "If the old keys are there, don't stop", "can now mix|at once|stop all nodes"),
+        ("all-restored", "has the old keys.*`etcdctl put`.*state=existing", "at once|Stop the clients|stop all nodes"),
+        ("two-versions", "two versions of the data.*restore each node.*`etcdctl put`", "with the highest revision"),
+        ("new-voter", "repair n4 first.*with the highest revision", "data is missing on n4|other version"),
         ("database-and-wal", "The first node stopped at 03:46:30", "The nodes stopped at"),
         ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),
         ("two-backups", "A majority can be wrong", "Repair n1, n2 and n3"),
@@ -95,3 +98,11 @@ def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wro
 
     assert re.search(right, text, re.DOTALL)
     assert not re.search(wrong, text)
+
+
+def test_an_error_without_a_time_does_not_date_the_outage() -> None:
+    # The last lines with a time are from 06:18:00, but the cluster confirmed a request at 06:18:21.
+    text = as_text(diagnosed(OUTAGES.parent / "rebuilds" / "untimed-stops"), 5000)
+
+    assert "This began at 06:18:00 or later." in text
+    assert not re.search("[Ff]rom (about )?06:18:00|or earlier", text)

@@ -42,7 +42,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             if DESTROYS.search(f"{it.text} {it.command} {it.reason}") and kind != "needed-voter-removed":
                 assert it.wipes, it.text
                 # These are no kinds of trouble. The state of the voters decides whether they appear.
-                groups = ("already-removed", "added-again", "not-promoted", "rebuild", "empty-voter")
+                groups = ("already-removed", "added-again", "not-promoted", "rebuild", "rebuilt", "empty-voter")
                 assert kind in groups or kinds()[kind].until, kind
 
 
@@ -63,8 +63,8 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("forcegrown-35", "n2 and n3 were down, .* Later, n1 stopped too", "n1, n2 and n3 were down"),
         (
             "emptyrestored-35",
-            "Do this first: n. started from a restored snapshot .* before you restore again",
-            "lacks the old|(has|knows) no leader",
+            "Do this first: Somebody has restored all voters .* has the old keys",
+            "at once|lacks the old|(has|knows) no leader",
         ),
         ("emptymajority-35", "raftlab found no sign that this trouble has ended", "already repaired"),
         (

@@ -14,7 +14,7 @@ from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory
-from raftlab.diagnose.outcome import State
+from raftlab.diagnose.outcome import State, is_rebuilt
 from raftlab.diagnose.playbook import Action, Advice, System, kinds_with
 from raftlab.language import sentences, tr
 
@@ -29,9 +29,11 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
     system, outcome = known.system, known.outcomes[case]
     advice = system.advice.get(case.kind, system.advice["other"])
     last_wipe = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
+    rest = (it for at, it in enumerate(advice) if at > last_wipe or it.outlasts_restart)
     if outcome.works_again:
-        rest = (it for at, it in enumerate(advice) if at > last_wipe or it.outlasts_restart)
         advice = (*system.advice["works-again"], *rest)
+    elif "rebuilt" in system.advice and any(it.wipes for it in advice) and is_rebuilt(case):
+        advice = (*system.advice["rebuilt"], *rest)
     elif outcome.state is State.UNDONE:
         advice = system.advice["undone"] + advice
     elif outcome.state is State.REMOVED and known.lacks_promotion() and known.shows_majority():
@@ -52,11 +54,15 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
 
 def fitting(known: Evidence, advice: tuple[Advice, ...], values: dict[str, Any]) -> Iterator[Action]:
     """Yield the actions whose conditions fit, with their values."""
-    for action in with_own_commands(known, advice):
-        if fill(action.text, values):
+    previous: str | None = None
+    for action in (it for it in with_own_commands(known, advice) if fill(it.text, values)):
+        if action.purpose == "prepare-rebuild":
+            # If adding the node again can also help, the rebuild is only the alternative to that.
+            yield replace(filled(action, values), is_fallback=previous == "add-node")
+            yield from fitting(known, known.system.advice["rebuild"], values)
+        else:
             yield filled(action, values)
-            if action.purpose == "prepare-rebuild":
-                yield from fitting(known, known.system.advice["rebuild"], values)
+        previous = action.purpose
 
 
 def with_own_commands(known: Evidence, advice: tuple[Advice, ...]) -> list[Advice]:

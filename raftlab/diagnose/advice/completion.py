@@ -53,7 +53,8 @@ def _with_rebuild(known: Evidence, main: Finding) -> Finding:
     vanished = {it.node for it in stops if it and not it.is_signal and it.position not in known.history.commanded}
     if main.kind != "majority-lost" or not vanished or is_majority(known.voters - vanished, known.voters):
         return main
-    return replace(main, do_first=(*main.do_first, *fitting(known, known.system.advice.get("disks-lost", ()), {})))
+    rebuild = fitting(known, known.system.advice.get("disks-lost", ()), {"two_versions": known.can_have_two_versions()})
+    return replace(main, do_first=(*main.do_first, *rebuild))
 
 
 def _with_old_keys(known: Evidence, main: Finding) -> Finding:

@@ -65,7 +65,7 @@ def find_lost_commits(case: Case) -> bool:
         return False
     starts = _starts_with_more_commits(history, election)
     best = max(starts, key=lambda it: it.commit, default=None)
-    if not best or _can_be_two_clusters(history, max(win.at_us, best.at_us) + START_TIME):
+    if not best or history.can_be_two_clusters(max(win.at_us, best.at_us) + START_TIME):
         return False
     # Only the line of the vote request shows where the log ends.
     case.marks |= {"vote_request": replace(election, proof=election.request), "start_with_old_data": best}
@@ -87,13 +87,6 @@ def _starts_with_more_commits(history: ClusterHistory, election: Sign) -> list[S
         if start and start.commit > election.log_end:
             found.append(start)
     return found
-
-
-def _can_be_two_clusters(history: ClusterHistory, end_us: int) -> bool:
-    """Return whether a second cluster can have begun until this time. Its terms and indexes prove nothing."""
-    names: Final = ("forced-new-cluster", "other-cluster", "stranger", "wrong-id")
-    is_restored = any(it.restored for it in history.all("started", end_us=end_us))
-    return is_restored or any(history.first(it, end_us=end_us) for it in names)
 
 
 def find_second_win_of_a_term(case: Case) -> bool:

@@ -6,6 +6,7 @@
 # `Action` and `Advice` in __init__.py explain the keys of an action.
 # `wipes: true` marks an action that deletes or replaces data. If the node with the trouble works again later, the
 # diagnosis leaves out each such action, and also all actions before it, because they only prepare the repair.
+# After a restore of all voters, the actions of `rebuilt` replace the repair.
 # If the files can't tell, the action `perhaps-repaired` comes first. Each such kind needs `until` in kinds.yaml.
 # A wait before an action that can lose data must last minutes: an election can take much longer than its timeout.
 signs:
@@ -204,7 +205,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
-      reason: OLD_KEY is a key that the cluster had before the trouble. If the old keys are there, don't stop the restored nodes, and don't restore again.
+      reason: &keys-are-there OLD_KEY is a key that the cluster had before the trouble. If the old keys are there, don't stop the restored nodes, and don't restore again.
     - text: "{?!later_restore}Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
@@ -266,7 +267,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
-      risk: "Risk: {node} can have the only copy of {owner}'s data. Do this step only while {owner} runs with its own ID at its own address. Find the nodes by their IDs and peer URLs, not by their names."
+      risk: "Risk: perhaps {owner}'s data now exists only on {node}. Do this step only while {owner} runs with its own ID at its own address. Find the nodes by their IDs and peer URLs, not by their names."
       reason: "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Set `--initial-cluster` to the value that `etcdctl member add` printed. If a name appears twice in this value, put {owner}'s real name in front of its URL. Then start {node} with `--initial-cluster-state=existing`."
     - text: "{?!own_id}When all nodes are running and healthy, run `etcdctl member list`. If {owner}'s line has a wrong name or client URL, restart {owner} with its old data."
       reason: At each start, a node stores its name and its client URL in the cluster. If the cluster has only two voters, nobody can write during the restart.
@@ -294,9 +295,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint hashkv --cluster
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
       reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again.
-    - text: "If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Then choose the database or backup with the highest revision."
+    - &choose-file
+      text: "{?!two_versions}If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Then choose the database or backup with the highest revision."
       command: etcdutl snapshot status DB -w table
       reason: "DB is a backup, or `member/snap/db` in a data directory. The start updates the database from the WAL, but it can leave out the last confirmed writes. Even if a node can't start, test its database. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+    - <<: *choose-file
+      text: "{?two_versions}If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Perhaps there are two versions of the data, each with its own keys. Choose the version that your clients need most, and take its newest database or backup."
+      risk: "Risk: a file with a higher revision can lack the keys of the other version. Compare revisions only within one version, and keep all files."
     - &restore-chosen
       text: "If you have chosen a file, use it as FILE, and restore each node from it."
       wipes: true
@@ -306,6 +311,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL --skip-hash-check
       risk: "Risk: you lose all changes that are not in FILE, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
+    - &other-keys
+      text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`."
+      wipes: true
+      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
+      reason: Give this node its own ports. `keys.json` has the keys and values in Base64.
     - &same-hashes
       text: If you have restored the nodes, check that they have the same hash. Then start the clients.
       command: etcdctl endpoint hashkv --cluster
@@ -333,11 +343,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-advertise-peer-urls PEER_URL
       reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: &from-copy-risk "Risk: you lose all changes that are not in FILE."
-    - &other-keys
-      text: If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`.
-      wipes: true
-      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-      reason: Give this node its own ports. `keys.json` has the keys and values in Base64.
+    - *other-keys
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   lost-commits:
     - *keep-stopped
@@ -355,10 +361,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   empty-voter:
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
       reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
-    - text: Before you delete any old data, compare its keys and values with those of the cluster. Write the lost ones again with `etcdctl put`.
+    - &compare-keys
+      text: Before you delete any old data, compare its keys and values with those of the cluster. Write the lost ones again with `etcdctl put`.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
       reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. Then start one etcd with `--data-dir separate` and its own ports. `keys.json` has the keys and values in Base64.
+  rebuilt:
+    - text: Somebody has restored all voters from a snapshot. Check that the cluster has the old keys.
+      command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
+      reason: *keys-are-there
+    - *compare-keys
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
       reason: A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
@@ -398,10 +410,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: *add-again
         reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
       - <<: *before-rebuild
-        text: "{?cannot_commit}{?can_recover}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
-        is_fallback: true
-      - <<: *before-rebuild
-        text: "{?no_other_way}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+        text: "{?can_need_rebuild}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       - text: "{?enough}{?!is_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
         purpose: start-if-down
         starts: [also_down]

@@ -522,7 +522,7 @@ name-not-allowed:
   together: "{nodes} refused certificates, because these certificates contained names that were not allowed."
   effect: *refuse
   steps:
-    first: "{first} refuses a certificate because of its names."
+    first: "{first} refuses a certificate, because the names in the certificate are not allowed."
     last: "The files show this problem at least {times}."
     stop: *stops
 no-shared-cipher:
@@ -932,12 +932,14 @@ majority-lost:
     - "{down_first} <down_first:was|were> down, so the cluster of {size} nodes lost its majority. Later, {down_later} stopped too."
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
+    - "{?is_untimed}This began at {time} or later. Nobody could write until at least {back.time}."
+    - "{?is_untimed}This began at {time} or later."
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
     - "{?stays_without_leader}{?back}From about {time} on, nobody could write. Enough nodes ran again {length} later, but the files show no new leader."
     - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
     - "From about {time} on, nobody can write."
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    first: ["{?first.unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."

@@ -42,6 +42,8 @@ def values_of(known: Evidence, case: Case, together: Collection[str]) -> dict[st
         values |= {mark: sign.node or True, f"{mark}.time": known.time(known.history.began_us(sign))}
         if sign.logged.took and sign.took_us:
             values[f"{mark}.took"] = known.span(sign.took_us)
+        if sign.unseen and known.is_untimed(sign):  # The node has stopped at this time or later, not earlier.
+            values[f"{mark}.unseen"] = False
         values[f"{mark}.is_earliest"] = all(sign.at_us <= it.at_us for it in marks.values())
     if case.has("exits") and known.is_untimed(marks["exits"]):
         values["exits.time"] = tr("{time} or later", time=values["exits.time"])

@@ -60,6 +60,11 @@ class DataFacts:
         return self._case.node in self._empty_voters
 
     @property
+    def two_versions(self) -> bool:
+        """The data can exist in two versions. Then the highest revision doesn't have to include all keys."""
+        return self._known.can_have_two_versions()
+
+    @property
     def can_recover(self) -> bool:
         """A cluster of several voters can get its majority back, if the missing data was only moved."""
         moved = self._lost.union(it.node for it in self._history.all("damaged-files") if it.logged.behind)
@@ -67,11 +72,9 @@ class DataFacts:
         return len(self._voters) != 1 and (is_enough or not self._voters)
 
     @property
-    def no_other_way(self) -> bool:
-        """Too few voters have good data, and only a rebuild can help."""
-        if self._known.lacks_majority_for_repair(self._case):
-            return not self.can_recover
-        return bool(self._voters) and not self._good
+    def can_need_rebuild(self) -> bool:
+        """The cluster has no majority, or no voter has good data."""
+        return self._known.lacks_majority_for_repair(self._case) or (bool(self._voters) and not self._good)
 
     @cached_property
     def _wanted(self) -> list[str]:
