@@ -36,7 +36,7 @@ def test_a_rule_comes_before_its_settings_and_its_differences_from_etcd() -> Non
 
     rule, setting, etcd = text.partition("\naccept_proposal  §5.3  [Leader Append-Only]\n")[2].split("\n\n")[:3]
 
-    assert rule.startswith("  A leader stores a client's command")
+    assert rule.startswith("  A leader adds a client's command")
     assert setting.startswith("  With `forward-proposals`")
     assert etcd.startswith("  In a real etcd")
 

@@ -455,7 +455,7 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
     it.player.go(1)
     press(it, "1", "c")
     it.player.go(99)
-    assert it.player.show.beats[-2].reason.startswith("For safety, a leader")
+    assert it.player.show.beats[-2].reason.startswith("For safety, an older")
     assert scene_of(it).reason == "A new leader commits older entries only together with a new entry."
     assert it.view().keys == (("w", "write"), ("PageDown", "next buyer"))
 
