@@ -216,9 +216,11 @@ LOGS: tuple[Rule, ...] = (
         "apply_committed",
         "5.3",
         tr(
-            "A node applies committed entries to its state machine in the order of the log. When the leader applies "
-            "a client's entry, it answers this client. If it steps down first, the result is unknown: another entry "
-            "can get the same index."
+            "A node applies committed entries to its state machine in the order of the log. When the leader "
+            "applies a client's entry, it answers this client. If it steps down first, the result is unknown: "
+            "another entry can get the same index.\n"
+            "A command must have the same result on every node. So the state machine can't use the node's clock"
+            " or random numbers."
         ),
         "State Machine Safety",
     ),

@@ -18,7 +18,9 @@ MEMBERS: tuple[Rule, ...] = (
             "restarted node knows which configuration it has applied. And a node starts no election until it "
             "has applied each change that it knows to be committed.\n"
             "A node that joins a running cluster starts without a configuration. It starts no election until a "
-            "leader's configuration lists it as a voter."
+            "leader's configuration lists it as a voter. A node with an empty disk needs an ID that this "
+            "cluster has never used. The first nodes of a new cluster must all start with the same "
+            "configuration."
         ),
         "Election Safety",
         (

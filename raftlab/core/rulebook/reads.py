@@ -73,7 +73,8 @@ READING: tuple[Rule, ...] = (
             "After a leadership transfer has started, the leader uses no read lease for the rest of its term. "
             "Even with a lease, a new leader must first commit an entry of its own term.\n"
             "A lease is safe only if all nodes follow the rule `keep_to_leader`, with the same shortest "
-            "election timeout. The leader's clock must never stop."
+            "election timeout. The margin must cover the largest difference between the speeds of two clocks. "
+            "The clocks must never stop or jump."
         ),
         "Linearizable Read",
         (
