@@ -57,8 +57,9 @@ class _WithLimits(click.Command):
     multiple=True,
     metavar="KEY=VALUE",
     help=tr(
-        "Change a limit of the search, such as nodes=4, terms=3, commands=2 or restarts=1. With step=message, the "
-        "search delivers messages one at a time."
+        "Change a limit of the search, such as `nodes=4`, `terms=3`, `commands=2` or `restarts=1`. Normally, one step "
+        "of the search delivers a round of messages and their answers. With `step=message`, a step delivers at most "
+        "one message."
     ),
 )
 @click.option(

@@ -96,8 +96,8 @@ READING: tuple[Rule, ...] = (
         tr(
             "A follower asks for the leader's commit index before it answers a linearizable read. The leader finds "
             "this index as in the rule `read_index`, with the same checks. The follower applies all entries up to "
-            "this index, and then answers the read. Each read gets a new id, even after a restart. The follower "
-            "uses only an index that comes with this id.\n"
+            "this index, and then answers the read. Each read gets a new id, even after a restart. The follower sends "
+            "this id to the leader, and ignores an answer with another id.\n"
             "A leader that has stepped down no longer sends its commit index. If no answer comes within an election "
             "timeout, the follower asks again at the next heartbeat.\n"
             "If the follower doesn't know the leader when the read arrives, it refuses the read. The follower also "
