@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.lecture.tickets import buyer_without_ticket
 from raftlab.scene.reach import reached
 from raftlab.scene.story.beat_families import Commit, OldEntry
 from raftlab.scene.story.entries.commits import confirmed_copies
-from raftlab.scene.tickets import buyer_without_ticket
 from raftlab.scene.words import RING, as_sentence, entry_name
 
 if TYPE_CHECKING:

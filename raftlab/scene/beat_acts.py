@@ -21,8 +21,8 @@ from raftlab.scene.acts.director import Act, Director
 from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.hiding import without, without_terms
-from raftlab.scene.lecture_acts import LectureActs
-from raftlab.scene.lecture_details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
+from raftlab.scene.lecture.acts import LectureActs
+from raftlab.scene.lecture.details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
 from raftlab.scene.stage import Stage
 from raftlab.scene.story.beat import Beat
 from raftlab.trace import Timeline

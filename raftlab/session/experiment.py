@@ -19,10 +19,10 @@ from raftlab.core.errors import CommandError, RaftlabError, ScenarioError
 from raftlab.core.rulebook import RULES
 from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
+from raftlab.scene.lecture.tickets import buyer_of
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.scene.story.ending import damage_in
-from raftlab.scene.tickets import buyer_of
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
 from raftlab.session.lane import Lane
 from raftlab.session.opening import built_in_scenario

@@ -12,11 +12,11 @@ from msgspec.structs import replace
 from raftlab.language import tr
 from raftlab.scene.colours import LIGHT
 from raftlab.scene.drawing.frames import Drawing, Frame
-from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen, paper_text, promise_text
+from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen, paper_text, promise_text
+from raftlab.scene.lecture.tickets import draw_tickets
 from raftlab.scene.measure import size_to_fit, wrapped
 from raftlab.scene.places import WIDTH
 from raftlab.scene.shapes import Box, Shape, Text, moved
-from raftlab.scene.tickets import draw_tickets
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -7,9 +7,9 @@ from itertools import pairwise
 from typing import Final
 
 from raftlab.language import sentences, tr
+from raftlab.scene.lecture.tickets import ticket_labels
 from raftlab.scene.picture import UNTOLD, WRONG_COMMIT, Picture, Row
 from raftlab.scene.reach import share_of
-from raftlab.scene.tickets import ticket_labels
 from raftlab.web.elements import Element, tag
 
 _STATES: Final = {

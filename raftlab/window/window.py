@@ -15,7 +15,7 @@ import pygame
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-from raftlab.scene.lecture_screens import LectureDrawing
+from raftlab.scene.lecture.screens import LectureDrawing
 from raftlab.window.paint import Painter, check_pygame
 
 if TYPE_CHECKING:

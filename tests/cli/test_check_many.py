@@ -13,7 +13,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
-from raftlab.cli.check_reports import print_groups
+from raftlab.cli.check.reports import print_groups
 from raftlab.core.errors import RaftlabError
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.go_output import Panic
@@ -479,7 +479,7 @@ def test_a_stopped_check_writes_no_grade_but_remembers_its_failed_tests(monkeypa
             raise KeyboardInterrupt
 
     record("good", "S1")
-    monkeypatch.setattr("raftlab.cli.check_tests._progress", stop_after_one_run)
+    monkeypatch.setattr("raftlab.cli.check.tests._progress", stop_after_one_run)
     raftlab("check -j1 -n2 -o ada --gradescope r -- sh -c", "cp good $RAFTLAB; false")
     assert not Path("r").exists()
 
@@ -525,7 +525,7 @@ def test_a_stopped_check_says_how_far_it_got(stop, step, finished, words, monkey
         raise stop
 
     record("good.jsonl", "S1")
-    monkeypatch.setattr(f"raftlab.cli.check_tests.{step}", runs if step == "run_tests" else lambda *_: next(runs()))
+    monkeypatch.setattr(f"raftlab.cli.check.tests.{step}", runs if step == "run_tests" else lambda *_: next(runs()))
 
     assert words in raftlab("check -n 200 -- true").stderr
 
@@ -966,7 +966,7 @@ def test_a_stopped_check_warns_of_old_points(monkeypatch, finished: int) -> None
         raise KeyboardInterrupt
 
     raftlab("check --gradescope old.json -- true")
-    monkeypatch.setattr("raftlab.cli.check_tests.run_tests", stopped)
+    monkeypatch.setattr("raftlab.cli.check.tests.run_tests", stopped)
 
     assert "old.json still has the points" in raftlab("check -n 2 --gradescope old.json -- true").stderr
     assert "points" not in raftlab("check -n 2 --gradescope new.json -- true").stderr

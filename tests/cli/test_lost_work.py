@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
-from raftlab.cli.check_reports import write_pages
+from raftlab.cli.check.reports import write_pages
 from raftlab.cli.errors import in_one_message
 from raftlab.cli.etcd_live import _recording
 from raftlab.content import data_path
@@ -91,11 +91,11 @@ def test_the_debugger_prints_the_notes_that_it_cannot_save(monkeypatch):
 
 def test_a_second_check_cannot_use_the_same_folder(monkeypatch):
     def start_second(*_):
-        monkeypatch.setattr("raftlab.cli.check_tests.find_tests", lambda *_: {})
+        monkeypatch.setattr("raftlab.cli.check.tests.find_tests", lambda *_: {})
         assert "Name a new folder" in CliRunner().invoke(main, "check -o out -- false").output
         return {}
 
-    monkeypatch.setattr("raftlab.cli.check_tests.find_tests", start_second)
+    monkeypatch.setattr("raftlab.cli.check.tests.find_tests", start_second)
     CliRunner().invoke(main, "check -o out -- false", catch_exceptions=False)
     assert [it.name for it in Path("out").iterdir()] == ["raftlab-results.json"]
 

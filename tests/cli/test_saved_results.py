@@ -49,7 +49,7 @@ def test_a_failed_test_earns_no_point_after_a_full_disk(step: str, option: str, 
 
     Path("in").write_text(recording(STORED))
     monkeypatch.setattr("tempfile.tempdir", str(Path.cwd()))
-    monkeypatch.setattr(f"raftlab.cli.check_tests.{step}", fill_disk)
+    monkeypatch.setattr(f"raftlab.cli.check.tests.{step}", fill_disk)
     raftlab(f"check {option} -n 2 -- sh -c", 'cp in "$RAFTLAB"; false')
 
     assert not points(folder)
@@ -132,7 +132,7 @@ def test_a_report_cannot_have_the_name_of_the_marker() -> None:
 def test_sigterm_warns_of_old_points_unless_the_file_is_empty(monkeypatch) -> None:
     raftlab("check --gradescope old -- true")
     Path("empty").touch()
-    monkeypatch.setattr("raftlab.cli.check_tests.run_tests", Mock(side_effect=SystemExit(143)))
+    monkeypatch.setattr("raftlab.cli.check.tests.run_tests", Mock(side_effect=SystemExit(143)))
 
     assert "still has the points" in raftlab("check --gradescope old -- true").stderr
     assert raftlab("check --gradescope empty -- true").stderr == "raftlab stopped before the first run ended.\n"
@@ -184,7 +184,7 @@ def test_a_mistyped_name_gets_the_same_error_beside_damaged_results() -> None:
 def test_raftlab_warns_of_old_points_if_it_cannot_write_the_new_ones(way: str, monkeypatch) -> None:
     passed_run()
     points("out/A.jsonl")
-    monkeypatch.setattr("raftlab.cli.check_reports.whole_file", Mock(side_effect=OSError("full")))
+    monkeypatch.setattr("raftlab.cli.check.reports.whole_file", Mock(side_effect=OSError("full")))
 
     assert "g.json still has the points" in raftlab(f"check {way} --gradescope g.json").stderr
 

@@ -9,7 +9,7 @@ from click.testing import CliRunner
 from msgspec.structs import replace
 
 from raftlab.cli import main
-from raftlab.cli.check_text import offer_debugger, print_answer
+from raftlab.cli.check.text import offer_debugger, print_answer
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.diagnose import diagnose
 from raftlab.own_raft.answer import check, limits

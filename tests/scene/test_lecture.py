@@ -15,11 +15,11 @@ from raftlab.core.scenario import StoryLine
 from raftlab.scene.acts.director import Act
 from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing.frames import Drawing
-from raftlab.scene.lecture_details import with_answer, with_buyers_of
+from raftlab.scene.lecture.details import with_answer, with_buyers_of
+from raftlab.scene.lecture.tickets import draw_tickets, ticket_labels, uncollected
 from raftlab.scene.shapes import Box, Shape, Text, between
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite
-from raftlab.scene.tickets import draw_tickets, ticket_labels, uncollected
 from raftlab.session.parts import lecture_parts, scenario_part
 from tests.scene.test_drawing import box
 

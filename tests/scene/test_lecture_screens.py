@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from raftlab.scene.colours import DARK
-from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
+from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.measure import width_of
 
 

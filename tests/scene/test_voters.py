@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from raftlab.core.events import CatchUpRound
 from raftlab.core.model import Config
 from raftlab.scene.colours import DARK
-from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
+from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.story import tell
 from raftlab.session.lesson.show import LessonShow
 from raftlab.view.describe import describe

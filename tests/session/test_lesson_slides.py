@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
-from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
+from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene

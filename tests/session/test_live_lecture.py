@@ -18,7 +18,7 @@ from raftlab.scene.drawing.arrows import draw_refusal
 from raftlab.scene.drawing.deleted import draw_deleted
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.messages import is_trail
-from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
+from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.picture import YES
 from raftlab.scene.shapes import Box, Path, Text, between
 from raftlab.scene.show import Show

@@ -12,7 +12,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.events import CommandGiven
 from raftlab.scene.colours import DARK
-from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen
+from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.scene import Scene
 from raftlab.session import open_scenario, parts
 from raftlab.session.part import Part

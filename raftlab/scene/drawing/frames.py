@@ -11,11 +11,11 @@ from raftlab.scene.drawing.caption import draw_caption, draw_progress
 from raftlab.scene.drawing.messages import draw_arrived, draw_flying, is_trail
 from raftlab.scene.drawing.options import draw_options_at_left, draw_options_below, has_room_at_left, options_top
 from raftlab.scene.drawing.painting import Painting
+from raftlab.scene.lecture.tickets import draw_tickets
 from raftlab.scene.movement import ease
 from raftlab.scene.places import Places, wide
 from raftlab.scene.scene import Flying
 from raftlab.scene.shapes import Shape, Text, between, faded
-from raftlab.scene.tickets import draw_tickets
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -10,6 +10,7 @@ A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there 
    - a lesson: `session.lesson.show`, which calls `adapt_beats` and then `add_details`
    - a running etcd or a random run: the end of `story.choose.tell`
    - a live action in a lecture or a scenario: `session.action_effects.ActionEffects.show`, and `session.live_questions`
+   - a lecture's remarks about the teacher's keys and tasks: `session.presenter.story`
    - the game: `session.room.secret_run.SecretRun`, and `session.room.trial`
 
 Backticks in a caption mark a command. `acts.choosing` and `story.after_action` look for them in the finished words,

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.core.commands import AnyCommand
-    from raftlab.scene.lecture_screens import Key, LectureScreen
+    from raftlab.scene.lecture.screens import Key, LectureScreen
     from raftlab.session.part import Part
     from raftlab.session.player import Player
 

@@ -10,7 +10,7 @@ from raftlab.core.commands import Crash, Heal, Partition, Pause, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
-from raftlab.scene.lecture_screens import Key, LectureScreen
+from raftlab.scene.lecture.screens import Key, LectureScreen
 from raftlab.scene.reach import sides
 from raftlab.scene.story.beat_families import Commit
 from raftlab.session.presenter.layer import Layer

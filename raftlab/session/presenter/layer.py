@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, ClassVar
 from msgspec import Struct
 
 if TYPE_CHECKING:
-    from raftlab.scene.lecture_screens import LectureScreen
+    from raftlab.scene.lecture.screens import LectureScreen
     from raftlab.session.part import Part
     from raftlab.session.player import Bookmark
     from raftlab.session.presenter import Presenter

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.commands import Crash, Partition, Propose, Restart
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import tr, tr_as
-from raftlab.scene.lecture_screens import Key
+from raftlab.scene.lecture.screens import Key
 from raftlab.scene.reach import has_majority, longer_logs, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.session.presenter.keys import COMMAND_HINTS, CRASH, GO_ON, PAUSE, REPAIR, RESTART, RUN_AGAIN, UNDO, WRITE

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.language import tr
-from raftlab.scene.lecture_screens import ON_A_PAGE, LectureScreen
+from raftlab.scene.lecture.screens import ON_A_PAGE, LectureScreen
 from raftlab.session.presenter.keys import BLACK
 from raftlab.session.presenter.layer import Layer
 

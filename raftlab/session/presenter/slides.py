@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from raftlab.language import tr, tr_as
-from raftlab.scene.lecture_screens import Key, LectureScreen
+from raftlab.scene.lecture.screens import Key, LectureScreen
 from raftlab.session.presenter.keys import BACK, COMMAND_KEYS, GENERAL_HINTS, GO_ON, HELP, NEXT
 from raftlab.session.presenter.layer import Layer
 

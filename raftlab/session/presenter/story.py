@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
-from raftlab.scene.lecture_screens import Key, LectureScreen
+from raftlab.scene.lecture.screens import Key, LectureScreen
 from raftlab.session.presenter.acting import PlannedCut, TeacherAction
 from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, HELP, NEXT, UNDO, WRITE
 from raftlab.session.presenter.layer import Layer

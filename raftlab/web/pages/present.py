@@ -13,7 +13,7 @@ from raftlab.content import data_path
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.colours import DARK, LIGHT
 from raftlab.scene.drawing.frames import Frame
-from raftlab.scene.lecture_screens import LectureDrawing, LectureScreen, scene_corner
+from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen, scene_corner
 from raftlab.scene.places import HEIGHT, WIDTH
 from raftlab.scene.scene import LETTERS
 from raftlab.scene.shapes import Text

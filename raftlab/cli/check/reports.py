@@ -13,7 +13,7 @@ from pathlib import Path
 from shutil import get_terminal_size
 from typing import Any, Final
 
-from raftlab.cli.check_text import RED, end_lines, rule_text, step_cells, wrapped
+from raftlab.cli.check.text import RED, end_lines, rule_text, step_cells, wrapped
 from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text

@@ -9,16 +9,16 @@ from pathlib import Path
 
 import click
 
-from raftlab.cli.check_history import print_history
-from raftlab.cli.check_reports import (
+from raftlab.cli.check.history import print_history
+from raftlab.cli.check.reports import (
     print_groups,
     print_other_hints,
     print_other_rules,
     write_gradescope,
     write_pages,
 )
-from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, RunOptions, print_failure, run_command
-from raftlab.cli.check_text import offer_debugger, print_answer, print_limits, wrapped
+from raftlab.cli.check.tests import FAILED_UNRECORDED, NOTHING_RECORDED, RunOptions, print_failure, run_command
+from raftlab.cli.check.text import offer_debugger, print_answer, print_limits, wrapped
 from raftlab.cli.errors import ENDED_BY_SIGNAL, MISTAKE, with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option

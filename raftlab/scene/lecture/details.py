@@ -21,10 +21,10 @@ if TYPE_CHECKING:
 
     from raftlab.core.model import Cluster, Node
     from raftlab.scene.acts.director import Act, Flight
+    from raftlab.scene.lecture.tickets import Sale
     from raftlab.scene.picture import Picture, Row
     from raftlab.scene.story import Beat
     from raftlab.scene.story.beat_families import Read
-    from raftlab.scene.tickets import Sale
     from raftlab.trace import Timeline
 
 

@@ -1,4 +1,4 @@
-"""Decide which details the pictures of a lecture's beat get. The module `lecture_details` adds each detail."""
+"""Decide which details the pictures of a lecture's beat get. The module `lecture.details` adds each detail."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from raftlab.scene.acts.director import Act
 from raftlab.scene.audience import authors_reasons
 from raftlab.scene.details.checks import with_check, with_coming_check
 from raftlab.scene.details.links import with_late_votes
-from raftlab.scene.lecture_details import (
+from raftlab.scene.lecture.details import (
     next_to_time_out,
     racing_nodes,
     voter_lists,
@@ -24,8 +24,8 @@ from raftlab.scene.lecture_details import (
     with_used_lists,
     without_covered_groups,
 )
+from raftlab.scene.lecture.tickets import sales_in, uncollected
 from raftlab.scene.story.beat_families import Read
-from raftlab.scene.tickets import sales_in, uncollected
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -11,7 +11,7 @@ from pathlib import Path
 from tempfile import mkdtemp
 from typing import Final, NamedTuple
 
-from raftlab.cli.check_text import wrapped
+from raftlab.cli.check.text import wrapped
 from raftlab.cli.errors import ENDED_BY_SIGNAL, INTERRUPTED
 from raftlab.cli.output import say, say_progress
 from raftlab.core.errors import RaftlabError
