@@ -157,14 +157,15 @@ class KeyLine(Cells):
             self._columns[range(x, x + key.width)] = key.action
             x += key.width + gap
         if status:
-            canvas.text(canvas.width - cell_len(status) - 1, 0, status, theme.muted)
+            canvas.text(canvas.width - cell_len(status) - 1, 0, status, theme.ink)
         return canvas
 
     def _labelled(self) -> Iterator[_Key]:
         """Yield the keys with their current labels. A screen's method `key_label` can change or hide a label."""
         # A dialog gets all keys, but this line stays visible below it. While raftlab ends, the stack is empty.
         if self.app.screen_stack and (front := self.app.screen).is_modal:
-            yield from (_Key(key_words(it), it.description, it.action) for it in bindings_of(front) if it.show)
+            offered = (it for it in bindings_of(front) if it.show and is_enabled(front, it))
+            yield from (_Key(key_words(it), it.description, it.action) for it in offered)
             return
         label_of = getattr(self.screen, "key_label", lambda action: "")
         # Above another screen, `q` doesn't leave raftlab. Textual's own empty screen is always at the bottom.

@@ -171,6 +171,8 @@ class LearnScreen(Acting):
 
     def action_do(self, name: str) -> None:
         """Call the method of `LessonControls` that has this name."""
+        if name == "next" and self.pause.swallow_key():  # The user wanted to skip an animation that has just ended.
+            return
         self.pause.end()
         self._is_held = False
         getattr(self.controls, name)()
@@ -180,7 +182,7 @@ class LearnScreen(Acting):
         if self.show.is_playing:
             self.action_do("enter")
             self._pause_at_result()
-        elif not self.pause.swallow_enter():
+        elif not self.pause.swallow_key():
             self.action_do("enter")
 
     def _pause_at_result(self) -> None:

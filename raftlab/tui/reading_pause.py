@@ -19,7 +19,7 @@ LONGEST_S: Final = 3.0
 
 
 class ReadingPause:
-    """A short pause in which `enter` doesn't work. The last line asks the user to read the result."""
+    """A short pause in which `enter` and `n` don't work. The last line asks the user to read the result."""
 
     def __init__(self, keys: KeyLine) -> None:
         self._keys = keys
@@ -39,8 +39,8 @@ class ReadingPause:
             self._end_s = 0.0
             self._show()
 
-    def swallow_enter(self) -> bool:
-        """During the pause, take a press of `enter` and make the pause longer. Return whether the press is taken."""
+    def swallow_key(self) -> bool:
+        """During the pause, take a key press and make the pause longer. Return whether the press is taken."""
         if not self.is_on:
             return False
         self._end_s = min(self._latest_s, max(self._end_s, monotonic() + TAPPING_S))

@@ -10,6 +10,7 @@ from raftlab.core.model import Parameters
 from raftlab.session.changes import link_delay, parameter_change
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
+from raftlab.tui.keys import KeyLine
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import SMALL, given, press_at_once, showing, watching, words_in
@@ -72,6 +73,14 @@ def test_the_error_for_a_range_says_what_to_change() -> None:
 async def test_the_foot_of_a_task_names_its_commands(allow: str, foot: str) -> None:
     async with showing(lambda: task(allow), SMALL) as (app, _):
         assert words_in(app, "#keys").strip().startswith(foot)
+
+
+async def test_the_foot_leaves_out_the_keys_that_a_dialog_ignores() -> None:
+    async with showing(lambda: task("[members]")) as (app, pilot):
+        foot = app.screen.query_one(KeyLine)
+        await pilot.press("m")
+
+        assert [it.name for it in foot._labelled()] == ["a", "enter", "space", "esc"]
 
 
 async def test_an_experiment_runs_to_its_verdict_after_one_command() -> None:

@@ -240,8 +240,8 @@ def test_the_logs_are_not_the_same_while_a_disk_is_writing() -> None:
     assert show.players[0].scene().sentence == "n1 leads. n3 is still writing entries to its disk."
 
 
-@pytest.mark.parametrize("ends_by_itself", [False, True])
-async def test_tapping_enter_stops_at_the_result(monkeypatch: pytest.MonkeyPatch, ends_by_itself: bool) -> None:
+@pytest.mark.parametrize(("ends_by_itself", "key"), [(False, "enter"), (True, "enter"), (True, "n")])
+async def test_tapping_stops_at_the_result(monkeypatch: pytest.MonkeyPatch, ends_by_itself: bool, key: str) -> None:
     now_s = 0.0
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
     screen = screen_at("commit", 1)
@@ -253,7 +253,7 @@ async def test_tapping_enter_stops_at_the_result(monkeypatch: pytest.MonkeyPatch
             await pilot.press("enter")
         for _ in range(5):
             now_s += 0.5
-            await pilot.press("enter")
+            await pilot.press(key)
 
         assert (screen.play.index, screen.show.is_playing) == (0, False)
 
