@@ -207,15 +207,19 @@ def _without_arrived(act: Act) -> Act:
 
 
 def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
-    """If only some vote requests have arrived, stop the others early. Their receivers would seem to ignore them."""
+    """If only some vote requests have arrived, stop the others early. Their receivers would seem to ignore them.
+
+    If several candidates have many slow requests, their boxes would cover each other. So these requests don't stay.
+    """
     sent = messages_on_their_way(cluster)
     slow = {(it.node, it.to) for it in sent if isinstance(it.message, RequestVote) and runs(cluster, it.to)}
     asked = {(it.node, to) for it in act.end.bars for to in it.asked if runs(cluster, to)}
     if not asked - slow or not asked & slow:
         return act
     bars = (replace(it, asked=tuple(to for to in it.asked if (it.node, to) not in slow)) for it in act.end.bars)
+    stays = len(asked & slow) <= 2 or len({node for node, _ in asked & slow}) == 1
     flights = (
-        replace(it, is_late=True, stays=True, is_slow=True)
+        replace(it, is_late=True, stays=stays, is_slow=stays)
         if it.text in (ASK, PRE_ASK) and (it.source, it.target) in slow
         else it
         for it in act.flights
