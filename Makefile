@@ -74,7 +74,8 @@ clean:
 # The stamps: what is installed is installed again only after pyproject.toml changed.
 
 $(VENV)/.installed: pyproject.toml | $(BIN)/python
-	$(INSTALL) --editable .
+	@echo 'Installing raftlab and its libraries. This can take a minute.'
+	@$(INSTALL) --editable .
 	@touch $@
 
 # uv installs the tools much faster than pip. But uv ignores pip's settings, so pip stays if you have a mirror.

@@ -276,7 +276,7 @@ definitions:
   entry: A node stores each command as an **entry** in its **log**, a numbered list. The log is in the node's row.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When the leader hears that a majority has a new entry, it **commits** the entry, and tells the client “done”. Now the entry must never get lost.
-  dashed: An entry is dashed until its node knows of the commit. This news can come much later.
+  dashed: Unlike in the lessons, an entry stays dashed until its own node knows of the commit.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
   step_down: A leader that **steps down** becomes a follower.

@@ -22,7 +22,7 @@ from raftlab.documents.yaml_reader import Reader
 from raftlab.language import shown, tr
 
 CONSISTENCY: Final = kinds.choice("linearizable", "serializable")
-"""A linearizable read returns the newest value. A serializable read can return an old value."""
+"""A linearizable read sees all writes that ended before it began. A serializable read can return an old value."""
 
 _TIMERS: Final = kinds.choice("election", "heartbeat", "quorum", "transfer", "batch", "lease")
 

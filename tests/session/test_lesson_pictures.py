@@ -1094,14 +1094,14 @@ def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_l
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
-    show = at("commit", 8)
+    show = at("commit", 9)
 
     assert show.play.session.state().nodes["n2"].log.last_index == 2
     assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("commit", 9).players[0].scene().flying] == [("n2", "n1")]
+    assert [(it.flight.source, it.flight.target) for it in at("commit", 10).players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
@@ -1531,7 +1531,7 @@ def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
 
 
 def test_a_slow_answer_stays_in_the_picture_while_it_is_on_its_way() -> None:
-    (lesson := at("commit", 8)).solve()
+    (lesson := at("commit", 9)).solve()
     lesson.finish()
 
     assert "yes (term 1)" in small_picture(lesson.players[0].scene())

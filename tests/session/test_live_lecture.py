@@ -111,6 +111,21 @@ def test_an_action_keeps_the_label_of_followers_that_have_not_heard_of_the_commi
     assert [row.remark for row in scene_of(it).after.rows[1:3]] == ["doesn't know of the commit"] * 2
 
 
+def test_below_a_later_entry_the_label_names_the_committed_entry() -> None:
+    it = at_step(parts()["3-ann-buys"], 4)
+
+    press(it, "1", "/", "w")
+
+    assert {row.remark for row in scene_of(it).after.rows} == {"", "doesn't know of entry 1's commit"}
+
+
+def test_the_slow_requests_of_two_rivals_do_not_pile_up() -> None:
+    scene = scene_of(at_step(scenario_part("split-vote"), 1))
+
+    assert "same term" in scene.sentence
+    assert not scene.flying
+
+
 def assert_action_meets_the_screen(it: Presenter, key: str) -> None:
     seen, actions = scene_of(it), len(it.player.actions)
     press(it, key)
@@ -1289,7 +1304,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
         (4, 3, "1 /", "No part of the network"),
         (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
         (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),
-        (3, 5, "1 c > > > >", "learn about the commit"),
+        (3, 5, "1 c > > > >", "The older entries are safe"),
         (2, 12, "3 r >", "The vote requests never reached n3."),
         (6, 5, "4 c > x > > >", "So n2 must become a follower"),
     ],

@@ -271,20 +271,21 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "A node doesn't vote while it is the leader. After each heartbeat, entry or snapshot from its "
-            "leader, a node waits the shortest election timeout before it votes. This includes a vote for "
-            "itself. In both cases, the node also ignores the term of a vote request.\n"
-            "During this wait, a late answer to an earlier request can bring a higher term. In raftlab, the "
-            "node still waits. In a real etcd, it can vote again.\n"
-            "The vote request that `TimeoutNow` causes has a special mark. A node can vote for such a request "
-            "at once. If a leader gets an answer with a higher term, it still steps down.\n"
-            "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for "
-            "real vote requests. `pre-vote-heeds-leader` turns it on only for PreVote requests.\n"
+            "A node doesn't vote while it is the leader. After each heartbeat, entry or snapshot from its leader, a "
+            "node waits the shortest election timeout before it votes. In both cases, the node also ignores the term "
+            "of a vote request. The node's own election timer normally runs at least as long. With read leases, it "
+            "must.\n"
+            "During this wait, a late answer to an earlier request can bring a higher term. In raftlab, the node "
+            "still waits. In a real etcd, it can vote again.\n"
+            "The vote request that `TimeoutNow` causes has a special mark. A node can vote for such a request at "
+            "once. If a leader gets an answer with a higher term, it still steps down.\n"
+            "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for real vote "
+            "requests. `pre-vote-heeds-leader` turns it on only for PreVote requests.\n"
             "Without this rule, a leader with a read lease could answer a read with an old value.\n"
-            "A restart is another danger. A node might restart while the leader's read lease is still valid. "
-            "Then it forgets the last heartbeat, and could vote too early. So with `read-mode: lease`, a "
-            "restarted node doesn't vote until the shortest election timeout has passed. In a leadership "
-            "transfer, even a restarted node can vote immediately."
+            "A restart is another danger. A node might restart while the leader's read lease is still valid. Then it "
+            "forgets the last heartbeat, and could vote too early. So with `read-mode: lease`, a restarted node "
+            "doesn't vote until the shortest election timeout has passed. In a leadership transfer, even a restarted "
+            "node can vote immediately."
         ),
         "Liveness",
         (

@@ -10,17 +10,16 @@ MEMBERS: tuple[Rule, ...] = (
         "see_config",
         "6",
         tr(
-            "A node uses a new configuration as soon as it stores the entry that contains this configuration. "
-            "If a conflict removes this entry, the node goes back to the previous configuration. If the log has"
-            " no configuration, the node uses the one in its snapshot.\n"
-            "With `config-on: apply`, as in etcd, the node uses the configuration only after applying the "
-            "entry. This method needs extra rules. For example, etcd saves its commit index on disk. So a "
-            "restarted node knows which configuration it has applied. And a node starts no election until it "
+            "A node uses a new configuration as soon as it stores the entry that contains this configuration. If a "
+            "conflict removes this entry, the node goes back to the previous configuration. If the log has no "
+            "configuration, the node uses the one in its snapshot.\n"
+            "With `config-on: apply`, as in etcd, the node uses the configuration only after applying the entry. This "
+            "method needs extra rules. For example, a restarted node must know which configuration it has applied. "
+            "For this, etcd saves its commit index together with its entries. And a node starts no election until it "
             "has applied each change that it knows to be committed.\n"
             "A node that joins a running cluster starts without a configuration. It starts no election until a "
-            "leader's configuration lists it as a voter. A node with an empty disk needs an ID that this "
-            "cluster has never used. The first nodes of a new cluster must all start with the same "
-            "configuration."
+            "leader's configuration lists it as a voter. A node with an empty disk needs an ID that this cluster has "
+            "never used. The first nodes of a new cluster must all start with the same configuration."
         ),
         "Election Safety",
         (

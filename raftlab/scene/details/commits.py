@@ -52,9 +52,15 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
         logs, rows = [row.log for row in _as_each_node_knows(picture, timeline).rows], []
         committed = {(it.index, it.text) for log in logs for it in log if it.state == "committed"}
         has_conflict = len(committed) > len({index for index, _ in committed})
-        label = "" if has_conflict else tr("doesn't know of the commit")
+        last = max((it.index for log in logs for it in log), default=0)
         for row, log in zip(picture.rows, logs, strict=True):
-            remark = label if not row.fault and log and log[-1].state == "untold" else ""
+            remark = ""
+            if not (has_conflict or row.fault) and log and log[-1].state == "untold":
+                remark = tr("doesn't know of the commit")
+                if (
+                    log[-1].index < last
+                ):  # The label is in the column of a later entry, and could seem to mean that one.
+                    remark = tr("doesn't know of entry {index}'s commit", index=log[-1].index)
             rows.append(replace(row, remark=row.remark or remark))
         return replace(picture, rows=tuple(rows))
 

@@ -101,13 +101,13 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
         quoted = _QUOTED.findall(f"{beat.sentence} {beat.reason}")
         if new := [it for it in dict.fromkeys(quoted) if it in unnamed]:
             unnamed -= set(new)
-            beat.wording.command_origin = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
+            beat.wording.command_origin = tr("A client sent {what}.", what=listed([f"`{it}`" for it in new]))
             beat.reason = sentences(beat.wording.command_origin, beat.reason)
         if own and isinstance(beat, Commit) and beat.is_about("entry.commit", "entry.can"):
             leader = timeline.state(beat.position).nodes[beat.node]
             entry = leader.log.entry(beat.index)
             is_missing = not leader.log.snapshot_index and all(it.text != own[-1] for it in leader.log)
             if is_missing and entry and entry.text in sent:
-                text = tr("An automatic client sent {what}. Your `{command}` is not in {leader}'s log.")
+                text = tr("A client sent {what}. Your `{command}` is not in {leader}'s log.")
                 beat.reason = text.format(what=beat.what, command=own[-1], leader=leader.name)
                 beat.look.compares_logs = True

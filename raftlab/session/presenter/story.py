@@ -216,7 +216,8 @@ class Story(Layer):
             reason = tr("A new leader commits older entries only together with a new entry.")
             if not has_dashed_entry(scene):
                 reason = tr(
-                    "The nodes will learn about the commit when {node} commits a new entry.", node=offers.leader()
+                    "The older entries are safe. The nodes will know this when {node} commits a new entry.",
+                    node=offers.leader(),
                 )
             scene, hints = replace(scene, reason=scene.reason or reason), (WRITE,)
         if offers.is_stuck():

@@ -65,8 +65,8 @@ def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
         candidates = (it for it in timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
         if old := [it.name for it in candidates if it.current_term < beat.term]:
             text = tr_count(
-                "{nodes} is still a candidate in a lower term.",
-                "{nodes} are still candidates in lower terms.",
+                "{nodes} has a ring because of its earlier election.",
+                "{nodes} have rings because of their earlier elections.",
                 len(old),
                 nodes=listed(old),
             )

@@ -89,7 +89,7 @@ class Members:
             )
         else:
             kind, self._joint = "conf.joint", JointEntry(walk, event.index, event.config)
-            text = tr("{node} sends old and new voters in one entry. New: {who}.")
+            text = tr("One entry has both lists. New voters: {who}.")
             rule = tr("{old_majority} of {old} old voters and {new_majority} of {new} new voters must confirm it.")
         rule = rule.format(old_majority=majority(len(old)), old=len(old), new_majority=majority(len(new)), new=len(new))
         draft = Draft(text.format(node=name, who=list_or_count(new, _NAMED_VOTERS)), rule)
