@@ -7,7 +7,7 @@ from typing import Final
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changed_flags, upgrade
 from raftlab.diagnose.playbook import kinds
-from raftlab.diagnose.windows import MINUTE, REPORT_DELAY, SECOND
+from raftlab.diagnose.windows import MINUTE, REPORT_DELAY, SECOND, SLACK
 
 _LONGEST_GAP: Final = 10 * MINUTE
 """A rolling restart or a series of crashes can have this much time between two nodes."""
@@ -60,8 +60,15 @@ def _continues(group: list[Case], case: Case) -> bool:
         case "leaders-lost":
             return hits_next_leader
         case "rolling-restart":
-            return is_new_node and before.is_back and case.is_back and gap_us >= 0
+            is_next = is_new_node and before.is_back and case.is_back and gap_us >= 0
+            return is_next and not any(_can_be_down_during(it.node, case) for it in group)
     return is_new_node and gap_us < REPORT_DELAY
+
+
+def _can_be_down_during(node: str, case: Case) -> bool:
+    """Return whether this node can be down during the case. If no line shows a stop, it can be earlier."""
+    down = case.history.last("down", node, end_us=case.end_us + SLACK)
+    return bool(down and down.end_us > case.start_us and (down.unseen or down.at_us < case.end_us))
 
 
 def _as_one(group: list[Case]) -> Case:
