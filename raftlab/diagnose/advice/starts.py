@@ -37,7 +37,8 @@ def with_starts_for_a_majority(known: Evidence, findings: tuple[Finding, ...]) -
     main, *rest = findings
     quick = _quick_repair(known, findings)
     if quick:
-        main = main.with_action(0, quick)
+        others = (it for it in main.do_first if not (it.starts and {*it.starts} <= {*quick.starts}))
+        main = replace(main, do_first=tuple(others)).with_action(0, quick)
     if main.kind in ("wrong-id", "swapped"):
         nodes = known.down_without_trouble(findings)
         if nodes and not (quick and list(quick.starts) == nodes):
