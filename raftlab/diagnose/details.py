@@ -141,6 +141,7 @@ class Stops(Struct):
     ended_with_error: list[str] = []  # These voters have logged a fatal error, and stay down.
     ended_without_reason: list[str] = []  # The files don't show why these voters have stopped.
     blocked: list[str] = []  # At the end, these voters wait for their locked database files.
+    starting: list[str] = []  # These voters have begun a start that neither succeeds nor fails.
     to_restart: list[str] = []  # These other voters stay down. They are not removed, and did not fail to join.
     learners: list[str] = []  # The learners at the time when the majority was lost.
     begins_later: bool = False  # The node's log file begins after its crash.

@@ -72,7 +72,10 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     if not known.describes_the_end(findings[0]):
         return "", ""
     ending, writes = known.ending, _writes(known, findings)
-    values = ending.values() | {"down": _nodes_down(known, findings), "region": known.region}
+    down = _nodes_down(known, findings)
+    starting = [it for it in down if known.history.unfinished_start(it)]
+    values = ending.values() | {"down": [it for it in down if it not in starting], "starting": starting}
+    values["region"] = known.region
     values["all_blocked"] = all(known.history.waits_for_a_lock(it, known.history.end_us) for it in ending.down)
     later_win = _later_win(known, findings[0])
     if known.shows_majority():
@@ -80,7 +83,7 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
         return sentences(
             tr("The elections seem to have ended.") if findings[0].kind == "late-answers" and ending.all_follow else "",
             "" if known.has_alarm() else sentences(leads, later_win),
-            *(fill(it, values) for it in (*texts.OUTSIDE, texts.COPY_COUNTS, texts.ALL_RESTORED)),
+            *(fill(it, values) for it in (*texts.OUTSIDE, texts.STARTING, texts.COPY_COUNTS, texts.ALL_RESTORED)),
             fill(texts.UNREACHED, {"unreached": known.unreached_old_voters()}),
             fill(_WAITING, {"nodes": sorted(known.waiting_for_snapshot().difference(ending.down))}),
             _reserve_warning(known),
@@ -89,7 +92,8 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
         ), writes
     # Always mention separate clusters, even if the first sentence is about something else.
     doubtful = texts.DOUBTFUL if ending.enough and not (ending.is_split or ending.shutdown) else ""
-    state = sentences(*dict.fromkeys(fill(it, values) for it in (texts.SENTENCES, texts.SPLIT, doubtful)))
+    parts = texts.SENTENCES, texts.STARTING, texts.SPLIT, doubtful
+    state = sentences(*dict.fromkeys(fill(it, values) for it in parts))
     if alone := _restored_alone(known):
         last_us, away = known.history.last_us, {*ending.down, *known.history.gone()}
         early = [it for it in known.history.files if it not in away and last_us[it] < last_us[ending.leader]]

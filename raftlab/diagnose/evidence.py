@@ -141,9 +141,12 @@ class Evidence:
 
     def lacks_promotion(self) -> bool:
         """Return whether an etcd cluster has only 2 voters after a removal, and also has a learner."""
-        history = self.history
-        last = history.last("voters", self.ending.leader) or history.last("voters")
-        return history.is_etcd and len(self.voters) == 2 and bool(last and last.learners and history.first("removed"))
+        return self.history.is_etcd and len(self.voters) == 2 and bool(self.learner() and self.history.first("removed"))
+
+    def learner(self) -> str:
+        """Return one of the learners at the end of the files, or ""."""
+        last = self.history.last("voters", self.ending.leader) or self.history.last("voters")
+        return min(last.learners, default="") if last else ""
 
     def working_voters(self) -> set[str]:
         """Return the voters that show no failure at the end."""

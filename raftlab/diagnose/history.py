@@ -149,6 +149,17 @@ class ClusterHistory:
         lines = self.all("line", node, wait.at_us, at_us - 1)
         return not any(it.logged.fatal or it.name in ("flags", "started", "signal") for it in lines)
 
+    def unfinished_start(self, node: str) -> Sign | None:
+        """Return the line with which an etcd node begins its last start, if this start neither succeeds nor fails."""
+        down = self.final_stop(node) if self.is_etcd else None
+        lines = (self.last(it, node, down.at_us) for it in ("flags", "place")) if down else ()
+        start = max(filter(None, lines), key=_TIME, default=None)
+        if not start or start.at_us > self.end_us - SLACK or self.waits_for_a_lock(node, self.end_us):
+            return None
+        later = (it for name in ("line", "ended") for it in self.all(name, node, start.at_us))
+        ends = (it for it in later if it.logged.fatal or it.name in ("signal", "ended", "started"))
+        return None if any(it.position > start.position for it in ends) else start
+
     def began_us(self, sign: Sign) -> int:
         """Return the time of a sign. For a slow start, return when the process began, and not when Raft started."""
         flags = self.last("flags", sign.node, end_us=sign.at_us) if sign.name in ("started", "restarted") else None

@@ -72,7 +72,8 @@ def test_the_advice_starts_only_nodes_whose_data_can_be_good(tmp_path: Path) -> 
 
     text = as_text(diagnosed(tmp_path / "x"), 500)
 
-    assert "The cluster needs a majority. If b is down and has good data, start it." in text
+    assert "first: Start b with its old data." in text
+    assert not re.search("[Ss]tart a with its old data|If b is down", text)
     assert "copy each node's data directory" in text
     assert "The cluster needs a majority" not in as_text(diagnosed(OUTAGES / "torn-35"), 500)
 
@@ -491,7 +492,7 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 
 @pytest.mark.parametrize(
     ("name", "numbers"),
-    [("forcenew-35", "1 2 3 4 5a 5b 6"), ("torn-35", "1 2 3a 3b 4 5 6 7 8"), ("addstop-35", "1 2 3 4 5 6 7 8")],
+    [("forcenew-35", "1 2 3 4 5a 5b 6"), ("torn-35", "1 2 3a 3b 4 5 6 7 8 9"), ("addstop-35", "1 2 3 4 5 6 7 8 9")],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     found = diagnosed(OUTAGES / name)
@@ -508,7 +509,7 @@ def test_alternatives_share_one_number(name: str, numbers: str) -> None:
         ("copyrun-34", "Risk: n2 is down at the end of these files. So this step stops all writes"),
         ("copyrun-34", "Probably the process at n3's address confirmed them with n2's ID."),
         ("twodamaged-34", "Do this first: Copy the data directory of e2 to a safe place. Do this step for e3, too."),
-        ("twodamaged-34", "snapshot restore FILE --name NAME"),
+        ("twodamaged-34", "snapshot restore DB --name NAME"),
         ("torn-35", "etcdctl member add n2 --peer-urls="),
         ("oneway-35", "Run this command on n1."),
     ],

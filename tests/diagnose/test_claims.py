@@ -248,7 +248,7 @@ COPY = "healthy; 20 c stops; 21 b is-taken-for c; 22 b lacks-entries 3"
             "healthy; 20 abc voters 10 11 12 13; 25 b stops; 26 a gives-up 2; 27 a asks 3; 27.1 a hears-yes c 3; "
             "30 a asks 4; 30 c warns x",
             "abc",
-            "(?s)first: Start b with its old data.*you lose all changes that are not in FILE",
+            "(?s)first: Start b with its old data.*you lose all changes that are not in DB",
             "Repair b",
         ),
         (f"{COPY}; 30 a is-refused c", "abc", "(?s)majority. c is down.*The process at c's address stops", "stop c"),

@@ -20,7 +20,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),
-        ("learner-runs", "first: The cluster has a learner", "seems to be over"),
+        ("learner-runs", "first: n3 is a learner", "seems to be over"),
         ("key-usage", "`--peer-cert-file`", "Restart"),
         ("key-usage", "first: Check the certificates", "still log"),
         ("key-usage-repaired", "don't show it after 12:09:52", "Check the certificates"),
@@ -35,6 +35,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("slow-network", "The elections seem to have ended. At", "seems to be over"),
         ("all-restarted", "n2 stepped down at 14:38:21", "14:38:39"),
         ("second-stop", "2. Start n2", "From about 14:38:39"),
+        ("second-stop", "14:38:39  n2 gets a signal", "n2 restarts"),
         ("wrong-user", "From about 14:38:22 on, nobody could write for at least 13.3 s", "14.5 s"),
     ],
 )

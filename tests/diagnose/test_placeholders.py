@@ -46,7 +46,8 @@ def used_in_the_playbook() -> set[str]:
 def test_each_placeholder_of_the_playbook_is_defined() -> None:
     # A misspelt name in `{?!name}` would let dangerous advice through.
     plain = {name.removesuffix("_us") for name in (*OF_A_SIGN, *DETAILS, *FACTS, *get_args(Mark))}
-    of_marks = {f"{mark}.{name}" for mark in get_args(Mark) for name in (*OF_A_SIGN, "time", "is_earliest")}
+    of_a_mark = (*OF_A_SIGN, "time", "is_earliest", "is_new_start")
+    of_marks = {f"{mark}.{name}" for mark in get_args(Mark) for name in of_a_mark}
 
     assert used_in_the_playbook() - plain - of_marks == {"side", "other_side"}  # `joined_finding` adds these two.
 

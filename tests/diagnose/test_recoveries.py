@@ -70,7 +70,7 @@ REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip
 @pytest.mark.parametrize(
     ("outage", "right", "wrong"),
     [
-        ("stale-survivor", REBUILD, "--force-new-cluster|`member/snap` away"),
+        ("stale-survivor", REBUILD, "--force-new-cluster|`member/snap` away on"),
         ("two-databases", "copy each node's data.*`member/snap` away", "Enough nodes ran again"),
         ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),
         ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.json", "snapshot save"),
@@ -91,6 +91,14 @@ REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip
         ("database-and-wal", "The first node stopped at 03:46:30", "The nodes stopped at"),
         ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),
         ("two-backups", "A majority can be wrong", "Repair n1, n2 and n3"),
+        ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
+        ("stale-survivor", "status DB.*gives no revision.*WAL can still have.*restore DB", "FILE"),
+        ("hanging-starts", "n2 and n3 began to start.*n3 begins a new start.*directories are empty", "are down"),
+        ("hanging-starts", "first: Check whether n2 and n3 hang", "or earlier. Too few|Start n2|Enough nodes ran"),
+        ("rolled-back", "database can lack the last confirmed writes", "one at a time"),
+        ("lost-disk", "first: If n3 has run before.*Don't start such a node.*member list", "first: If n3 still"),
+        ("lost-disk-voted", "old data of n2 and n3.*any voter except n1", "n3 and n4 to a safe place"),
+        ("old-database", "first: Start n3", "If n3 is down"),
     ],
 )
 def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wrong: str) -> None:

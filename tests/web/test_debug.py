@@ -1021,7 +1021,7 @@ def test_files_with_the_same_name_keep_their_folders(tmp_path):
 def test_a_risk_comes_before_the_button_that_copies_the_command():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
 
-    assert re.search(r"Risk:.*not in FILE.*--skip-hash-check\s*Copy", texts(reader, "aside")[0], re.S)
+    assert re.search(r"Risk:.*not in DB.*--skip-hash-check\s*Copy", texts(reader, "aside")[0], re.S)
 
 
 def test_the_steps_name_the_files_in_an_archive(tmp_path):

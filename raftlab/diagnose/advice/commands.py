@@ -26,6 +26,7 @@ _PLACEHOLDERS: Final = {
     "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`, such as `http://HOST:2379`."),
     "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
     "DATA_DIR": tr("DATA_DIR is the node's data directory."),
+    "DB": tr("DB is a backup, or `member/snap/db` in a data directory."),
     "DIRECTORY": tr("DIRECTORY is the node's data directory."),
     "DISCOVERY_URL": tr("DISCOVERY_URL is the value of `--discovery`."),
     "EACH_NODE": EACH_NODE,

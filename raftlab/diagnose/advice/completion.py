@@ -13,6 +13,7 @@ from raftlab.diagnose.advice.membership import (
     without_second_repair,
 )
 from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_a_crash, with_starts_for_a_majority
+from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import is_majority
@@ -62,7 +63,8 @@ def _with_old_keys(known: Evidence, main: Finding) -> Finding:
     vote = next(iter(known.empty_votes()), None)
     if not vote or main.kind in kinds_with("loses-data"):
         return main
-    others = {vote.node, *known.history.voters(vote.peer, vote.at_us)} - {vote.peer}
+    voters = (it for it in known.history.voters(vote.peer, vote.at_us) if not never_answered(known.history, it))
+    others = {vote.node, *voters} - {vote.peer}
     values = {"node": vote.node, "peer": vote.peer, "nodes": sorted(others)}
     return replace(main, do_first=(*fitting(known, known.system.advice.get("empty-voter", ()), values), *main.do_first))
 

@@ -19,7 +19,7 @@ def with_third_voter(known: Evidence, main: Finding) -> Finding:
     if not (known.describes_the_end(main) and known.shows_majority() and known.two_remain()) or _adds_a_node(main):
         return main
     advice = known.system.advice.get("not-promoted" if known.lacks_promotion() else "two-voters", ())
-    new = [filled(it, {}) for it in advice]
+    new = [filled(it, {"learner": known.learner()}) for it in advice]
     new = [it for it in new if it not in main.do_first]
     if new and main.kind == "needed-voter-removed":  # Its own advice would add a second node.
         return replace(main, do_first=tuple(new))

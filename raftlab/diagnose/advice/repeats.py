@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.outcome import DATA_IS_DAMAGED
 from raftlab.diagnose.playbook import Action, Advice, kinds_with
 from raftlab.language import tr
 
@@ -42,6 +43,8 @@ def _rest_of(action: Action, main: Finding) -> Action | None:
     started = {node for it in main.do_first for node in it.starts if node in it.mentions}
     # If the main advice replaces a node, nobody must start this node with its old data.
     started.update(*(it.mentions.intersection(main.nodes) for it in main.do_first if it.purpose == "add-node"))
+    if main.kind in DATA_IS_DAMAGED and any(it.purpose == "prepare-rebuild" for it in main.do_first):
+        started.update(main.nodes)  # These nodes would only crash again.
     if action.purpose == "check-running" and action.mentions <= started:
         return None
     if action.purpose not in ("start", "start-if-down") or started.isdisjoint(action.starts):

@@ -53,11 +53,14 @@ def _merge_later_outages(found: list[Case]) -> list[Case]:
     """If a missing new voter has cost the majority, drop later outages.
 
     Set its `to_restart` to their nodes that are still down, except the nodes in its `also_silent`.
+    Its mark "last_node" is the last stop of these nodes.
     """
     for outage in [it for it in found if it.kind == "new-voter-missing"]:
         later = [it for it in found if _majority_was_already_lost(it, outage)]
         down = {node for it in later for node in it.stops.still_down}  # The advice must still start these nodes.
         outage.stops.to_restart = sorted(down.difference(outage.membership.also_silent))
+        stops = filter(None, map(outage.history.final_stop, outage.stops.to_restart))
+        outage.mark("last_node", max(stops, key=lambda it: it.at_us, default=None))
         found = [it for it in found if it not in later]
     return found
 

@@ -116,6 +116,7 @@ def _until_a_majority_runs(case: Case) -> Sign:
             # If no line shows the stop of another voter, this voter can already be down.
             soon = (it for it in history.all("down", ANY_NODE, at_us + 1, at_us + SLACK) if it.node in case.voters)
             again = next((it for it in soon if (it.how == "fatal" if it.node == needed.node else it.unseen)), None)
+            again = again or _stop_of_a_silent_voter(case, at_us)
             if not again:
                 return needed
             short_run = at_us, again.at_us + MOMENT
@@ -127,6 +128,14 @@ def _until_a_majority_runs(case: Case) -> Sign:
         if not needed.is_back:
             return needed
         at_us = needed.end_us + 1
+
+
+def _stop_of_a_silent_voter(case: Case, at_us: int) -> Sign | None:
+    """Return the stop of a voter that logs nothing from this time until it begins a start that never ends."""
+    history = case.history
+    stops = (history.final_stop(it) for it in case.voters if history.unfinished_start(it))
+    later = (it for it in stops if it and it.unseen and it.at_us > at_us)
+    return next((it for it in later if not history.first("line", it.node, at_us, it.at_us - MOMENT)), None)
 
 
 def _start_with_other_voters(case: Case, end_us: int) -> Sign | None:
@@ -151,8 +160,9 @@ def add_reasons_of_the_stops(case: Case) -> None:
     case.stops.ended_without_reason = sorted(silent.difference(case.stops.ended_with_error))
     away = {it.node for it in stops if not it.is_back}.difference(history.gone())
     case.stops.blocked = sorted(it for it in away if history.waits_for_a_lock(it, history.end_us))
+    case.stops.starting = sorted(filter(history.unfinished_start, away))
     never_joined = (it for it in case.stops.ended_with_error if never_answered(history, it))
-    case.stops.to_restart = sorted(away.difference(case.stops.blocked, never_joined))
+    case.stops.to_restart = sorted(away.difference(case.stops.blocked, case.stops.starting, never_joined))
     if (back := case.marks.get("back")) and history.waits_for_a_lock(back.node, back.at_us):
         case.mark("unblocked", back)
 

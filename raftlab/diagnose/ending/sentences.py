@@ -21,6 +21,7 @@ SENTENCES: Final = (
         "{down} <down:seems|seem> to wait for a file lock."
     ),
     tr("{?too_many_down}At the end of these files, nobody can write: {down} <down:is|are> down."),
+    tr("{?too_many_down}{?starting}{?!shutdown}At the end of these files, nobody can write."),
     tr(
         "{?cannot_commit}{?searching}{?shutdown}The files end with a shutdown. "
         "Just before the shutdown, no leader has a majority, so nobody can write."
@@ -53,6 +54,10 @@ SENTENCES: Final = (
     tr("{?no_leader}{?!shutdown}At the end of these files, {asking} <asking:knows|know> no leader."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
     tr("{?shutdown}The files end with a shutdown."),
+)
+STARTING: Final = tr(
+    "{starting} began to start, but the files don't show that <starting:it|they> finished. "
+    "Perhaps <starting:it hangs|they hang>."
 )
 LAST_LEADER: Final = (
     tr("{?enough}{?changes}Before the shutdown, the last known leader is {leader}."),

@@ -188,10 +188,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member add NAME --peer-urls=PEER_URL
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   not-promoted:
-    - text: The cluster has a learner, which can't vote. If this learner has never run, start it with an empty data directory and `--initial-cluster-state=existing`.
+    - text: "{learner} is a learner, so it can't vote. If this learner has never run, start it with an empty data directory and `--initial-cluster-state=existing`."
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
-    - text: If the learner should be the third voter, promote it.
+    - text: "If {learner} should be the third voter, promote it."
       command: etcdctl member promote ID
       reason: etcd refuses this command until the learner has almost all entries.
   works-again:
@@ -298,19 +298,22 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &choose-file
       text: "{?!two_versions}If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Then choose the database or backup with the highest revision."
       command: etcdutl snapshot status DB -w table
-      reason: "DB is a backup, or `member/snap/db` in a data directory. The start updates the database from the WAL, but it can leave out the last confirmed writes. Even if a node can't start, test its database. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+      reason: "Run this command for each node's database, even if the node can't start. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
     - <<: *choose-file
       text: "{?two_versions}If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Perhaps there are two versions of the data, each with its own keys. Choose the version that your clients need most, and take its newest database or backup."
       risk: "Risk: a file with a higher revision can lack the keys of the other version. Compare revisions only within one version, and keep all files."
+    - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous step."
+      wipes: true
+      reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
     - &restore-chosen
-      text: "If you have chosen a file, use it as FILE, and restore each node from it."
+      text: "If you have chosen a file, restore each node from it."
       wipes: true
       purpose: new-cluster
       command: |-
-        etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
+        etcdutl snapshot restore DB --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL --skip-hash-check
-      risk: "Risk: you lose all changes that are not in FILE, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
+      risk: "Risk: you lose all changes that are not in DB, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
     - &other-keys
       text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`."
       wipes: true
@@ -342,7 +345,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
       reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
-      risk: &from-copy-risk "Risk: you lose all changes that are not in FILE."
+      risk: &from-copy-risk "Risk: you lose all changes that are not in FILE. A node's database can lack the last confirmed writes, even if its WAL has them. Keep the old data directories."
     - *other-keys
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   lost-commits:
@@ -360,7 +363,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *other-keys
   empty-voter:
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
-      reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
+      reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. The old data of any voter except {peer} can have these keys. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
     - &compare-keys
       text: Before you delete any old data, compare its keys and values with those of the cluster. Write the lost ones again with `etcdctl put`.
       wipes: true
@@ -898,6 +901,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start the node with the settings that this command prints, such as `--initial-cluster`. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
+    - text: "{?!is_new}If {node} has run before and nobody has removed it, its data is missing. Look for this data first. If you find it, correct `--data-dir` or the mount, and start {node}."
+      risk: *empty-vote
+      reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
     - text: "{?cannot_commit}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Without a majority, you can't change the stored address."
     - &copy-urls

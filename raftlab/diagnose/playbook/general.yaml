@@ -73,6 +73,8 @@ advice:
       reason: "{fatal} logs this message: `{fatal.text}`."
     - text: "Check whether {blocked} still <blocked:waits|wait> for a locked database file. When the lock is free, a waiting node continues without a restart."
       purpose: find-error
+    - text: "Check whether {starting} <starting:hangs|hang> in the start, and whether <starting:its|their> data <starting:directory is|directories are> empty."
+      reason: Without its data, a node can hang while the cluster has no leader. If `member/wal` is missing, stop the node and look for its old data. Check `--data-dir` and the mount. If a node has its data but its process has ended, start it.
     - text: "{?!back}Start {to_restart}, unless you know that <to_restart:its|their> data is damaged or missing."
       purpose: start
       starts: [to_restart]

@@ -939,12 +939,12 @@ majority-lost:
     - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
     - "From about {time} on, nobody can write."
   steps:
-    first: ["{?first.unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
-    stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
+    first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time.", "{?first.unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: ["{unblocked} is no longer blocked, and loads its data.", "{back} restarts."]
-    last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
+    last_node: &last-stop ["{?last_node.is_new_start}{last_node} begins a new start. So its old process has ended before this time.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   only_restart: back
   traits: [stops-writes, removal, explained]
@@ -1403,6 +1403,7 @@ new-voter-missing:
     added: "{new_voter} becomes a voter. From now on, it counts for the majority, even if it isn't running."
     lost_majority: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
     voter_signal: "{voter_signal} gets a signal and begins to shut down."
+    last_node: *last-stop
     nearby_restart: "{nearby_restart} restarts."
     failed: *connection-fails
     back: *follows

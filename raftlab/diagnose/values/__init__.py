@@ -9,6 +9,7 @@ Each placeholder is defined in one of these places. If two places have a value w
 4. Each `Mark` gives the node of its sign, as in `{back}`. The sign's values follow a dot, as in `{back.peer}`.
    Each mark also has `{back.time}`, and `{back.is_earliest}` says whether no other mark comes before it.
    For a slow start, this time says when the process began.
+   `{stop.is_new_start}` says that only the beginning of an unfinished start shows this stop.
 5. A finding about several nodes also has `{side}` and `{other_side}`, from `case_words`.
 
 A test checks that the playbook uses only these names, and that each name is in use.
@@ -44,6 +45,8 @@ def values_of(known: Evidence, case: Case, together: Collection[str]) -> dict[st
             values[f"{mark}.took"] = known.span(sign.took_us)
         if sign.unseen and known.is_untimed(sign):  # The node has stopped at this time or later, not earlier.
             values[f"{mark}.unseen"] = False
+        if sign.unseen and not (sign.observer or sign.is_back):  # The line of this stop comes from the next process.
+            values[f"{mark}.is_new_start"] = bool(known.history.unfinished_start(sign.node))
         values[f"{mark}.is_earliest"] = all(sign.at_us <= it.at_us for it in marks.values())
     if case.has("exits") and known.is_untimed(marks["exits"]):
         values["exits.time"] = tr("{time} or later", time=values["exits.time"])

@@ -6,6 +6,7 @@ from collections.abc import Collection
 from functools import cached_property
 
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE, not_back_after
@@ -43,9 +44,12 @@ class DataFacts:
 
     @property
     def with_bad_database(self) -> list[str]:
-        """The nodes that can't start because their database is damaged, missing or too old."""
-        errors = (it for it in self._history.all("damaged-files") if it.node in self._bad)
-        return sorted({it.node for it in errors if it.logged.behind or it.logged.database})
+        """The nodes that can't start because their database is damaged, missing or too old.
+
+        A memory fault counts too. Its advice first tells the user to rule out other causes.
+        """
+        errors = (it for it in self._history.all("damaged-files") if it.logged.behind or it.logged.database)
+        return sorted({it.node for it in (*errors, *self._history.all("memory-fault"))} & self._bad)
 
     @property
     def misplaced(self) -> list[str]:
@@ -53,6 +57,11 @@ class DataFacts:
         # The first action for these kinds already looks for the data of each node in the finding.
         covered = self._together if self._case.kind in ("wiped", "files-gone", "already-bootstrapped") else ()
         return [it for it in self._others_without_data if it not in {*covered, *self._empty_voters}]
+
+    @property
+    def is_new(self) -> bool:
+        """Somebody has added the node, and it hasn't joined yet. So it has no data to lose."""
+        return bool(self._case.membership.unused_id) or never_answered(self._history, self._case.node)
 
     @property
     def voted_empty(self) -> bool:

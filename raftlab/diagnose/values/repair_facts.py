@@ -205,6 +205,11 @@ class RepairFacts:
         return sorted(self._known.voters)
 
     @property
+    def learner(self) -> str:
+        """A learner that the last leader knows."""
+        return self._known.learner()
+
+    @property
     def voters_unknown(self) -> bool:
         """The files don't name the voters."""
         return not self._voters
