@@ -12,7 +12,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.canvas import CROWN
 from raftlab.tui.fitting import wrap
-from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words
+from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words, shown
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Piece
 
@@ -34,7 +34,7 @@ class KeyHelp(Modal[None]):
     """Lists the keys in groups, and then the symbols."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        hidden("question_mark,q,enter,space", "close", tr_as("key", "close")),
+        shown("escape,question_mark,q,enter,space", "close", tr_as("key", "close"), display="esc"),
         hidden("down", "scroll(1)", tr_as("key", "down")),
         hidden("up", "scroll(-1)", tr_as("key", "up")),
         hidden("pagedown", "scroll(10)", tr_as("key", "down")),

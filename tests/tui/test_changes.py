@@ -75,12 +75,13 @@ async def test_the_foot_of_a_task_names_its_commands(allow: str, foot: str) -> N
         assert words_in(app, "#keys").strip().startswith(foot)
 
 
-async def test_the_foot_leaves_out_the_keys_that_a_dialog_ignores() -> None:
+@pytest.mark.parametrize(("key", "offered"), [("m", ["a", "enter", "space", "esc"]), ("question_mark", ["esc"])])
+async def test_the_foot_names_the_keys_that_work_in_a_dialog(key: str, offered: list[str]) -> None:
     async with showing(lambda: task("[members]")) as (app, pilot):
         foot = app.screen.query_one(KeyLine)
-        await pilot.press("m")
+        await pilot.press(key)
 
-        assert [it.name for it in foot._labelled()] == ["a", "enter", "space", "esc"]
+        assert [it.name for it in foot._labelled()] == offered
 
 
 async def test_an_experiment_runs_to_its_verdict_after_one_command() -> None:
