@@ -100,8 +100,8 @@ class Run(Struct):
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
         return bool(self.first or self.failed or self.error or self.restarts_empty or self.has_possible_bug)
 
-    def rank(self) -> tuple[int, ...]:
-        """Return a key that sorts the most helpful run first: a short one with a broken rule."""
+    def rank(self, runs_with_same_rule: int = 0) -> tuple[int, ...]:
+        """Return a key that sorts the most helpful run first: a short one with the most frequent broken rule."""
         notes = len(self.answer.notes) if self.answer and not self.first else 0
         lines = self.answer.lines if self.answer else 0
         is_harmless = self.first is not None and self.first.is_harmless
@@ -109,7 +109,15 @@ class Run(Struct):
         # Many elections prove this hint. Advice about the end of a run is less certain.
         has_timer_hint = self.answer and any(it.kind == "timer-not-reset" for it in self.answer.hints)
         problems = self.error, self.failed, self.is_undecided, self.has_possible_bug, has_timer_hint, self.advice
-        return not self.first, is_harmless, is_indirect, *(not it for it in problems), -notes, lines
+        return (
+            not self.first,
+            is_harmless,
+            is_indirect,
+            -runs_with_same_rule,
+            *(not it for it in problems),
+            -notes,
+            lines,
+        )
 
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""
@@ -135,6 +143,12 @@ class Run(Struct):
             key: value.encode(errors="backslashreplace").decode() if isinstance(value, str) else value
             for key, value in found.items()
         }
+
+
+def ranked(runs: list[Run]) -> list[Run]:
+    """Return the runs, the most helpful one first."""
+    counts = Counter(it.first.invariant for it in runs if it.first)
+    return sorted(runs, key=lambda it: it.rank(counts[it.first.invariant] if it.first else 0))
 
 
 def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Path) -> Generator[Run, None, None]:
@@ -193,7 +207,7 @@ def _finish(run: Run, result: str) -> Run:
 
 def keep(runs: list[Run], folder: Path) -> None:
     """Move the files of the runs that went wrong into `folder`. The most helpful run of each test gets the number 1."""
-    kept = sorted((it for it in runs if it.went_wrong), key=Run.rank)
+    kept = [it for it in ranked(runs) if it.went_wrong]
     numbers: Counter[str] = Counter()
     for run in kept:
         folder.mkdir(parents=True, exist_ok=True)
@@ -255,6 +269,6 @@ def unbroken_words(runs: list[Run]) -> str:
 def by_test(runs: list[Run]) -> dict[str, list[Run]]:
     """Return the runs of each test, with the most helpful run first."""
     tests: dict[str, list[Run]] = {it.test: [] for it in runs}
-    for run in sorted(runs, key=Run.rank):
+    for run in ranked(runs):
         tests[run.test].append(run)
     return tests

@@ -1031,3 +1031,11 @@ def test_a_run_with_many_needless_elections_comes_before_advice_about_the_end_of
     runs = [Run(it, result="failed").read(it) for it in ("end", "timers")]
 
     assert min(runs, key=Run.rank).test == "timers"
+
+
+def test_the_rule_that_breaks_first_in_most_runs_is_explained() -> None:
+    Path("a.jsonl").write_text(recording(DOUBLE_VOTE))
+    for name in ("b.jsonl", "c.jsonl"):
+        Path(name).write_text(recording(f"{STORED}; b term=0"))
+
+    assert "The rule Monotonic Term" in raftlab("check a.jsonl b.jsonl c.jsonl").stdout

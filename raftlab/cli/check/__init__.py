@@ -30,7 +30,7 @@ from raftlab.importers.source import Source
 from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft.folders import check_class, check_files
-from raftlab.own_raft.runs import PORCUPINE, RECORDING, RESULTS, RUNNING, Run, by_test, recorded_only_starts
+from raftlab.own_raft.runs import PORCUPINE, RECORDING, RESULTS, RUNNING, Run, by_test, ranked, recorded_only_starts
 
 _PATH = click.Path(path_type=Path)
 _COUNT = Number(1, 10**6)
@@ -167,7 +167,7 @@ def command(
         raise
     unexplained = {page: _wrong_answers(page) for page in pages}
     if form == "json":
-        found = [it.as_json() for it in (sorted(runs, key=Run.rank) if test_command else runs)]
+        found = [it.as_json() for it in (ranked(runs) if test_command else runs)]
         print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in unexplained.items()])
     else:
         _print(groups, pages, stop_code, is_class=is_class, offers_page=not html)
@@ -264,7 +264,10 @@ def _print(
 
     If that run breaks a rule, first explain one test that fails without a broken rule.
     """
-    worst = sorted((min(runs, key=Run.rank) for runs in groups.values()), key=Run.rank)
+    all_runs = [it for runs in groups.values() for it in runs]
+    places = {id(it): place for place, it in enumerate(ranked(all_runs))}
+    worst = [min(runs, key=lambda it: places[id(it)]) for runs in groups.values()]
+    worst.sort(key=lambda it: places[id(it)])
     shown = worst[0] if worst else Run("")
     if groups:
         print_groups(groups)
@@ -280,7 +283,6 @@ def _print(
         _explain(failed[0], groups, offers_page)
         say()
     _explain(shown, groups, offers_page)
-    all_runs = [it for runs in groups.values() for it in runs]
     print_other_rules(all_runs, shown)
     print_other_hints(groups, shown)
     answers = [it.answer for it in all_runs if it.answer]

@@ -22,7 +22,7 @@ from raftlab.files import Mark, whole_file
 from raftlab.language import listed, sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
-from raftlab.own_raft.runs import RUNNING, Run, by_test, failure_words, recorded_only_starts, unbroken_words
+from raftlab.own_raft.runs import RUNNING, Run, by_test, failure_words, ranked, recorded_only_starts, unbroken_words
 
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
@@ -54,7 +54,7 @@ def _test_words(runs: list[Run]) -> str:
 def _broken_rules(runs: list[Run]) -> list[str]:
     """Return a text for each rule that breaks first in some run. Different first rules can mean different bugs."""
     runs = [it for it in runs if not it.is_placeholder]
-    counts = Counter(it.first.invariant for it in sorted(runs, key=Run.rank) if it.first)
+    counts = Counter(it.first.invariant for it in ranked(runs) if it.first)
     text = tr("{rule} broken in {count} of {total} runs") if len(runs) > 1 else tr("{rule} broken")
     if len(counts) > 1:
         text = tr("{rule} broken first in {count} of {total} runs")
@@ -87,7 +87,7 @@ def print_groups(groups: dict[str, list[Run]]) -> None:
 def print_other_rules(runs: list[Run], explained: Run) -> None:
     """Print a command for each rule that breaks first in some run, except the rule that is already explained."""
     examples: dict[str, Answer] = {}
-    for run in (explained, *sorted(runs, key=Run.rank)):
+    for run in (explained, *ranked(runs)):
         if run.answer and run.first:
             examples.setdefault(run.first.invariant, run.answer)
     for rule, answer in list(examples.items())[1:]:
@@ -99,7 +99,7 @@ def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
     """Print a command for each kind of hint in the tests or students that are not yet explained."""
     similar: dict[tuple[bool, str], dict[str, tuple[str, str]]] = {}
     for name, runs in groups.items():
-        run = min((it for it in runs if it.first or it.has_possible_bug or it.advice), key=Run.rank, default=None)
+        run = next((it for it in ranked(runs) if it.first or it.has_possible_bug or it.advice), None)
         if run and run is not explained and run.answer and not run.first:
             hint = shown(run.answer.hints[0].text) if run.answer.hints else run.advice
             command = shlex.join(["raftlab", "check", *run.answer.files])
@@ -212,14 +212,12 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
 
     path, student, runs = task
     Mark.PAGE.check(path)
-    run = min(runs, key=Run.rank)
+    run = ranked(runs)[0]
     text = "".join(
         f"<{tag}>" + re.sub(r"`([^`]*)`", r"<code>\1</code>", escape(words)) + f"</{tag}>"
         for tag, words in _explanation(run)
     )
-    rows = [
-        (Path(name).name, _test_words(it), _rule_words(it)) for name, it in by_test(sorted(runs, key=Run.rank)).items()
-    ]
+    rows = [(Path(name).name, _test_words(it), _rule_words(it)) for name, it in by_test(ranked(runs)).items()]
     table = "".join("<tr><td>" + "<td>".join(map(escape, row)) for row in rows)
     title = tr("All tests")
     text += f"<details{'' if run.first else ' open'}><summary>{title}</summary><table>{table}</table></details>"
