@@ -18,6 +18,7 @@ from raftlab.importers.own_raft.events import trace_of
 from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
+from raftlab.own_raft.elections import many_winners, stuck_candidates
 from raftlab.own_raft.facts import Table, conflict, end_table, facts, stuck_leader
 from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
@@ -73,7 +74,8 @@ class Answer(Struct, frozen=True):
     end_table: Table = ()  # This table belongs to `facts`. Its first row is the heading.
     advice: str = ""
     hints: tuple[PossibleBug, ...] = ()
-    stuck_leader: str = ""  # This advice is only for a run whose test is known to have failed.
+    failure_advice: str = ""  # This advice is only for a run whose test is known to have failed.
+    timer_advice: str = ""  # This is also only for a failed test, and it is too unsure to count as a possible bug.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
@@ -92,8 +94,9 @@ class Answer(Struct, frozen=True):
 
     def paragraphs(self, *, with_facts: bool, has_failed: bool = False) -> tuple[list[str], list[str]]:
         """Return the main paragraphs, and the remarks that follow them. After a broken rule, all are remarks."""
-        facts = (self.stuck_leader if has_failed else "", self.advice, self.facts) if with_facts else ()
-        if self.is_undecided or self.hints:
+        before, after = (self.failure_advice, self.timer_advice) if has_failed else ("", "")
+        facts = (before, self.advice, self.facts, after) if with_facts else ()
+        if self.is_undecided or self.hints or (self.clusters > 1 and not self.broken):
             return list(self.notes), list(filter(None, facts))
         texts = [*filter(None, facts), *self.notes]
         return ([], texts) if self.broken else (texts[:1], texts[1:])
@@ -124,8 +127,12 @@ def check(*paths: Path | str) -> Answer:
     advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
     table = end_table(trace.events, logs, commits) if summary else ()
     if recording.clusters > 1 and not broken:
-        scope = tr("No cluster in this file breaks a rule. The next numbers are for the last cluster.")
-        summary = sentences(scope, summary)
+        scope = tr("The next numbers are for the last cluster.") if summary else ""
+        summary = sentences(tr("No cluster in this file breaks a rule."), scope, summary)
+    failure_advice = timer_advice = ""
+    if any(it.role is LEADER for it in states) and not (broken or advice or hints):
+        failure_advice = stuck_leader(trace.events, logs) or stuck_candidates(trace.events, len(logs))
+        timer_advice = "" if failure_advice else many_winners(trace.events)
     shows_all_entries = recording.clusters == 1 and Assumption.ENTRIES in recording.verdict.assumptions
     return Answer(
         files=tuple(recording.texts),
@@ -138,7 +145,8 @@ def check(*paths: Path | str) -> Answer:
         facts=summary,
         end_table=table,
         advice=advice,
-        stuck_leader="" if broken or advice or hints else stuck_leader(trace.events, logs),
+        failure_advice=failure_advice,
+        timer_advice=timer_advice,
         hints=hints,
         is_undecided=not broken and recording.false_assumption() in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import combinations, dropwhile, groupby, pairwise
+from itertools import combinations
 from math import inf
 from typing import TYPE_CHECKING, Final
 
@@ -10,20 +10,16 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.own_raft.elections import down_at_end, equal_timeouts, last_terms, refused_votes
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from raftlab.core.log import Log
 
 Table = tuple[tuple[str, str, str], ...]
 
 _COMMITS: Final = (e.CommitAdvanced, e.SnapshotInstalled)
-_ALMOST_TOGETHER: Final = 0.05
-"""Candidates start almost together if their times differ by less than this part of the time since the last term."""
-_MANY_WINS: Final = 8
-_IN_A_ROW: Final = 8
-"""With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
 
 
 def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> tuple[str, str]:
@@ -32,8 +28,7 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
     if not wins:
         return "", ""
     commit = max((it.index for it in events if isinstance(it, _COMMITS)), default=0)
-    restarts = sum(type(it) is e.NodeRestarted for it in events)
-    timers = tr("If the leader changes again and again without a crash or a partition, check your timers.")
+    next_term = max(it.term for it in wins) + 1
     summary = sentences(
         tr_count(
             "raftlab sees {count} election with a winner. The winner is {node}, in term {term}.",
@@ -42,16 +37,16 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
             node=wins[-1].node,
             term=wins[-1].term,
         ),
-        timers if len(wins) - restarts >= _MANY_WINS else "",
-        _last_terms(events, max(it.term for it in wins) + 1, sorted(logs), has_clock),
+        last_terms(events, next_term, logs, has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
         _log_ends(logs),
         conflict(logs, wins[-1].node),
     )
-    advice = _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
+    advice = refused_votes(events, logs, next_term)
+    advice = advice or _follower_behind(events, logs, wins[-1]) or _only_leaders_commit(events, logs, wins[-1])
     if has_clock and not advice:
         starts = (it for it in events if type(it) is e.BecameCandidate and it.term < wins[0].term)
-        advice = _equal_timeouts(starts, len(logs))
+        advice = equal_timeouts(starts, len(logs))
     return advice, summary
 
 
@@ -157,7 +152,7 @@ def _late_commits(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.Bec
 
 def _running_in(term: int, events: Sequence[e.Event]) -> list[str]:
     """Return the nodes that run and are in this term at the end."""
-    terms, down = {str(it.node): it.term for it in events if type(it) is e.TermAdvanced}, _down_at_end(events)
+    terms, down = {str(it.node): it.term for it in events if type(it) is e.TermAdvanced}, down_at_end(events)
     return sorted(it for it in terms if terms[it] == term and it not in down)
 
 
@@ -195,20 +190,17 @@ def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.
     return tr_count(
         "Leader {leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
         " has no entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower "
-        "refuses entries. But perhaps the leader just can't reach {node}, or the test has ended too early.",
+        "refuses entries. Also check that a new leader sets each `matchIndex` to 0. "
+        "But perhaps the leader just can't reach {node}, or the test has ended too early.",
         "Leader {leader} stores an entry from term {term}. {node} also reach this term. But at the end, they have no "
         "entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower refuses "
-        "entries. But perhaps the leader just can't reach them, or the test has ended too early.",
+        "entries. Also check that a new leader sets each `matchIndex` to 0. "
+        "But perhaps the leader just can't reach them, or the test has ended too early.",
         len(behind),
         leader=win.node,
         node=listed(behind),
         term=win.term,
     )
-
-
-def _down_at_end(events: Sequence[e.Event]) -> set[str | None]:
-    last = {it.node: it for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
-    return {node for node, it in last.items() if type(it) is e.NodeCrashed}
 
 
 def _has_repaired_a_log(events: Sequence[e.Event]) -> bool:
@@ -220,45 +212,3 @@ def _has_repaired_a_log(events: Sequence[e.Event]) -> bool:
         elif any(it.term < terms.get(event.node, 0) for it in appended_by(event)):
             return True
     return False
-
-
-def _last_terms(events: Sequence[e.Event], first: int, nodes: Sequence[str], has_clock: bool) -> str:
-    """Return sentences about the terms from `first` on, which have no winner. Return "" if there is no such term."""
-    last = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
-    if last <= first:
-        return tr("raftlab sees no winner in term {term}.", term=last) if last == first else ""
-    text = tr("raftlab sees no winner in terms {first} to {last}.", first=first, last=last)
-    starts = (it for it in events if type(it) is e.BecameCandidate and it.term >= first)
-    if has_clock and (advice := _equal_timeouts(starts, len(nodes))):
-        return sentences(text, advice)
-    reached = {it.node for it in events if type(it) is e.TermAdvanced and it.term >= first}
-    if last - first >= _IN_A_ROW and (behind := set(nodes).difference(reached, _down_at_end(events))):
-        text = sentences(text, tr("raftlab doesn't see {nodes} reach these terms.", nodes=listed(sorted(behind))))
-        later = dropwhile(lambda it: type(it) is not e.TermAdvanced or it.term <= first, events)
-        if behind.difference(it.node for it in later):
-            return sentences(text, tr("If your test doesn't cut off or crash nodes, look for a deadlock."))
-    return text
-
-
-def _equal_timeouts(starts: Iterable[e.BecameCandidate], nodes: int) -> str:
-    """Return advice if candidates start almost together in many terms in a row. Otherwise return ""."""
-    if (count := _close_elections(starts, nodes)) < _IN_A_ROW:
-        return ""
-    return tr(
-        "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
-        "each node chooses a new random timeout for each election, from a wide range.",
-        count=count,
-    )
-
-
-def _close_elections(starts: Iterable[e.BecameCandidate], nodes: int) -> int:
-    """Return the length of the longest series of terms in which a majority become candidates almost together."""
-    terms: dict[int, list[int]] = {}
-    for start in starts:
-        terms.setdefault(start.term, []).append(start.at_us)
-    majority = max(2, nodes // 2 + 1)
-    are_close = []
-    for earlier, times in pairwise(terms.values()):
-        gaps_us = (last - first for first, last in zip(times, times[majority - 1 :], strict=False))
-        are_close.append(any(it < _ALMOST_TOGETHER * (times[0] - earlier[0]) for it in gaps_us))
-    return max((len(list(row)) for is_close, row in groupby(are_close) if is_close), default=0)

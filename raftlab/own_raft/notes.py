@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.events import BecameCandidate
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import FOLLOWER, LEADER
-from raftlab.importers.own_raft.hints import can_show_elections, termless_snapshot
+from raftlab.importers.own_raft.hints import ZERO_AS_NO_VOTE, can_show_elections, termless_snapshot, zero_breaks_rule
 from raftlab.language import listed, sentences, shown, tr
+from raftlab.own_raft.elections import equal_timeouts
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -17,13 +19,9 @@ if TYPE_CHECKING:
     from raftlab.importers.imported import Imported
     from raftlab.importers.own_raft.recording import Recording
 
-NO_LEADER: Final = tr(
-    "The recording shows no node that becomes the leader. If your test needs a leader, check five things. "
-    "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
-    "higher term. A candidate must count its own vote. "
-    "When a candidate's timer runs out, it must start an election in a new term. "
-    "A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."
-)
+NO_LEADER: Final = tr("The recording shows no node that becomes the leader.")
+_NEXT_ITEM: Final = "\n• "
+"""A note can end with a list. This text comes before each item."""
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 """If one of these rules breaks, the cluster has lost a committed entry."""
 _UNCHECKED: Final = {
@@ -88,7 +86,7 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
     if recording.clusters > 1:
         yield _several_clusters(recording)
     if only_lacks_leader(recording, trace):
-        yield NO_LEADER
+        yield _no_leader(recording, trace)
     # If the code never sets `before`, the snapshot gets a note, but doesn't count as a possible bug.
     snapshot = None if recording.sets_before else termless_snapshot(recording, trace)
     for bug in sorted(filter(None, (*trace.hints, snapshot)), key=lambda it: bool(it.example)):
@@ -107,6 +105,28 @@ def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
     """Return whether no node becomes the leader, and no broken rule or possible bug can explain this."""
     has_leader = any(it.role is LEADER for it in recording.states)
     return can_show_elections(recording) and not (has_leader or recording.verdict.violations or trace.hints)
+
+
+def split_list(note: str) -> list[str]:
+    """Return the start of a note, and then each item of its list."""
+    return note.split(_NEXT_ITEM)
+
+
+def _no_leader(recording: Recording, trace: Imported) -> str:
+    """Return a note with the usual causes. If the recording shows equal timeouts, name this cause before the list."""
+    items = [
+        tr("A node must reset its vote when it sees a higher term."),
+        tr("A candidate must count its own vote."),
+        tr("When a candidate's timer runs out, it must start an election in a new term."),
+        tr("A voter must accept an equal log as up to date: compare the last indexes with `>=`, not `>`."),
+    ]
+    starts = (it for it in trace.events if type(it) is BecameCandidate)
+    if recording.has_clock and (advice := equal_timeouts(starts, len(recording.nodes))):
+        start = sentences(NO_LEADER, advice, tr("If your timeouts are already random, check these things:"))
+    else:
+        start = sentences(NO_LEADER, tr("If your test needs a leader, check these things:"))
+        items.insert(0, tr("Each node must choose a new random timeout for each election."))
+    return _NEXT_ITEM.join([start, *items])
 
 
 def perhaps_broken(doubt: Doubt) -> str:
@@ -160,6 +180,9 @@ def _later_rules(later: Sequence[Violation], recording: Recording) -> str:
 def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     """Yield the possible causes of the first broken rule that the rule's advice doesn't name."""
     state, states = first.state, recording.states
+    if zero_breaks_rule(recording):
+        fact = tr("Each node starts with a vote for S0, and no line shows a running node without a vote.")
+        yield sentences(fact, shown(ZERO_AS_NO_VOTE))
     lacks_majority = first.invariant in ("Step Down", "Election Quorum", "Quorum Commit")
     if lacks_majority and state.term and Assumption.NUMBERED in recording.verdict.assumptions:
         yield tr(

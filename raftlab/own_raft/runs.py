@@ -78,7 +78,7 @@ class Run(Struct):
         """Return the advice that this run's report gives about the end of the recording, or ""."""
         if not (self.needs_facts and self.answer):
             return ""
-        return NO_LEADER if self.answer.only_lacks_leader else self.answer.advice or self.answer.stuck_leader
+        return NO_LEADER if self.answer.only_lacks_leader else self.answer.advice or self.answer.failure_advice
 
     @property
     def restarts_empty(self) -> bool:

@@ -1407,20 +1407,25 @@ def test_a_kept_entry_names_the_two_logs_of_the_rule(path):
     assert "the old log and the new log of a both have entry 3" in text
 
 
-@pytest.mark.parametrize("wins", [7, 8])
-def test_many_elections_with_a_winner_point_to_the_timers(path, wins):
-    terms = range(1, wins + 1)
-    changes = (f"a term={it} role=candidate vote=a; b term={it} vote=a; a role=leader; a role=follower" for it in terms)
+def told(path, lines, has_failed=True):
+    """Return the paragraphs for a test's recording."""
+    path.write_text(lines)
+    main, remarks = check(path).paragraphs(with_facts=True, has_failed=has_failed)
+    return main + remarks
 
-    assert ("or a partition, check your timers" in said(path, ";".join(changes))) == (wins == 8)
 
+@pytest.mark.parametrize(
+    ("wins", "boot", "has_failed", "has_advice"),
+    [(8, 0, True, True), (8, 0, False, False), (7, 0, True, False), (9, "{0}", True, False)],
+    ids=["failed", "not known to have failed", "few elections", "crashes"],
+)
+def test_many_winners_in_a_failed_test_point_to_the_timers(path, wins, boot, has_failed, has_advice):
+    term = "a term={0} role=candidate vote=a; b term={0} vote=a; a role=leader; a role=follower " + f"boot={boot}"
+    facts, *others = told(path, recording(";".join(map(term.format, range(1, wins + 1)))), has_failed)
 
-def test_elections_after_crashes_do_not_point_to_the_timers(path):
-    term = "a term={0} role=candidate vote=a; b term={0} vote=a; a role=leader; a role=follower boot={0}"
-    text = said(path, ";".join(map(term.format, range(1, 10))))
-
-    assert "9 elections" in text
-    assert "timers" not in text
+    assert f"{wins} elections" in facts
+    assert "timers" not in facts
+    assert ("check your timers" in str(others)) == has_advice
 
 
 def test_the_count_of_disturbed_leaders_is_a_minimum(path):
@@ -1509,7 +1514,7 @@ def test_a_late_vote_comes_before_the_doubts_about_the_recorder(path):
 def test_a_leader_that_does_not_commit_must_count_itself(path):
     path.write_text(recording(STORED))
 
-    assert "must also count itself" in check(path).stuck_leader
+    assert "must also count itself" in check(path).failure_advice
 
 
 @pytest.mark.parametrize(
@@ -1550,3 +1555,101 @@ def test_many_close_elections_before_the_first_winner_point_to_the_timeouts(path
     path.write_text(recording(f"{elections}; c term={terms} vote=a; a role=leader"))
 
     assert ("random timeout" in check(path).advice) == has_advice
+
+
+@pytest.mark.parametrize(
+    ("logs", "terms", "later", "has_advice"),
+    [
+        ("b log=1; c log=1", 9, "", True),
+        ("b log=1; c log=11", 9, "", False),
+        ("b log=1; c log=1", 3, "", False),
+        ("b log=1; c log=1", 9, "; c vote=b", False),
+        ("b log=1; c log=1", 9, "; a log=111; b log=11", False),
+    ],
+    ids=["equal logs", "the candidate is behind", "by chance", "one vote", "the log has changed"],
+)
+def test_a_node_that_never_votes_for_a_good_candidate_points_to_the_log_comparison(
+    path, logs, terms, later, has_advice
+):
+    term = "b term={0} role=candidate vote=b ms=200; c term={0} vote=none"
+    elections = ";".join(map(term.format, range(2, 2 + terms)))
+    text = said(path, f"{ELECTED}; c term=1 vote=a; a log=11; {logs}; {elections}{later}")
+
+    assert ("doesn't vote for b" in text and "RequestVote" in text) == has_advice
+
+
+def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
+    term = "c term={0} role=candidate vote=c ms=200; a term={0} role=follower vote=none"
+    text = said(path, f"{SECOND}; a log=111; b log=12; c log=12; " + ";".join(map(term.format, range(3, 15))))
+
+    assert "In 12 of the last terms, c is the only candidate, and a reaches" in text
+    assert "deadlock" not in text
+
+
+@pytest.mark.parametrize(
+    ("changes", "has_failed", "has_advice"),
+    [
+        (lost_elections(1), True, True),
+        (lost_elections(1), False, False),
+        (lost_elections(2), True, False),
+        (lost_elections(1, nodes="c"), True, False),
+        (f"{lost_elections(1)}; c down=true", True, False),
+        (f"{lost_elections(1)}; a term=2 role=follower vote=b; b role=leader", True, False),
+    ],
+    ids=["stuck", "not known to have failed", "they try again", "one candidate", "crashed", "a winner"],
+)
+def test_a_failed_test_gets_advice_about_candidates_that_never_try_again(path, changes, has_failed, has_advice):
+    first, *_ = told(path, recording(f"{ELECTED}; {changes}"), has_failed)
+
+    assert ("b and c are candidates in term 2" in first and "in a new term" in first) == has_advice
+
+
+@pytest.mark.parametrize(("apart_ms", "items"), [(1, 4), (60, 5)])
+def test_the_causes_of_a_missing_leader_are_a_list_after_the_likely_cause(path, apart_ms, items):
+    path.write_text(recording(lost_elections(12, apart_ms=apart_ms)))
+
+    start, *listed = run("check", path).stdout.split("\n  - ")
+
+    assert len(listed) == items
+    assert ("random timeout" in " ".join(start.split())) == (items == 4)
+
+
+@pytest.mark.parametrize(("second", "has_numbers"), [(ELECTED, True), ("a term=1 role=candidate vote=a", False)])
+def test_several_clusters_are_named_before_the_numbers_of_the_last_one(path, second, has_numbers):
+    before, numbers, _ = said(path, f"{STORED}; {AGAIN}; {second}").partition("The next numbers")
+
+    assert "2 clusters" in before
+    assert bool(numbers) == has_numbers
+
+
+@pytest.mark.parametrize(
+    ("first_vote", "changes", "count"),
+    [
+        ("a", DOUBLE_VOTE, 1),
+        ("a", f"{DOUBLE_VOTE}; c term=1 vote=a; b term=2; c term=2", 1),
+        ("none", DOUBLE_VOTE, 0),
+        ("a", f"{DOUBLE_VOTE}; c term=1 vote=none", 0),
+        ("a", ELECTED, 0),
+        ("a", "b term=1 role=candidate vote=b; c term=1 role=candidate vote=c; b role=follower vote=c", 0),
+    ],
+    ids=["0", "only once", "no vote at the start", "an empty vote", "no broken rule", "other votes"],
+)
+def test_a_wrong_vote_gets_the_question_about_0_if_all_nodes_start_with_0(path, first_vote, changes, count):
+    lines = recording(changes).replace('"term": 0,', f'"term": 0, "vote": "{first_vote}",')
+
+    assert str(told(path, lines.replace('"a"', '"S0"'))).count('0 for "no vote"') == count
+
+
+def test_the_advice_for_a_follower_that_is_behind_names_both_indexes(path):
+    text = said(path, f"{STORED}; c term=1; a commit=1")
+
+    assert "`nextIndex`" in text
+    assert "`matchIndex`" in text
+
+
+def test_a_kept_vote_does_not_point_to_the_log_comparison(path):
+    elections = (f"b term={it} role=candidate vote=b; c term={it}" for it in range(2, 12))
+    text = said(path, f"{ELECTED}; c term=1 vote=a; a role=follower; " + ";".join(elections))
+
+    assert "keeps this vote" in text
+    assert "compares the logs" not in text

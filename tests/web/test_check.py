@@ -225,3 +225,9 @@ def test_a_table_shows_how_far_each_node_got(files):
     reader.use("Choose recordings", "files", files[:1])
 
     assert [it.text for it in reader.view.walk() if it.tag == "td"][-3:] == ["c", "0", "0"]
+
+
+def test_each_cause_of_a_missing_leader_has_its_own_paragraph(tmp_path):
+    view = page_of(tmp_path, run="a term=1 role=candidate vote=a")
+
+    assert sum(it.text.startswith("• ") for it in view.walk()) == 5

@@ -15,9 +15,12 @@ from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import limits
+from raftlab.own_raft.notes import split_list
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from raftlab.own_raft.answer import Answer, Finding
     from raftlab.own_raft.proof_lines import ProofLine
 
@@ -47,13 +50,13 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
         if first.votes and len(answer.nodes) <= 7 and not is_low:
             _print_votes(first, len(answer.nodes))
         _paragraph(sentences(rule.look_at, rule.advice))
-        for item in rule.checklist:
-            for number, line in enumerate(wrapped(item, 4)):
-                say(("    " if number else "  - ") + line)
+        _list(rule.checklist)
         say()
     main, remarks = answer.paragraphs(with_facts=with_facts, has_failed=has_failed)
     for note in main + remarks:
-        _paragraph(note)
+        start, *items = split_list(note)
+        _paragraph(start)
+        _list(items)
         say()
     if with_facts and answer.end_table:
         say(*(f"  {it}" for it in end_lines(answer)), "")
@@ -138,6 +141,12 @@ def wrapped(text: str, indent: int = 0) -> list[str]:
     """Split a text into lines that fit the terminal after `indent` spaces. Long words, such as paths, stay whole."""
     width = min(100, max(40, shutil.get_terminal_size().columns - 1))
     return wrap(text, width - indent, break_long_words=False, break_on_hyphens=False)
+
+
+def _list(items: Sequence[str]) -> None:
+    for item in items:
+        for number, line in enumerate(wrapped(item, 4)):
+            say(("    " if number else "  - ") + line)
 
 
 def _paragraph(text: str, indent: int = 0, **style: Any) -> None:

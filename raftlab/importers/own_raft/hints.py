@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.importers.imported import Imported
     from raftlab.importers.own_raft.recording import Recording
 
-_ZERO_AS_NO_VOTE: Final = stored(
+ZERO_AS_NO_VOTE: Final = stored(
     'Does your code use 0 for "no vote"? The value 0 means a vote for S0. Use -1 or an empty value.'
 )
 
@@ -100,8 +100,22 @@ def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
 
 def _about_zero(recording: Recording) -> list[str]:
     votes = {it.vote for it in (*recording.kept_votes(), *recording.verdict.late_votes)}
-    has_empty_vote = any(it.term and it.vote is None and not it.dead for it in recording.states)
-    return [_ZERO_AS_NO_VOTE] if votes == {"S0"} and not has_empty_vote else []
+    is_asked = zero_breaks_rule(recording)  # The note about the broken rule already has the question.
+    return [ZERO_AS_NO_VOTE] if votes == {"S0"} and not (is_asked or _has_empty_vote(recording)) else []
+
+
+def zero_breaks_rule(recording: Recording) -> bool:
+    """Return whether the value 0 for "no vote" can explain the first broken rule.
+
+    The first lines alone prove nothing: correct Go code can start with 0, and write -1 in each new term.
+    """
+    about_votes = (it for it in recording.verdict.violations[:1] if it.invariant in ("Vote Once", "Vote Up To Date"))
+    has_vote_for_zero = any(proof.state.vote == "S0" for it in about_votes for proof in it.proofs)
+    return has_vote_for_zero and recording.starts_with_zero and not _has_empty_vote(recording)
+
+
+def _has_empty_vote(recording: Recording) -> bool:
+    return any(it.term and it.vote is None and not it.dead for it in recording.states)
 
 
 def _unsaved_term(recording: Recording, trace: Imported) -> PossibleBug | None:

@@ -47,6 +47,7 @@ class Recording(Struct, kw_only=True):
     clusters: int  # the number of clusters in the files
     termless_snapshot: FileLine | None  # the first line that has a snapshot, and a `before` of 0 or less
     sets_before: bool  # Some snapshot has a `before` other than 0, which is the default value in Go and Java.
+    starts_with_zero: bool  # Each node has a line in term 0, and all these lines have a vote for S0.
 
     def place(self, where: State | Origin) -> str:
         """Return a place such as "run.jsonl:7". Keep the folder if another file has the same name."""
@@ -124,9 +125,11 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
                 "{file} is incomplete. raftlab has read it up to line {line}.", file=source.name, line=file[-1].number
             )
     snapshots = [it for it in cluster if it.line.first > 1]
+    nodes = sorted({it.node for it in states})
+    first_votes = {(names[str(it.line.node)], it.line.vote) for it in cluster if not it.line.term}
     return Recording(
         states=states,
-        nodes=tuple(sorted({it.node for it in states})),
+        nodes=tuple(nodes),
         verdict=verdict,
         files=reports,
         texts=texts,
@@ -135,6 +138,7 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         clusters=len(clusters),
         termless_snapshot=next((it for it in snapshots if it.line.before is not None and it.line.before <= 0), None),
         sets_before=any(it.line.before for it in snapshots),
+        starts_with_zero=first_votes == {(it, "S0") for it in nodes},
     )
 
 

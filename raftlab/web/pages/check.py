@@ -243,7 +243,8 @@ class Check(Page):
 
 
 def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:
-    return [tag(kind, marked(screen_text(it.replace(path, Path(path).name)))) for it in texts]
+    lines = (line for it in texts for line in it.replace(path, Path(path).name).split("\n"))  # A list has many lines.
+    return [tag(kind, marked(screen_text(it))) for it in lines]
 
 
 def _end_table(answer: Answer) -> Element:

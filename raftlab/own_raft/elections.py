@@ -1,0 +1,146 @@
+"""Find out why the elections in a recording have no winner, or too many winners."""
+
+from __future__ import annotations
+
+from collections import Counter
+from itertools import dropwhile, groupby, pairwise
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
+from raftlab.core.log import UNKNOWN
+from raftlab.language import listed, sentences, tr
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from raftlab.core.log import Log
+
+_ALMOST_TOGETHER: Final = 0.05
+"""Candidates start almost together if their times differ by less than this part of the time since the last term."""
+_MANY_WINS: Final = 8
+_IN_A_ROW: Final = 8
+"""With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
+_MANY_REFUSALS: Final = 4
+"""A node can learn a term from an answer, and miss the RequestVote. But this hardly happens in so many terms."""
+_ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.NodeCrashed)
+
+
+def down_at_end(events: Sequence[e.Event]) -> set[str | None]:
+    """Return the nodes that have crashed and not restarted."""
+    last = {it.node: it for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
+    return {node for node, it in last.items() if type(it) is e.NodeCrashed}
+
+
+def many_winners(events: Sequence[e.Event]) -> str:
+    """Return advice if restarts can't explain the number of winners. Partitions can, so a correct run gets it, too."""
+    kinds = Counter(map(type, events))
+    if kinds[e.BecameLeader] - kinds[e.NodeRestarted] < _MANY_WINS:
+        return ""
+    return tr("If the leader changes again and again without a crash or a partition, check your timers.")
+
+
+def refused_votes(events: Sequence[e.Event], logs: Mapping[str, Log], first: int) -> str:
+    """Return advice if a node never votes for a candidate whose log is up to date, in the terms from `first` on."""
+    candidates: dict[int, list[str]] = {}
+    log_changes: dict[str | None, int] = {}  # the position of each node's last change of its log
+    for at, event in enumerate(events):
+        if type(event) is e.BecameCandidate and event.term >= first:
+            candidates.setdefault(event.term, []).append(str(event.node))
+        elif appended_by(event) or isinstance(event, (e.LogTruncated, e.SnapshotInstalled)):
+            log_changes[event.node] = at
+    votes = {(it.node, it.term): it.candidate for it in events if type(it) is e.VoteGranted}
+    # A node that keeps its vote from an older term has another reason to refuse.
+    votes |= {(it.node, it.term): it.vote for it in events if type(it) is e.NodeObserved and isinstance(it.vote, str)}
+    voters = {node for node, _ in votes}
+    given = {(node, candidate) for (node, term), candidate in votes.items() if term >= first}
+    refusals: Counter[tuple[str, str]] = Counter()
+    for at, event in enumerate(events):
+        # With two candidates, the node can have heard only from the one whose log is behind.
+        if type(event) is e.TermAdvanced and len(candidates.get(event.term, ())) == 1:
+            node, candidate = str(event.node), candidates[event.term][0]
+            has_last_logs = at > max(log_changes.get(node, 0), log_changes.get(candidate, 0))
+            if has_last_logs and node != candidate and node in voters and (node, event.term) not in votes:
+                refusals[node, candidate] += 1
+    for (node, candidate), count in refusals.most_common():
+        own, other = ((logs[it].last_term, logs[it].last_index) for it in (node, candidate))
+        is_up_to_date = UNKNOWN not in (*own, *other) and own <= other
+        if count >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
+            return tr(
+                "In {count} of the last terms, {candidate} is the only candidate, and {node} reaches the same term. "
+                "But {node} doesn't vote for {candidate}, although the log of {candidate} is not behind its own log. "
+                "Check how your code compares the logs in RequestVote. The terms of the last entries decide. "
+                "The length of the logs matters only if these terms are equal. "
+                "Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.",
+                count=count,
+                node=node,
+                candidate=candidate,
+            )
+    return ""
+
+
+def stuck_candidates(events: Sequence[e.Event], nodes: int) -> str:
+    """Return advice if a majority end as candidates in a term without a winner, and no candidate ever tries again.
+
+    A correct run can also end like this. So show this advice only if the test has failed.
+    """
+    roles: dict[str, e.Event] = {}
+    for event in events:
+        if isinstance(event, _ROLE_CHANGES):
+            starts_election = isinstance(event, (e.BecamePreCandidate, e.BecameCandidate))
+            if starts_election and type(roles.get(str(event.node))) is e.BecameCandidate:
+                return ""
+            roles[str(event.node)] = event
+    term = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
+    stuck = sorted(node for node, it in roles.items() if type(it) is e.BecameCandidate and it.term == term)
+    if len(stuck) < max(2, nodes // 2 + 1) or any(type(it) is e.BecameLeader and it.term == term for it in events):
+        return ""
+    return tr(
+        "At the end, {nodes} are candidates in term {term}. In the whole run, raftlab sees no candidate that tries "
+        "again in a new term. Check that a candidate starts an election in a new term when its timer runs out. "
+        "But perhaps the test has ended too early.",
+        nodes=listed(stuck),
+        term=term,
+    )
+
+
+def last_terms(events: Sequence[e.Event], first: int, logs: Mapping[str, Log], has_clock: bool) -> str:
+    """Return sentences about the terms from `first` on, which have no winner. Return "" if there is no such term."""
+    last = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
+    if last <= first:
+        return tr("raftlab sees no winner in term {term}.", term=last) if last == first else ""
+    text = tr("raftlab sees no winner in terms {first} to {last}.", first=first, last=last)
+    starts = (it for it in events if type(it) is e.BecameCandidate and it.term >= first)
+    if has_clock and (advice := equal_timeouts(starts, len(logs))):
+        return sentences(text, advice)
+    reached = {it.node for it in events if type(it) is e.TermAdvanced and it.term >= first}
+    if last - first >= _IN_A_ROW and (behind := set(logs).difference(reached, down_at_end(events))):
+        text = sentences(text, tr("raftlab doesn't see {nodes} reach these terms.", nodes=listed(sorted(behind))))
+        later = dropwhile(lambda it: type(it) is not e.TermAdvanced or it.term <= first, events)
+        if behind.difference(it.node for it in later) and not refused_votes(events, logs, first):
+            return sentences(text, tr("If your test doesn't cut off or crash nodes, look for a deadlock."))
+    return text
+
+
+def equal_timeouts(starts: Iterable[e.BecameCandidate], nodes: int) -> str:
+    """Return advice if candidates start almost together in many terms in a row. Otherwise return ""."""
+    if (count := _close_elections(starts, nodes)) < _IN_A_ROW:
+        return ""
+    return tr(
+        "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
+        "each node chooses a new random timeout for each election, from a wide range.",
+        count=count,
+    )
+
+
+def _close_elections(starts: Iterable[e.BecameCandidate], nodes: int) -> int:
+    """Return the length of the longest series of terms in which a majority become candidates almost together."""
+    terms: dict[int, list[int]] = {}
+    for start in starts:
+        terms.setdefault(start.term, []).append(start.at_us)
+    majority = max(2, nodes // 2 + 1)
+    are_close = []
+    for earlier, times in pairwise(terms.values()):
+        gaps_us = (last - first for first, last in zip(times, times[majority - 1 :], strict=False))
+        are_close.append(any(it < _ALMOST_TOGETHER * (times[0] - earlier[0]) for it in gaps_us))
+    return max((len(list(row)) for is_close, row in groupby(are_close) if is_close), default=0)
