@@ -1,10 +1,15 @@
 """Which entries a picture shows as committed."""
 
+import pytest
+from msgspec.structs import replace
+
 from raftlab.core.log import Entry, Log
 from raftlab.scene.moment import Moments
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.scene.story.walk import Commits, Walk
+from raftlab.session import Lane
+from raftlab.session.opening import open_scenario
 from tests.scene.shows import show
 
 
@@ -63,3 +68,25 @@ def test_a_commit_keeps_its_count_if_the_terms_are_hidden() -> None:
     story.hide_terms()
 
     assert next(it for it in story.beats if it.kind == "entry.commit").reason.endswith("have confirmed entry 1.")
+
+
+@pytest.mark.parametrize(
+    ("name", "off", "reason"),
+    [
+        ("refusal-with-a-hint", "match-on-rejection", "n2 counts n1, but n1 doesn't have this entry."),
+        ("answer-to-a-heartbeat", "acknowledge-past-message", "n2 counts n1, but n1 doesn't have this entry."),
+        ("vote-before-fsync", "vote-before-fsync", "n3 has lost its newest term or vote, which was not on disk yet."),
+        ("voter-restarts", "forget-vote-at-restart", "n2 has voted for n1, but it forgets this vote."),
+    ],
+)
+def test_a_caption_names_what_a_broken_rule_causes(name: str, off: str, reason: str) -> None:
+    lane = Lane.begin(replace(open_scenario(name), off=(off,)))
+    lane.move_to(1_000_000)
+
+    assert reason in [it.reason for it in tell(lane.timeline).beats]
+
+
+def test_a_leader_that_hears_no_answers_gets_no_count_of_copies() -> None:
+    (waiting,) = (it for it in show("tests/data/stories/deaf-leader.yaml").beats if it.kind == "entry.wait")
+
+    assert waiting.reason == "The messages of n1 reach n2 and n3, but no answer comes back."

@@ -8,7 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
 from raftlab.language import listed, tr, tr_count
-from raftlab.scene.reach import config_of, reached, share_in_words, weakest
+from raftlab.scene.reach import config_of, reached, runs, share_in_words, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import WaitingEntries
 from raftlab.scene.words import entry_name, list_or_count
@@ -77,6 +77,10 @@ def _draft(cluster: Cluster, leader: str, entries: list[Entry], reachable: list[
         text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=nodes)
     else:
         text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
+    hearing = (it for it in cluster.nodes if runs(cluster, it) and not cluster.is_cut(leader, it))
+    if unheard := [it for it in hearing if cluster.is_cut(it, leader)]:  # A count would look like a count of copies.
+        because = tr("The messages of {leader} reach {nodes}, but no answer comes back.")
+        return Draft(text, because.format(leader=leader, nodes=list_or_count(unheard)))
     count, total, group = weakest(config, reachable)
     share = share_in_words(count, total, group or ("voters" if config.learners else "nodes"))
     if len(entries) == 1:

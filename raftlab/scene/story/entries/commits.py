@@ -41,7 +41,8 @@ class NewCommits:
     2. The first commit in a new situation gets one beat: "entry.can".
     3. All further commits in this situation share one beat that counts them: "entry.more".
 
-    A commit that counts an unreachable voter surprises viewers. So it gets a beat with its own reason instead.
+    A commit surprises viewers if it counts an unreachable voter, or a voter without the entry. So such a commit gets a
+    beat with its own reason instead.
     """
 
     def __init__(self, walk: Walk) -> None:
@@ -110,7 +111,18 @@ class NewCommits:
     def _note_commit(self, leader: Node, entry: Entry, commit: Commit) -> None:
         """Choose the case for a commit, and add its beats."""
         walk, is_own_term = self.walk, entry.term == leader.current_term
-        if is_own_term and (gone := self._unreachable(commit)):
+        if lacking := self._without_entry(commit, entry):
+            text = tr_count(
+                "{node} counts {nodes}, but {nodes} doesn't have this entry.",
+                "{node} counts {nodes}, but {nodes} don't have this entry.",
+                len(lacking),
+                node=commit.node,
+                nodes=list_or_count(lacking),
+            )
+            commit.kind = "entry.can" if walk.has("entry.commit") else "entry.commit"
+            commit.draft = replace(_commit_draft(commit, ""), sure_reason=text)
+            walk.note_once_per_situation(commit, commit.node)
+        elif is_own_term and (gone := self._unreachable(commit)):
             self._note_with_lost_voters(commit, gone)
         elif not walk.has("entry.commit"):
             self._note_first(leader, entry, commit)
@@ -122,6 +134,12 @@ class NewCommits:
             self._shown_situation, self._more = walk.situation, None
         else:
             self._count(commit)
+
+    def _without_entry(self, commit: Commit, entry: Entry) -> list[str]:
+        """Return the followers that the leader counts although they lack the entry. A broken rule can cause this."""
+        cluster = self.walk.cluster
+        logs = {name: cluster.nodes[name].log for name in commit.followers} if cluster.off else {}
+        return [it for it, log in logs.items() if log.snapshot_index < entry.index and log.entry(entry.index) != entry]
 
     def _unreachable(self, commit: Commit) -> list[str]:
         """Return the followers that have confirmed the entry, but that the leader can't reach any more."""

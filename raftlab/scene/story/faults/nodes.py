@@ -33,6 +33,7 @@ class NodeFaults:
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
         self._unstarted = {name for name, node in walk.cluster.nodes.items() if node.never_ran}
+        self._losses: dict[str, str] = {}  # For each crashed node, this sentence says what it forgets at its restart.
 
     def describe(self, group: FaultGroup) -> tuple[list[str], str]:
         """Return sentences that say what happens to nodes, and one reason. Call this once for each group, in order."""
@@ -40,6 +41,7 @@ class NodeFaults:
         effect = ""  # what the faults mean for the cluster
         remark = ""  # This text begins with "It" or "They". So the next sentence about other nodes can replace it.
         self._unstarted |= {str(it.node) for it in group.all(e.NodeCrashed) if it.never_ran}
+        self._losses |= {str(it.node): self._loss(it) for it in group.all(e.NodeCrashed)}
         # If a node has restarted and then stopped again, the sentence about the restart comes first.
         is_back_first = not all(runs(cluster, name) for name in group.returning)
         kinds: tuple[type[e.Event], ...] = (*RETURNS, *STOPS) if is_back_first else (*STOPS, *RETURNS)
@@ -53,7 +55,8 @@ class NodeFaults:
                 continue
             texts.append(self._sentence(group, kind, who))
             if kind in RETURNS:
-                remark = _reads_disk(cluster, len(who)) if kind is e.NodeRestarted else ""
+                loss = next(filter(None, map(self._losses.get, who)), "")
+                remark = (loss or _reads_disk(cluster, len(who))) if kind is e.NodeRestarted else ""
             elif text := self._effect_of_stop(group, kind, who):
                 effect = text
             else:
@@ -63,6 +66,17 @@ class NodeFaults:
                     len(who),
                 )
         return texts, _lost_entries(group.all(e.NodeCrashed)) or effect or remark
+
+    def _loss(self, crash: e.NodeCrashed) -> str:
+        """Return a sentence about the term or vote that a simulated node lacks after this crash, or ""."""
+        cluster, name = self.walk.cluster, str(crash.node)
+        if not self.walk.timeline.header.is_simulation:
+            return ""
+        if crash.term is not UNKNOWN:
+            return tr("{node} has lost its newest term or vote, which was not on disk yet.", node=name)
+        if "forget-vote-at-restart" in cluster.off and (vote := cluster.nodes[name].voted_for) not in (None, name):
+            return tr("{node} has voted for {other}, but it forgets this vote.", node=name, other=vote)
+        return ""
 
     def _nodes_of(self, group: FaultGroup, kind: type[e.Event]) -> tuple[list[str], list[str]]:
         """Return the nodes with an event of this type: those that "crash" or "restart" but never ran, and the rest."""
