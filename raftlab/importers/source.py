@@ -54,7 +54,7 @@ class Source:
                 text = tr("this is a folder. Give the paths of the log files in it, one file for each node")
                 raise TraceError(text, file=self.name)
             with open_unpacked(self.path) as file:
-                self.head = _read_head(file)
+                self.head = _read_head(file, self.name)
         except READ_ERRORS as error:
             raise TraceError(_why_unreadable(error), file=self.name) from None
         if not self.head:
@@ -78,7 +78,7 @@ class Source:
         with self.path.open("rb") as raw:
             file = unpacked(raw)
             try:
-                for lines in _split_lines(file):
+                for lines in _split_lines(file, self.name):
                     if raw.tell() >= self.skip_bytes:
                         yield enumerate(lines, number + 1)
                     number += len(lines)
@@ -99,7 +99,7 @@ class Source:
 def head_of(data: bytes) -> bytes:
     """Return the first unpacked bytes of `data`. Raise TraceError if the data is compressed and damaged."""
     try:
-        return _read_head(unpacked(io.BytesIO(data)))
+        return _read_head(unpacked(io.BytesIO(data)), "")
     except (*READ_ERRORS, ValueError) as error:
         raise TraceError(
             tr("this compressed data is damaged ({error}). Copy it again", error=shown(str(error)))
@@ -116,7 +116,7 @@ def _why_unreadable(error: Exception) -> str:
     return tr("this file can't be read: {error}", error=getattr(error, "strerror", None) or error)
 
 
-def _read_head(file: io.BufferedIOBase) -> bytes:
+def _read_head(file: io.BufferedIOBase, name: str) -> bytes:
     """Return up to HEAD_BYTES from the start of a file. Ignore damage that comes after the first line.
 
     After logrotate's `copytruncate`, a log file can begin with megabytes of zeros. We keep only some of these zeros,
@@ -124,7 +124,7 @@ def _read_head(file: io.BufferedIOBase) -> bytes:
     """
     head = b""
     try:
-        for piece in _pieces(file):
+        for piece in _pieces(file, name):
             if head == _KEPT_ZEROS and has_only_zeros(piece):
                 continue  # This test is much faster than the pattern.
             head = _LEADING_ZEROS.sub(_KEPT_ZEROS, head + piece)
@@ -136,10 +136,10 @@ def _read_head(file: io.BufferedIOBase) -> bytes:
     return head[:HEAD_BYTES]
 
 
-def _split_lines(file: io.BufferedIOBase) -> Iterator[list[bytes]]:
+def _split_lines(file: io.BufferedIOBase, name: str) -> Iterator[list[bytes]]:
     """Yield the complete lines of each block. No line is longer than LINE_BYTES."""
     rest = b""
-    for block in _pieces(file):
+    for block in _pieces(file, name):
         lines = io.BytesIO(block).readlines()
         lines[0] = (rest + lines[0])[:LINE_BYTES]
         rest = b"" if block.endswith(b"\n") else lines.pop()
@@ -148,12 +148,12 @@ def _split_lines(file: io.BufferedIOBase) -> Iterator[list[bytes]]:
         yield [rest]
 
 
-def _pieces(file: io.BufferedIOBase) -> Iterator[bytes]:
+def _pieces(file: io.BufferedIOBase, name: str) -> Iterator[bytes]:
     """Yield a file's bytes in pieces. Raise TraceError after too many zeros, because a sparse file can be huge."""
     zeros = 0
     while piece := file.read1(HEAD_BYTES):
         zeros = zeros + len(piece) if has_only_zeros(piece) else 0
         if zeros > _MOST_ZEROS:
             text = tr("this file has more than 1 GB of zero bytes in a row. Remove these bytes, or choose another file")
-            raise TraceError(text, file=getattr(file, "name", ""))
+            raise TraceError(text, file=name)
         yield piece

@@ -1,5 +1,6 @@
 """Commands stay safe and clear with odd files, odd names and bad timing."""
 
+import gzip
 import json
 import subprocess
 import sys
@@ -82,10 +83,11 @@ def test_a_file_named_like_standard_output_is_no_obstacle():
 
 
 @pytest.mark.parametrize("start", [b"", LOG.read_bytes()], ids=["only zeros", "after a log"])
-def test_reading_stops_in_endless_zeros(start, monkeypatch):
+@pytest.mark.parametrize("pack", [bytes, gzip.compress])
+def test_reading_stops_in_endless_zeros(start, pack, monkeypatch):
     monkeypatch.setattr("raftlab.importers.source._MOST_ZEROS", 1 << 20, raising=False)
-    Path("zeros.log").write_bytes(start + bytes(2 << 20))
-    assert "zero bytes" in output("diagnose zeros.log")
+    Path("zeros.log").write_bytes(pack(start + bytes(2 << 20)))
+    assert "zeros.log: this file has more than 1 GB of zero bytes" in output("diagnose zeros.log")
 
 
 def test_a_file_that_is_named_twice_is_no_copy_of_itself():
