@@ -53,7 +53,7 @@ def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
     """Return when too few nodes were running, if only a later finding says so."""
     losses = (it for it in findings if it.kind == "majority-lost" and it.leaderless_us)
     loss = max(losses, key=lambda it: it.to_us - it.from_us, default=None)
-    if not loss or findings[0].leaderless_us or known.ending.cannot_commit or known.has_untimed_stop(loss.from_us):
+    if not loss or findings[0].leaderless_us or known.ending.cannot_commit:
         return ""
     text = tr("From about {time} on, nobody could write for at least {length}, because too few nodes were running.")
     return fill(text, {"time": known.time(loss.from_us), "length": known.span(loss.to_us - loss.from_us)})

@@ -136,14 +136,15 @@ def test_a_node_counts_as_stuck_only_while_its_requests_fail(last_s: int, is_stu
     assert ("c still can't serve clients" in diagnosed(outage, tmp_path).ending) == is_stuck
 
 
-def test_the_summary_names_a_total_outage_that_is_not_the_main_finding(tmp_path: Path) -> None:
+@pytest.mark.parametrize(("stop", "has_time"), [("stops", True), ("fails panic: boom", False)])
+def test_the_summary_dates_a_total_outage_that_is_not_the_main_finding(stop, has_time, tmp_path: Path) -> None:
     blocked = "11 c boots; 11 c fails listen tcp c:1: bind: address already in use"
     back = "30 bc starts 2; 30.5 a leads 3; 30.5 bc follows a 3"
 
-    found = diagnosed(f"healthy; 9 b stops; 10 c stops; {blocked}; {back}", tmp_path)
+    found = diagnosed(f"healthy; 9 c stops; 10 b {stop}; {blocked}; {back}", tmp_path)
 
     assert found.findings[0].kind == "already-running"
-    assert "From about 02:00:10 on, nobody could write for at least 20 s" in found.remarks
+    assert ("From about 02:00:10 on, nobody could write for at least 20 s" in found.remarks) == has_time
 
 
 def every_two_seconds(steps: str, start_s: int, end_s: int) -> str:
