@@ -1015,13 +1015,21 @@ def test_a_hint_that_is_already_explained_is_not_repeated() -> None:
     assert "\n\nThe same kind of hint also appears for two and three." in text
 
 
-@pytest.mark.parametrize(("code", "can_use_go"), [("import random", False), ("import subprocess", True)])
-def test_code_in_another_language_counts_only_if_the_tests_start_programs(code: str, can_use_go: bool) -> None:
-    Path("my.py").write_text(code)
-    Path("server.go").write_text('import "net"')
+@pytest.mark.parametrize(
+    ("program", "file", "code", "other", "counts"),
+    [
+        ("python3", "my.py", "import random", "node.go", False),
+        ("python3", "my.py", "import subprocess", "node.go", True),
+        ("go", "my.go", 'import "os"', "node.go", True),
+        ("go", "my.go", 'import "os/exec"', "node.py", True),
+        ("cargo", "my.rs", "use std::thread;", "node.py", False),
+    ],
+)
+def test_code_in_another_language_counts_only_if_the_tests_start_programs(program, file, code, other, counts) -> None:
+    Path(file).write_text(code)
+    Path(other).write_text("localhost")
 
-    assert bool(why_not_together(["python3", "my.py"])) == can_use_go
-    assert "server.go" in why_not_together(["go", "test"])
+    assert why_not_together([program]) == (f"{other} seems to open ports or files." if counts else "")
 
 
 def test_a_run_with_many_needless_elections_comes_before_advice_about_the_end_of_a_run() -> None:

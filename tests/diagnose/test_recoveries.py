@@ -21,6 +21,29 @@ def test_a_restore_after_the_loss_of_data_is_checked_before_another_restore() ->
     assert "has the old keys before you restore again" in found.findings[0].do_first[0].text
 
 
+@pytest.mark.parametrize(
+    ("later", "is_rebuilt"),
+    [
+        ("30 abc restores; 31 a leads 2; 31 bc follows a 2", True),
+        ("30 abc restores; 31 ac leads 2; 31 b follows a 2", False),
+        ("30 ab restores; 30 c reloads; 31 a leads 3; 31 bc follows a 3", False),
+    ],
+)
+def test_a_rebuilt_cluster_has_only_restored_voters_and_one_leader(tmp_path, later: str, is_rebuilt: bool) -> None:
+    loss = "healthy; 10 bc stops; 11 bc starts 0; 12 b leads 2; 12 c follows b 2"
+    write_logs(f"{loss}; 20 abc stops; {later}", tmp_path / "logs")
+
+    assert ("has restored all voters" in as_text(diagnosed(tmp_path / "logs"), 500)) == is_rebuilt
+
+
+@pytest.mark.parametrize(("earlier", "has_lost_data"), [("", False), ("6 d starts 2; 7 d stops; ", True)])
+def test_a_new_voter_can_lose_data_only_if_it_has_run(tmp_path: Path, earlier: str, has_lost_data: bool) -> None:
+    errors = "10 c stops; 11 c fails wal: crc mismatch; 12 d fails cannot fetch cluster info; 14 a gives-up 2"
+    write_logs(f"healthy; 5 abc lists d; 5 abc voters 10 11 12 13; {earlier}{errors}", tmp_path / "logs")
+
+    assert ("data is missing on d" in as_text(diagnosed(tmp_path / "logs"), 500)) == has_lost_data
+
+
 def test_a_lost_majority_comes_before_the_start_of_a_removed_node() -> None:
     assert diagnosed(OUTAGES / "removed-35").findings[0].kind == "majority-lost"
 

@@ -577,6 +577,16 @@ def test_the_facts_name_the_last_terms_without_a_winner(path, changes, terms, bl
         assert ("random timeout" in text) == blames_timeout
 
 
+def test_without_a_clock_no_advice_blames_the_timeouts(path):
+    # Node a restarts 50 times between two terms. So the two candidates of a term seem close, if you count events.
+    starts = [f"b term={it} role=candidate vote=b; c term={it} role=candidate vote=c" for it in range(1, 11)]
+    terms = (f"a boot={it + 5}" if it % 51 else starts[it // 51] for it in range(510))
+    changes = f"{';'.join(terms)}; a term=10 vote=b; b role=leader"
+    path.write_text(re.sub(r'"t": [\d.]+, ', "", recording(changes)))
+
+    assert "random timeout" not in check(path).advice
+
+
 @pytest.mark.parametrize(
     ("log", "part"), [("", "doesn't have the committed entry 1"), ("2", "has a different entry 1")]
 )
@@ -663,6 +673,22 @@ def test_a_follower_that_commits_a_wrong_entry_is_compared_with_its_leader(path)
         "b commits entry 1 from term 2.",
         "a raises its commit index from 0 to 1. But its entry 1 is from term 1, so its log differs from the leader's.",
     ]
+
+
+@pytest.mark.parametrize(
+    ("end", "verb"), [("c log=2 commit=1", "stores and commits"), ("c log=2; c commit=1", "stores")]
+)
+def test_the_proof_of_a_changed_term_says_whether_the_same_line_commits_the_entry(path, end, verb):
+    assert f"c {verb} entry 1 with term 2" in said(path, f"{SECOND}; a commit=1; {end}")
+
+
+@pytest.mark.parametrize(("command", "leader"), [("", "b"), ("x", "b log=2")], ids=["no command", "the leader's term"])
+def test_a_follower_is_not_blamed_for_a_changed_term_without_proof(path, command, leader):
+    path.write_text(recording(f"{SECOND}; a commit=1; {leader}; c log=2 commit=1").replace('"x"', f'"{command}"'))
+
+    (found,) = (it for it in check(path).broken if it.invariant == "State Machine Safety")
+
+    assert "commit index" in found.rule.look_at
 
 
 @pytest.mark.parametrize(("role", "has_hint"), [("candidate", True), ("follower", False)])
@@ -1336,6 +1362,14 @@ def test_the_last_commit_indexes_are_named_if_they_differ(path, end, commits):
     assert " ".join(map(" ".join, ends)) == commits
 
 
+def test_an_answer_without_facts_has_no_table_of_the_last_indexes(path, capsys):
+    assert "last commit index" in said(path, STORED)
+
+    print_answer(check(path), with_facts=False)
+
+    assert "last commit index" not in capsys.readouterr().out
+
+
 def test_candidates_are_told_to_try_again_in_a_new_term(path):
     assert "an election in a new term" in said(path, "a term=1 role=candidate vote=a; b term=1 role=candidate vote=b")
 
@@ -1532,6 +1566,7 @@ def test_a_follower_that_changes_the_term_of_an_entry_is_told_to_keep_it(path, e
         ("b log=11 commit=1; a commit=2", True),
         ("b log=11 commit=1; a commit=2; b commit=2", False),
         ("b log=11 commit=1; a commit=2; b down=true", False),
+        ("b log=11 commit=1; a commit=2; c term=1 log=1", False),  # The follower c doesn't have entry 2.
         ("b commit=1; b log=11; a commit=2", False),  # A heartbeat has raised the commit index before.
     ],
 )
@@ -1543,7 +1578,7 @@ def test_a_failed_test_gets_advice_if_followers_commit_only_with_new_entries(pat
     assert "leaderCommit" not in other
 
 
-@pytest.mark.parametrize(("terms", "gap_ms", "has_advice"), [(12, 1, True), (12, 80, False), (5, 1, False)])
+@pytest.mark.parametrize(("terms", "gap_ms", "has_advice"), [(10, 1, True), (12, 80, False), (9, 1, False)])
 def test_many_close_elections_before_the_first_winner_point_to_the_timeouts(path, terms, gap_ms, has_advice):
     term = "a term={0} role=candidate vote=a ms=300; b term={0} role=candidate vote=b ms={1}"
     elections = ";".join(term.format(it + 1, gap_ms) for it in range(terms))
