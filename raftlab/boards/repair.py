@@ -57,8 +57,7 @@ class Repair(Board, frozen=True):
             Box(f"t{term}", "filled", term) if self.original[:at] == self.follower[:at] else Box(f"× t{term}", "bad")
             for at, term in enumerate(self.original, 1)
         ]
-        if any(it.look == "bad" for it in original):
-            original.append(Box(tr("× = deleted"), "muted"))
+        has_lost = self.confirmed == len(self.leader) and any(it.look == "bad" for it in original)
         index, reason = self.sent or len(self.leader), self.answer
         checked = index - 1 if self.sent else index
         parts = {checked: tr_as("message", "check"), self.sent: tr_as("message", "send")}
@@ -70,6 +69,7 @@ class Repair(Board, frozen=True):
             (Box(tr("follower"), "strong"), *own[: self.confirmed], *unknown[self.confirmed :]),
             *([(Box(tr("its old log"), "muted"), *original)] if self.confirmed == len(self.leader) else []),
             (Box(tr("Messages sent: {count}", count=self.messages), "muted"),),
+            *([(Box(tr("× = deleted"), "muted"),)] if has_lost else []),
         )
         if self.sent == 0:
             sentence = tr("Your heartbeat has checked entry {index}.", index=index)

@@ -125,7 +125,7 @@ def test_no_curve_crosses_the_broken_link_of_a_leader_in_a_middle_row() -> None:
 
 
 def test_a_small_terminal_says_where_a_log_ends_if_none_of_its_entries_fit() -> None:
-    lines = CellDrawing(78, 13, DARK).draw(at("snapshots", 8).players[0].scene()).lines()
+    lines = CellDrawing(78, 13, DARK).draw(at("snapshots", 10).players[0].scene()).lines()
 
     assert "ends at 5" in next(it for it in lines[2:] if "n4" in it)
 

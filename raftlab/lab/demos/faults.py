@@ -15,7 +15,10 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     client = Client(cluster)
     client.put("shop", "3")
     _wait_for_value(cluster, "3")
-    yield tr("Three etcd nodes now run on your machine. A client writes `shop=3`, and all three nodes get it.")
+    yield tr(
+        "Three etcd nodes now run on your machine. A client writes `shop=3`, and all three nodes get it. You can "
+        "ignore the terms and indexes for now."
+    )
     yield crash_leader(cluster)
     client.put("shop", "5")
     yield tr(
@@ -29,8 +32,8 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
         is_written = True
     expect(not is_written)
     yield tr(
-        "{follower} crashes. The client sends `shop=4`, and stops waiting after 2 s. **Without a majority, "
-        "etcd can't commit.**",
+        "{follower} crashes. The client sends `shop=4`, and stops waiting after 2 s. **Without a majority, etcd can't "
+        "commit.** Unlike in the lesson, a lonely leader also steps down.",
         follower=follower.name,
     )
     for node in cluster.nodes.values():

@@ -53,7 +53,7 @@ class Reads:
         walk, key, name = self.walk, event.text, event.node or tr("the cluster")
         beat = Read(
             "read.ask", *walk.now, node=name, key=key, client=event.client, words=tr("reads {key}", key=key),
-            label=f"{key}?", draft=Draft(tr("A client asks {node} for `{key}`.", node=name, key=key)),
+            label=f"{key}?", draft=Draft(tr("A client asks {node} for the value of `{key}`.", node=name, key=key)),
         )  # fmt: skip
         walk.note(beat)
         newest = max((node.machine for node in walk.cluster.nodes.values()), key=lambda it: it.revision)

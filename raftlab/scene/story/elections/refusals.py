@@ -64,7 +64,7 @@ def why_refused(refusals: list[Refusal], election: Election) -> str:
         case "log" if count == 1 and refusals[0].logs:
             return refusals[0].logs
         case "log" if all(it.is_longer for it in refusals):
-            return tr("{nodes} have longer logs that end with the same term.", **facts)
+            return tr("The logs of {nodes} end with the same term as {node}'s, but are longer.", **facts)
         case "log":
             return tr_count(
                 "{nodes} has a newer log than {node}.", "{nodes} have newer logs than {node}.", count, **facts
