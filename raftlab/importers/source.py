@@ -85,6 +85,8 @@ class Source:
                     if progress is not None and number % _PROGRESS_EVERY_LINES < len(lines):
                         progress(min(raw.tell(), self.size - 1), self.size)
             except READ_ERRORS as error:
+                if file is raw:  # The file isn't compressed, so the error comes from the disk or the browser.
+                    raise TraceError(_why_unreadable(error), file=self.name) from None
                 self.cut_short = stored(
                     "the compressed file is damaged or incomplete ({error}). raftlab has read it up to line {number}."
                     " Copy it again",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -257,3 +258,14 @@ def test_lines_stay_whole_across_blocks_and_only_very_long_ones_are_cut(tmp_path
     (tmp_path / "a.log").write_bytes(b"".join(lines))
 
     assert list(Source(tmp_path / "a.log").lines()) == list(enumerate((line[:LINE_BYTES] for line in lines), 1))
+
+
+def test_a_read_error_in_a_plain_file_is_not_called_damaged_compression(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (path := tmp_path / "n1.log").write_text("a line\n")
+    source = Source(path)
+    monkeypatch.setattr("raftlab.importers.source._pieces", Mock(side_effect=OSError(5, "I/O error")))
+
+    with pytest.raises(TraceError, match="this file can't be read: I/O error"):
+        list(source.lines())
