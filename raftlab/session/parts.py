@@ -135,7 +135,7 @@ def lesson_parts(name: str) -> list[Part]:
         LessonError: there is no such lesson, or its files have mistakes.
     """
     from raftlab.boards.result import Result
-    from raftlab.scene.slides import SlideShow
+    from raftlab.scene.lecture.slides import SlideShow
     from raftlab.session.lesson.details import add_details
     from raftlab.session.lesson.play import LessonPlay
     from raftlab.session.lesson.slide_texts import paragraphs, plain

@@ -16,7 +16,7 @@ from typing import IO, TYPE_CHECKING, Final
 from raftlab.core.errors import RaftlabError
 from raftlab.files import Mark, whole_file
 from raftlab.language import tr
-from raftlab.scene.slide_drawing import SlideDrawing
+from raftlab.scene.lecture.slide_drawing import SlideDrawing
 from raftlab.session.handout import Page, storyboard_pages
 from raftlab.window.paint import Painter
 from raftlab.window.pdf import write_pdf

@@ -667,7 +667,8 @@ def test_the_leader_refuses_a_forwarded_read_and_sends_its_entry_once() -> None:
     beats = told_with(parameters, *cuts, "1010ms, read: {key: x, node: n2}").beats
 
     assert [beat.sentence for beat in beats if beat.is_about("read.", "entry.wait")] == [
-        "A client asks n2 for the value of `x`.", "n1 sends `get x`, but nobody can answer.", "n1 can't answer the read.",
+        "A client asks n2 for the value of `x`.", "n1 sends `get x`, but nobody can answer.",
+        "n1 can't answer the read.",
     ]  # fmt: skip
 
 

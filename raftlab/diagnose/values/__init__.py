@@ -9,7 +9,7 @@ Each placeholder is defined in one of these places. If two places have a value w
 4. Each `Mark` gives the node of its sign, as in `{back}`. The sign's values follow a dot, as in `{back.peer}`.
    Each mark also has `{back.time}`, and `{back.is_earliest}` says whether no other mark comes before it.
    For a slow start, this time says when the process began.
-   `{stop.is_new_start}` says that only the beginning of an unfinished start shows this stop.
+   `{stop.is_new_start}` is true if no line shows this stop. Then we know of it only because a new process begins.
 5. A finding about several nodes also has `{side}` and `{other_side}`, from `case_words`.
 
 A test checks that the playbook uses only these names, and that each name is in use.

@@ -1,1 +1,1 @@
-"""This package has what only a lecture shows: its slides, the tickets of its story, and extra details in pictures."""
+"""This package has what only a lecture shows: its screens and slides, its tickets, and extra details in pictures."""

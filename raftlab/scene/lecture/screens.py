@@ -10,11 +10,11 @@ from msgspec.structs import replace
 from raftlab.core.model import Config
 from raftlab.language import tr, tr_count
 from raftlab.scene.drawing.frames import Frame
+from raftlab.scene.lecture.slide_drawing import SlideDrawing
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.places import MARGIN, TEXT_WIDTH, WIDTH
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Shape, Text, moved
-from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:

@@ -69,7 +69,7 @@ class ElectionBeats:
         rivals = [it for it in group if it is not election]
         if not rivals and self._is_repetition(election):
             self._add_repetition(election)
-        elif rivals and not any(it.won_at for it in group):
+        elif rivals and not any(it.win_position for it in group):
             if election is group[0]:
                 add_split_vote(self.walk, group)
                 # If one more candidate follows in this term, the split vote isn't the cause of the next term.
@@ -77,7 +77,7 @@ class ElectionBeats:
         else:
             cause = self._cause_after_split(election) or election.start_reason
             self._last_tries[election.node] = add_single_election(self.walk, election, rivals, cause)
-        if election.won_at:
+        if election.win_position:
             self._last_tries, self._behind = {}, set()
         elif _is_behind(election):
             self._behind.add(election.node)
@@ -90,7 +90,7 @@ class ElectionBeats:
     def _is_repetition(self, election: Election) -> bool:
         """Return whether a node loses like in its last try, so that "asks again" says enough."""
         last = self._last_tries.get(election.node)
-        if last is None or election.won_at or self._was_held(election.node) or self._must_show_refusal(election):
+        if last is None or election.win_position or self._was_held(election.node) or self._must_show_refusal(election):
             return False
         return not any(last.position < fault < election.position for fault in self.walk.fault_positions)
 
@@ -131,7 +131,7 @@ class ElectionBeats:
     def _failed_terms(self, last: int) -> int:
         """Return how many terms in a row had an election but no winner. Count backwards from the term `last`."""
         term = last
-        while self._by_term.get(term) and not any(it.won_at for it in self._by_term[term]):
+        while self._by_term.get(term) and not any(it.win_position for it in self._by_term[term]):
             term -= 1
         return last - term
 

@@ -47,7 +47,7 @@ class Election(Struct):
     sent_votes: list[e.MessageSent]  # all votes for this candidate in this term, even if they never arrive
     no: list[Refusal] = []
     last_vote: int = 0  # the position at which the candidate counts its last vote, or 0
-    won_at: int = 0  # the position of the win, or 0
+    win_position: int = 0  # the position of the win, or 0
     end_us: int | None = None  # This is None while the election goes on.
     is_held: bool = False  # If true, the vote requests still wait for the candidate's disk.
 
@@ -194,7 +194,12 @@ class Elections:
     def count(self, event: e.VoteCounted) -> None:
         """Record a vote that a candidate has counted."""
         election = self.latest.get(str(event.node))
-        if election is None or election.won_at or election.is_pre_vote != event.pre or event.voter in election.yes:
+        if (
+            election is None
+            or election.win_position
+            or election.is_pre_vote != event.pre
+            or event.voter in election.yes
+        ):
             return
         if event.granted:
             election.yes.append(event.voter)
@@ -203,7 +208,7 @@ class Elections:
     def refuse(self, event: e.VoteRefused) -> None:
         """Record that a node refuses to vote for a candidate, and why."""
         election = self.latest.get(event.candidate)
-        if election is None or election.is_pre_vote != event.pre or election.won_at:
+        if election is None or election.is_pre_vote != event.pre or election.win_position:
             return
         if not event.pre and event.term not in (UNKNOWN, election.term):
             return  # The request belongs to an earlier election.
@@ -217,7 +222,7 @@ class Elections:
         name, walk = str(event.node), self.walk
         term = self.leader_terms[name] = walk.cluster.nodes[name].current_term
         if election := self.latest.get(name):
-            election.won_at, election.end_us = walk.position, event.at_us
+            election.win_position, election.end_us = walk.position, event.at_us
         elif walk.timeline.header.is_simulation:
             self._win_with_earlier_votes(name, term)
         else:

@@ -32,11 +32,11 @@ def add_single_election(walk: Walk, election: Election, rivals: list[Election], 
     """
     start = election.note(walk, _start_beat(walk, election, rivals, cause))
     # Other beats show that a rival is a candidate, and who has voted for a winner. So we skip these refusals.
-    rival_win = max((rival.won_at for rival in rivals), default=0)
+    rival_win = max((rival.win_position for rival in rivals), default=0)
     names = [rival.node for rival in rivals]
     no = [it for it in election.no if it.node not in names and (it.reason != "voted" or it.position > rival_win)]
     _add_refusals(walk, election, no)
-    if election.won_at:
+    if election.win_position:
         _add_win(walk, election)
     elif not rivals and not no and election.position + 1 < len(walk.timeline):
         add_loss(walk, election, max(election.last_vote, election.position + 1))
@@ -63,7 +63,7 @@ def _later_rivals(election: Election, rivals: list[Election]) -> str:
     The story can leave out the beats of these losers, but the picture still shows their rings.
     """
     later = [it.node for it in rivals if it.position > election.position]
-    if not (election.won_at and later):
+    if not (election.win_position and later):
         return ""
     return tr_count(
         "Just after this, {nodes} starts an election, too.",
@@ -96,7 +96,7 @@ def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
     for reason in dict.fromkeys(it.reason for it in no):
         same = [it for it in no if it.reason == reason]
         because = why_refused(same, election)
-        if not because or (election.won_at and reason in ("voted", "term")):
+        if not because or (election.win_position and reason in ("voted", "term")):
             continue
         who, position = [it.node for it in same], max(it.position for it in same)
         text = tr("{who} do not vote for {node}.") if len(who) > 1 else tr("{who} does not vote for {node}.")
@@ -106,7 +106,7 @@ def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
         is_soon = walk.at(election.last_vote)[1] - beat.at_us < close_us(walk.cluster)
         if (
             is_soon
-            and not election.won_at
+            and not election.win_position
             and not any(position < it < election.last_vote for it in walk.fault_positions)
         ):
             beat.voters = election.yes
@@ -118,7 +118,7 @@ def _add_win(walk: Walk, election: Election) -> None:
     name, config = election.node, election.config
     if walk.timeline.header.is_own_raft and not is_quorum(config, election.yes):
         # A recording can lack the lines of some votes.
-        election.note(walk, win_beat(*walk.at(election.won_at), name, election.term, voters=[name], share=""))
+        election.note(walk, win_beat(*walk.at(election.win_position), name, election.term, voters=[name], share=""))
         return
     yes = enough(config, election.yes)
     share, others = count_words(config, yes), yes[1:]
@@ -128,6 +128,6 @@ def _add_win(walk: Walk, election: Election) -> None:
         text = tr("{who} vote for {node}.") if len(others) > 1 else tr("{who} votes for {node}.")
         because = tr("With its own vote, {node} gets {share} votes.", node=name, share=share)
         draft = Draft(text.format(who=list_or_count(others), node=name), because, sure_reason=no_voter)
-        election.note(walk, Answers("elect.votes", *walk.at(election.won_at - 1), nodes=others, draft=draft))
-    win = election.note(walk, win_beat(*walk.at(election.won_at), name, election.term, yes, share))
+        election.note(walk, Answers("elect.votes", *walk.at(election.win_position - 1), nodes=others, draft=draft))
+    win = election.note(walk, win_beat(*walk.at(election.win_position), name, election.term, yes, share))
     win.draft = replace(win.draft, sure_reason=no_voter)

@@ -80,7 +80,7 @@ class StepDowns:
         if event.cause is None or leader not in self._elections.leader_terms:
             return
         election = self._elections.latest.get(leader)
-        if election is not None and election.won_at > walk.last_fault:
+        if election is not None and election.win_position > walk.last_fault:
             return  # The beats of this election already show the new leader.
         before, term = walk.timeline.state(event.cause).nodes[name], walk.cluster.nodes[name].current_term
         if before.role is not FOLLOWER or before.current_term != term:

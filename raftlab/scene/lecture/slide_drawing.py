@@ -12,22 +12,22 @@ from raftlab.scene.drawing.caption import draw_caption, draw_progress
 from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.drawing.options import draw_options, draw_options_below, options_top
 from raftlab.scene.drawing.painting import Painting
+from raftlab.scene.lecture.slides import SlideScene
 from raftlab.scene.measure import size_to_fit, wrapped
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.places import GAP, MARGIN, TEXT_WIDTH, WIDTH, narrow, wide
 from raftlab.scene.shapes import Box, Circle, Shape, Text, moved
 from raftlab.scene.sheet_drawing import ROW, draw_table
-from raftlab.scene.slides import SlideScene
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.scene.colours import Theme
     from raftlab.scene.drawing.parts import Edges
+    from raftlab.scene.lecture.slides import Slide
     from raftlab.scene.picture import Picture
     from raftlab.scene.places import Places
     from raftlab.scene.scene import Scene
-    from raftlab.scene.slides import Slide
     from raftlab.scene.story.beat import Question
 
 _ABOVE: Final = 64
