@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from raftlab.importers.source import Progress
 
 METADATA, ENTRY, HARD_STATE, CRC, SNAPSHOT = 1, 2, 3, 4, 5
+DAMAGED: Final = -1
 GAP: Final = stored("segments are missing")
 TORN: Final = stored("incomplete last record")
 
@@ -55,9 +56,13 @@ def sequence_of(segment: Path) -> int | None:
 
 
 class Frames:
-    """Reads the records of one WAL. `unread` is the number of segments (files) that are not opened yet."""
+    """Reads the records of one WAL. `unread` is the number of segments (files) that are not opened yet.
 
-    def __init__(self, segments: Sequence[Path]) -> None:
+    With `skips_damage`, a record with damaged content gets the kind DAMAGED, and the reading goes on.
+    """
+
+    def __init__(self, segments: Sequence[Path], *, skips_damage: bool = False) -> None:
+        self._skips_damage = skips_damage
         self.unread = len(segments)
         self._segments = segments
         self._name, self._number, self._offset = "", 1, 0
@@ -142,10 +147,15 @@ class Frames:
             fields = message(frame)
             kind, crc, data = integer(fields, 1), integer(fields, 2), octets(fields, 3)
         except ValueError as error:
+            if self._skips_damage:
+                return Record(self._number, DAMAGED, b"")
             raise self.damage(str(error), looks_torn=self._has_zero_sector(frame)) from None
         # A CRC record repeats the checksum so far. After a missing segment, we can't check that checksum.
         expected = self._crc if kind == CRC else self._extend(self._crc or 0, data)
         if crc >> 32 or expected not in (None, crc):
+            if self._skips_damage:
+                self._crc = crc & 0xFFFFFFFF  # The next record continues the checksum that etcd has stored here.
+                return Record(self._number, DAMAGED, b"")
             is_last = not any(file.read(8))
             raise self.damage(stored("its checksum is wrong"), looks_torn=is_last and self._has_zero_sector(frame))
         self._crc = crc

@@ -1,0 +1,37 @@
+"""`raftlab etcd writes`: print the last writes in a node's WAL."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from raftlab.cli.help import examples
+from raftlab.cli.options import Number
+from raftlab.cli.output import say, say_note
+from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
+
+
+@click.command("writes", epilog=examples("raftlab etcd writes /var/lib/etcd --last 100"))
+@click.argument("directory", type=click.Path(path_type=Path), metavar="DIR")
+@click.option("--last", type=Number(1), default=20, metavar="N", help=tr("Print the last N writes. The default is 20."))
+def command(directory: Path, last: int) -> None:
+    """Print the last writes in a WAL as etcdctl commands.
+
+    DIR is a node's data directory, or its folder with the .wal files. raftlab skips records with a wrong checksum. A
+    WAL can also have writes that etcd never confirmed.
+
+    The commands have the whole values. Commands for a transaction or for a key with a lease are comments. Check these
+    commands yourself.
+    """
+    from raftlab.importers.etcd.wal.writes import read_writes
+
+    segments = sorted(directory.glob("member/wal/*.wal")) or sorted(directory.glob("*.wal"))
+    if not segments:
+        raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))
+    writes, notes = read_writes(segments)
+    for write in writes[-last:]:
+        say(*write.lines())
+    for note in notes if writes else (*notes, tr("raftlab found no writes in this WAL")):
+        say_note(note)

@@ -1,0 +1,84 @@
+"""Read the writes in a WAL as `etcdctl` commands, so that the user can repeat them after a restore."""
+
+from __future__ import annotations
+
+import shlex
+from base64 import b64encode
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from raftlab.importers.etcd.wal.frames import DAMAGED, ENTRY, Frames, Trouble
+from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages, octets
+from raftlab.importers.etcd.wal.requests import describe
+from raftlab.language import shown, tr
+
+_PUT, _DELETE, _TRANSACTION = 4, 5, 6
+"""These are field numbers in etcd's InternalRaftRequest. Inside a transaction, each number is lower by 2."""
+_LONGEST_ARGUMENT: Final = 4096
+
+
+class Write(NamedTuple):
+    """An entry that can change keys. `data` is its request."""
+
+    entry: int
+    data: bytes
+
+    def lines(self) -> list[str]:
+        """Return lines for a shell: a comment about the entry, and then its commands."""
+        return [f"# {self.entry}: {describe(0, self.data).text}", *_commands(message(self.data))]
+
+
+def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
+    """Return the writes in a WAL, without those that a leader has replaced. Also return a note for each damage."""
+    writes: list[Write] = []
+    notes, index = [], 0
+    frames = Frames(segments, skips_damage=True)
+    try:
+        for record in frames.records():
+            if isinstance(record, Trouble):
+                notes.append(shown(record.text))
+            elif record.kind == DAMAGED:
+                notes.append(tr("raftlab skips a damaged record after entry {index}", index=index))
+            elif record.kind == ENTRY:
+                entry = message(record.data)
+                index, data = integer(entry, 3), octets(entry, 4)
+                while writes and writes[-1].entry >= index:
+                    writes.pop()
+                if describe(integer(entry, 1), data).text.startswith(("put ", "del ", "txn ")):  # not translated
+                    writes.append(Write(index, data))
+    except (Trouble, ValueError) as error:
+        notes.append(shown((error if isinstance(error, Trouble) else frames.damage(str(error))).text))
+    return writes, list(dict.fromkeys(notes))
+
+
+def _commands(request: Fields) -> Iterator[str]:
+    """Yield the commands for a request. If a command doesn't do exactly the same, it becomes a comment."""
+    for put in messages(request, _PUT):
+        key, value = _word(octets(put, 1)), octets(put, 2)
+        if key and not integer(put, 5):  # With field 5, the key keeps its value.
+            start = "# " if integer(put, 3) or integer(put, 6) else ""  # The key has a lease.
+            if _is_plain(value) and len(value) <= _LONGEST_ARGUMENT:
+                yield f"{start}etcdctl put -- {key} {shlex.quote(value.decode())}"  # not translated
+            else:
+                yield f"{start}echo {b64encode(value).decode()} | base64 -d | etcdctl put -- {key}"  # not translated
+    for delete in messages(request, _DELETE):
+        keys = [_word(it) for it in (octets(delete, 1), octets(delete, 2)) if it]
+        if keys and all(keys):
+            yield f"etcdctl del -- {' '.join(keys)}"  # not translated
+    for transaction in messages(request, _TRANSACTION):
+        for branch, field in (("then", 2), ("else", 3)):
+            for operation in messages(transaction, field):
+                inner = {number + 2: values for number, values in operation.items()}
+                yield from (f"# {branch}: {it}" for it in _commands(inner))
+
+
+def _is_plain(data: bytes) -> bool:
+    return data.isascii() and data.decode().isprintable()
+
+
+def _word(key: bytes) -> str:
+    """Return a key as one word for bash. Return "" if the key has a zero byte, because no argument can have one."""
+    if _is_plain(key):
+        return shlex.quote(key.decode())
+    return "" if 0 in key else "$'" + "".join(f"\\x{it:02x}" for it in key) + "'"

@@ -1,0 +1,56 @@
+"""`raftlab etcd writes` must print commands that repeat exactly the last writes of a WAL."""
+
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import main
+from tests.importers.wals import Writer, number, octets
+
+PUT = octets(1, b"k") + octets(2, b"v")
+
+
+def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
+    wal.write(folder / "member" / "wal")
+    result = CliRunner().invoke(main, ["etcd", "writes", str(folder), *options])
+    assert result.exit_code == 0
+    return [it for it in result.output.splitlines() if not it[2].isdigit()]
+
+
+@pytest.mark.parametrize(
+    ("request_data", "command"),
+    [
+        (octets(4, octets(1, b"a b") + octets(2, b"$x" * 99)), f"etcdctl put -- 'a b' '{'$x' * 99}'"),
+        (octets(4, octets(1, b"\n") + octets(2, b"\0")), r"echo AA== | base64 -d | etcdctl put -- $'\x0a'"),
+        (octets(4, PUT + number(3, 7)), "# etcdctl put -- k v"),
+        (octets(5, octets(1, b"a") + octets(2, b"b")), "etcdctl del -- a b"),
+        (octets(6, octets(2, octets(2, PUT))), "# then: etcdctl put -- k v"),
+    ],
+)
+def test_a_write_becomes_a_command_with_its_whole_value(request_data: bytes, command: str, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.entry(1, 1, request_data)
+
+    assert _commands(wal, tmp_path) == [command]
+
+
+def test_the_last_writes_are_read_after_a_damaged_record_and_without_replaced_entries(tmp_path: Path) -> None:
+    wal = Writer()
+    for index, key in enumerate((b"first", b"second", b"broken", b"last", b"replaced"), 1):
+        wal.put(index, 1, key)
+    wal.entry(5, 2)
+    wal.segments[0] = wal.segments[0].replace(b"broken", b"XXXXXX")
+
+    assert _commands(wal, tmp_path, "--last", "2") == [
+        "etcdctl put -- second v",
+        "etcdctl put -- last v",
+        "note: raftlab skips a damaged record after entry 2",
+    ]
+
+
+def test_a_directory_without_a_wal_is_refused(tmp_path: Path) -> None:
+    result = CliRunner().invoke(main, ["etcd", "writes", str(tmp_path)])
+
+    assert result.exit_code == 2
+    assert "there is no WAL" in result.output
