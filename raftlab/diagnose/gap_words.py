@@ -123,6 +123,8 @@ def _is_over(all_periods: list[Period], gap: Period) -> bool:
 def _for_one_gap(history: ClusterHistory, main: Finding, all_periods: list[Period], gap: Period) -> str:
     """Return the sentence for a single time without a leader, still without its values."""
     if gap.to_us >= history.end_us and not _is_over(all_periods, gap):
+        if not has_known_start(history, all_periods, gap):
+            return tr("raftlab sees no leader from {time} or earlier to the end of the files (at least {length}).")
         return tr("raftlab sees no leader from {time} to the end of the files ({length}).")
     if gap.is_stall:
         return tr("It seems that nobody could write for about {length}, from {time} to {end}.")

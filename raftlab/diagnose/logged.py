@@ -54,6 +54,7 @@ class Logged(Struct, frozen=True):
     wal: str = ""  # The damage is in the Raft log on disk.
     bad_length: str = ""  # A record has an impossible length.
     bad_sum: str = ""  # A record has a wrong checksum.
+    no_file: str = ""  # etcd finds no WAL file that fits its snapshot.
     database: str = ""  # The damage is in the database file.
     behind: str = ""  # The database file is missing, or is older than the node's other data.
     hashes: str = ""  # The nodes have compared their data, and have found a difference.

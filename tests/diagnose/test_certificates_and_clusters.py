@@ -96,7 +96,7 @@ def test_only_an_empty_node_that_leads_alone_starts_as_a_cluster(start: str, is_
 
 
 def test_each_way_to_join_two_clusters_has_its_commands() -> None:
-    *_, add, restore = diagnosed(*sorted((OUTAGES / "cid-35").glob("n*"))).findings[0].do_first
+    *_, add, restore, _ = diagnosed(*sorted((OUTAGES / "cid-35").glob("n*"))).findings[0].do_first
 
     assert "member remove" in add.command
     assert "member add" in add.command

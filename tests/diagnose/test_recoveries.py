@@ -99,6 +99,11 @@ REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip
         ("lost-disk", "first: If n3 has run before.*Don't start such a node.*member list", "first: If n3 still"),
         ("lost-disk-voted", "old data of n2 and n3.*any voter except n1", "n3 and n4 to a safe place"),
         ("old-database", "first: Start n3", "If n3 is down"),
+        ("restored-after-empty-starts", "^n1 and n2 could not start", "empty cluster|still on n3"),
+        ("forced-behind", "n3 started with commit index 70, but n1 started with 107", "perhaps n3 doesn't have"),
+        ("no-snapshots", "Perhaps a `.snap` file.*If half or more.*unless it has no WAL", "can't use its Raft log"),
+        ("unseen-stop", "from 10:15:26 or earlier.*move n2's data directory", "From about 10:15:26"),
+        ("rolled-back", "last keys.*snapshot restore.*raftlab etcd writes.*hashkv.*watch keys", "a key that the"),
     ],
 )
 def test_the_advice_keeps_the_keys_that_still_exist(outage: str, right: str, wrong: str) -> None:

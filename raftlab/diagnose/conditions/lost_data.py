@@ -23,6 +23,8 @@ def find_empty_majority(case: Case) -> bool:
     history = case.history
     if not (new := history.first("new-leader", start_us=case.start_us)):
         return False
+    if (start := history.last("started", new.node, case.start_us, new.at_us)) and start.restored:
+        return False  # The winner has the data of a snapshot, so its cluster isn't empty.
     case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
     case.lost_data.empty_nodes = sorted({it.node for it in case.signs})
     case.lost_data.without_file = _empty_without_a_file(case, new)

@@ -124,6 +124,18 @@ def _stops_after_a_restart(case: Case) -> list[Sign]:
     ]
 
 
+def add_newer_commits(case: Case) -> None:
+    """Add a node of the old cluster that starts with a higher commit index than the node of the forced start."""
+    own = case.history.first("started", case.node, case.first.at_us, case.first.at_us + START_TIME)
+    if not (own and own.commit and own.term):
+        return
+    starts = (it for name in case.clusters.old_nodes for it in case.history.all("started", name))
+    # A node with another term can have its entries from another cluster.
+    older = (it for it in starts if it.term == own.term and it.commit > own.commit)
+    if best := max(older, key=lambda it: it.commit, default=None):
+        case.clusters.ahead, case.clusters.old_commit, case.clusters.own_commit = best.node, best.commit, own.commit
+
+
 def add_later_start_without_data(case: Case) -> None:
     """Add a start without data after the forced start. A failed start counts only until the node finds its data."""
     history, node = case.history, case.node

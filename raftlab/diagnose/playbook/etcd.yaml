@@ -85,7 +85,7 @@ signs:
   files-gone: ['^fatal: …(purge|save|release|rename)…(wal|snap)…no such file or directory']
   damaged-files:  # "failed to open" alone proves no damage.
     - '^fatal: …(?P<behind>(?P<error>failed to find database snapshot file|database snapshot file path error))'
-    - '^fatal: …(?P<error>((?<!/)((?P<wal>wal|walpb)|snap): ((?P<bad_length>max entry size)|(?P<bad_sum>crc mismatch))?|crc mismatch|database file…(missing|does not match)|cannot be repaired).*)'
+    - '^fatal: …(?P<error>((?<!/)((?P<wal>wal|walpb)|snap): ((?P<bad_length>max entry size)|(?P<bad_sum>crc mismatch)|(?P<no_file>file not found))?|crc mismatch|database file…(missing|does not match)|cannot be repaired).*)'
     - '^fatal: …(?P<error>(failed to (recover (v3|from snap)|repair WAL)|recovering backend from|freepages|invalid (freelist )?page).*)'
     - '^fatal: (?=.*(?P<database>member/snap/db)\b(?!\.)|)…(?P<error>(invalid database|checksum error|file size too small|page \d+ already freed|page expected to be).*)'
     - '^fatal: …(?P<error>cannot use none as id)'
@@ -205,7 +205,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
-      reason: &keys-are-there OLD_KEY is a key that the cluster had before the trouble. If the old keys are there, don't stop the restored nodes, and don't restore again.
+      reason: &keys-are-there OLD_KEY is one of the last keys that clients created before the trouble. If the old keys are there, don't stop the restored nodes, and don't restore again.
     - text: "{?!later_restore}Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
@@ -296,11 +296,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
       reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again.
     - &choose-file
-      text: "{?!two_versions}If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Then choose the database or backup with the highest revision."
+      text: "{?!two_versions}If you still need to rebuild the cluster, start each node alone with its old data, unless it has no WAL. Stop it after 10 s. Then choose the database or backup with the highest revision."
       command: etcdutl snapshot status DB -w table
-      reason: "Run this command for each node's database, even if the node can't start. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+      reason: "Don't start a node without `.wal` files: it can create an empty WAL, and only look repaired. Run this command for each node's database, even without a start. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
     - <<: *choose-file
-      text: "{?two_versions}If you still need to rebuild the cluster, start each node alone with its old data, and stop it after 10 s. Perhaps there are two versions of the data, each with its own keys. Choose the version that your clients need most, and take its newest database or backup."
+      text: "{?two_versions}If you still need to rebuild the cluster, start each node alone with its old data, unless it has no WAL. Stop it after 10 s. Perhaps there are two versions of the data, each with its own keys. Choose the version that your clients need most, and take its newest database or backup."
       risk: "Risk: a file with a higher revision can lack the keys of the other version. Compare revisions only within one version, and keep all files."
     - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous step."
       wipes: true
@@ -314,6 +314,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL --skip-hash-check
       risk: "Risk: you lose all changes that are not in DB, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
+    - &last-writes
+      text: If you have restored the nodes, list the last writes in the old WAL. Repeat them in order, from the first missing one on.
+      wipes: true
+      command: raftlab etcd writes OLD_DIR
+      risk: "Risk: perhaps etcd never confirmed some of these writes. And an old write can overwrite a newer value."
+      reason: Use the node with the newest data of the version that you have restored. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
     - &other-keys
       text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`."
       wipes: true
@@ -329,7 +335,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   empty-majority:
     - &keep-stopped
       text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
-      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is a key that the cluster had before the trouble. If the result is above 0, you can probably restore this key.
+      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
@@ -346,7 +352,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-advertise-peer-urls PEER_URL
       reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: &from-copy-risk "Risk: you lose all changes that are not in FILE. A node's database can lack the last confirmed writes, even if its WAL has them. Keep the old data directories."
+    - *last-writes
     - *other-keys
+    - *same-hashes
+    - *watchers
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   lost-commits:
     - *keep-stopped
@@ -360,7 +369,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: *from-copy
       risk: *from-copy-risk
+    - *last-writes
     - *other-keys
+    - *same-hashes
+    - *watchers
   empty-voter:
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
       reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. The old data of any voter except {peer} can have these keys. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
@@ -374,6 +386,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
       reason: *keys-are-there
     - *compare-keys
+    - *last-writes
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
       reason: A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
@@ -411,9 +424,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         purpose: add-node
         removes_node: true
         command: *add-again
-        reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+        reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then move {node}'s data directory to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
       - <<: *before-rebuild
-        text: "{?can_need_rebuild}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+        text: "{?can_need_rebuild}Rebuild the cluster: without {too_damaged}, too few voters can start. First stop all nodes and clients, and copy each node's data directory."
+      - <<: *before-rebuild
+        text: "{?can_need_rebuild}{?!too_damaged}If half or more of the voters can't start with their data, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       - text: "{?enough}{?!is_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
         purpose: start-if-down
         starts: [also_down]
@@ -593,6 +608,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: &old-tool "If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: "Risk: you lose the changes that only the other nodes have."
+    - *last-writes
     - *watchers
   restored-differently:
     - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and add it again with an empty directory.
@@ -604,6 +620,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: *old-tool
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+    - *last-writes
     - *watchers
   different-snapshots:
     - &copy-each {text: "Stop all nodes and clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
@@ -612,6 +629,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: A restored node has the keys of its snapshot, and the changes since the restore. Only the old data directories have the changes between the snapshot and the restore. So a higher revision doesn't prove that a node has all keys.
     - &restore-version
       - {<<: *restore-chosen, reason: *old-tool}
+      - *last-writes
       - *other-keys
       - *same-hashes
       - *watchers
@@ -629,6 +647,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you have already restored all nodes, check that they are running and can reach each other."
       is_fallback: true
       wipes: true  # If the nodes work again, this alternative must disappear together with the restore.
+    - *last-writes
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
@@ -641,6 +660,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: *old-tool
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+    - *last-writes
   new-instead-of-join:
     - text: "Stop {node}, and move its data directory `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
       stops: [node]
@@ -677,6 +697,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: *from-copy
       risk: *from-copy-risk
+    - *last-writes
   stranger: *two-clusters
   forced-new-cluster:
     - text: "{?!only_one}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` from the flags of all nodes."
@@ -691,10 +712,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?!old_side}{?!empty}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints={client_url} get "" --prefix -w json > keys.json
       reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the new or changed keys from `keys.json`. This file has the keys and values in Base64."
-    - text: "{?only_one}{?!old_side}{?!empty}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
+    - &choose-cluster
+      text: "{?only_one}{?!old_side}{?!empty}{?!ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
       reason: "The old cluster doesn't have the changes that {node} has made since {time}. And perhaps {node} doesn't have the old cluster's newest changes."
       risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even if it confirmed them to a client."
+    - <<: *choose-cluster
+      text: "{?only_one}{?!old_side}{?!empty}{?ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
+      reason: "The old cluster doesn't have the changes that {node} has made since {time}. And {node} lacks committed entries of the old cluster. {node} started with commit index {own_commit}, but {ahead} started with {old_commit}."
     - text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, first check that it still has your keys. Then stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
       purpose: add-node
@@ -874,6 +899,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: *from-copy
       risk: *from-copy-risk
+    - *last-writes
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A discovery token works for only one new cluster.}]
   dns:
     - text: "{?!srv}Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."

@@ -238,6 +238,7 @@ damaged-files:
       - "{?behind}{node} fails to start, with this error: `{error}`. Its file `member/snap/db` is missing or too old."
       - "{?bad_length}{node} fails to start, with this error: `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
       - "{?wal}{?bad_sum}{node} fails to start, with this error: `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
+      - "{?no_file}{node} fails to start, with this error: `{error}`. Perhaps a `.snap` file or a `.wal` file is missing."
       - "{?wal}{node} fails to start, with this error: `{error}`. It can't use its Raft log on disk (the WAL)."
       - "{node} stops with this error: `{error}`."
       - "{node} stops with this error: `{text}`."
@@ -411,7 +412,7 @@ stranger:
 forced-new-cluster:
   traits: [explained, data-can-differ, forces-out, removal]
   until: works-again
-  add: [add_last_harmful_start, add_nodes_forced_out, add_leaders_after_the_forced_start, add_later_start_without_data, add_line_of_the_removal]
+  add: [add_last_harmful_start, add_nodes_forced_out, add_newer_commits, add_leaders_after_the_forced_start, add_later_start_without_data, add_line_of_the_removal]
   headline:
     - "{node} was started with `--force-new-cluster`, but {rival} probably still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
@@ -937,6 +938,7 @@ majority-lost:
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
     - "{?stays_without_leader}{?back}From about {time} on, nobody could write. Enough nodes ran again {length} later, but the files show no new leader."
     - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
+    - "{?unseen}This began at {time} or earlier. Since then, nobody can write."
     - "From about {time} on, nobody can write."
   steps:
     first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time.", "{?first.unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]

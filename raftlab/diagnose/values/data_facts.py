@@ -85,6 +85,13 @@ class DataFacts:
         """The cluster has no majority, or no voter has good data."""
         return self._known.lacks_majority_for_repair(self._case) or (bool(self._voters) and not self._good)
 
+    @property
+    def too_damaged(self) -> list[str]:
+        """The voters with a damaged record in their WAL, if the other voters are no majority."""
+        errors = (it for it in self._history.all("damaged-files") if it.logged.wal)
+        damaged = {it.node for it in errors if it.logged.bad_sum or it.logged.bad_length} & self._bad
+        return [] if is_majority({*self._voters} - damaged, self._voters) else sorted(damaged & {*self._voters})
+
     @cached_property
     def _wanted(self) -> list[str]:
         """The voters in `_startable`, if their start can give a majority."""
