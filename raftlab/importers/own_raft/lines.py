@@ -134,6 +134,11 @@ def _mistake(error: Exception, text: bytes) -> str:
     if field := re.search(r"`\$\.(\w+)", str(error)):
         if re.search("`int` <=", str(error)):
             return tr("`{field}` has a number that is too large. The limit is {most}", field=field[1], most=_HIGHEST)
+        if field[1] == "last" and re.search(rb'"first":\s*0\s*[,}]', text):  # The Python recorder computes `last`.
+            return tr(
+                "`first` is 0, but raftlab counts entries from 1. Set `first` to the last index of the snapshot + 1, "
+                "or to 1 without a snapshot. If your first entry has index 0, record each index + 1"
+            )
         return FIELD_HINTS.get(field[1], tr("`{field}` has a wrong value ({error})", field=field[1], error=error))
     if _has_lone_surrogate(text):
         return tr(
