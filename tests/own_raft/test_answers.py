@@ -394,7 +394,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
         (f"{STORED}; b log=", ["matches the log of leader a", "a leads term 1, and has entry 1"], "itself|First"),
         (
             f"{ELECTED}; a log=11; a term=3 role=follower vote=none; a log=21",
-            ["a stores entry 1 from term 1.", "with an entry from term 2, but keeps entry 2"],
+            ["a stores entry 1 from term 1.", "term 2, but keeps entry 2. Entry 2 came after the replaced entry"],
             "entry before it",
         ),
         (
@@ -650,7 +650,11 @@ def test_diagnose_says_what_the_unused_lines_are(path):
         (f"{ELECTED}; a term=2 role=candidate; a role=leader", [5, 7, 8], "this vote is for the older term 1."),
         (f"{STORED}; a log=11; a commit=2", [3, 8, 9, 10], "The log of b ends at index 1, so b doesn't have entry 2."),
         (f"{ELECTED}; a log=1; a commit=1", [3, 5, 7, 8], "The log of c is empty."),
-        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a stores a different entry 2 (term 1)"),
+        (
+            f"{SECOND}; b log=12; a log=11; b commit=2",
+            [10, 12, 13, 14],
+            "a stores entry 2 from term 1, not from term 2",
+        ),
     ],
 )
 def test_the_proof_of_a_missing_majority_shows_the_other_nodes(path, changes, lines, text):
@@ -1437,10 +1441,10 @@ def test_the_advice_for_a_trace_does_not_depend_on_the_words_of_its_proof(path, 
     assert ("capital letter" in text) == has_tip
 
 
-def test_a_kept_entry_names_the_two_logs_of_the_rule(path):
+def test_the_proof_says_why_a_kept_entry_must_go(path):
     text = said(path, f"{SECOND}; a log=111; b log=12; a term=2 role=follower vote=none; a log=121")
 
-    assert "the old log and the new log of a both have entry 3" in text
+    assert "Entry 3 came after the replaced entry, so a must delete entry 3, too" in text
 
 
 def told(path, lines, has_failed=True):
@@ -1525,7 +1529,9 @@ def test_a_wrong_commit_points_to_the_conflict_first_if_no_node_ever_deletes(pat
 def test_the_proof_of_a_different_entry_describes_its_own_line(path):
     text = said(path, f"{CONFLICT}; {FOLLOWS}; b commit=2")
 
-    assert "a term 1 leader a stores a different entry 2 (term 1), and still has it at the commit" in text
+    assert (
+        "a term 1 leader a stores entry 2 from term 1, not from term 2. At the commit, a still has this entry" in text
+    )
 
 
 @pytest.mark.parametrize(("first", "is_behind"), [(2, True), (3, False)])

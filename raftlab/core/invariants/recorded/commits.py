@@ -302,8 +302,11 @@ def _lacking(state: State, entry: Entry) -> Proof:
             term=term,
         )
         if (own := state.log.entry(index)) and own in (storing := state.since(own)).added:
-            text = stored("{node} stores a different entry {index} (term {term}), and still has it at the commit.")
-            return Proof(storing, "log", text.format(node=node, index=index, term=term))
+            text = stored(
+                "{node} stores entry {index} from term {term}, not from term {committed_term}. "
+                "At the commit, {node} still has this entry."
+            )
+            return Proof(storing, "log", text.format(node=node, index=index, term=term, committed_term=entry.term))
     elif last:
         text = stored(
             "The log of {node} ends at index {last}, so {node} doesn't have entry {index}. "

@@ -245,7 +245,7 @@ class Logs:
             )
             text = stored(
                 "{node} replaces this entry with an entry from term {term}, but keeps entry {kept}. "
-                "So the old log and the new log of {node} both have entry {kept}, but differ before it.",
+                "Entry {kept} came after the replaced entry, so {node} must delete entry {kept}, too.",
                 node=node,
                 term=before,
                 kept=entry.index,
