@@ -10,7 +10,7 @@ from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft.facts import end_table, facts
+from raftlab.own_raft.facts import advice_for_failure, end_table, facts, if_failed
 from raftlab.own_raft.notes import perhaps_broken
 from raftlab.own_raft.rules import RULES, texts_for
 from raftlab.trace import Timeline
@@ -78,6 +78,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     commits = {name: it for name, it in last.items() if it is not UNKNOWN}
     events = list(timeline.events(0, len(timeline)))
     advice, numbers = facts(events, logs, timeline.header.has_real_times)
+    advice = advice or if_failed(advice_for_failure(events, logs))
     ends = (
         tr("{node} ends with commit index {commit} and last log index {index}.", node=node, commit=commit, index=index)
         for node, commit, index in end_table(events, logs, commits)[1:]

@@ -18,8 +18,8 @@ from raftlab.importers.own_raft.events import trace_of
 from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft.elections import many_winners, stuck_candidates
-from raftlab.own_raft.facts import Table, conflict, end_table, facts, stuck_leader
+from raftlab.own_raft.elections import many_winners
+from raftlab.own_raft.facts import Table, advice_for_failure, conflict, end_table, facts, if_failed
 from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
@@ -74,7 +74,7 @@ class Answer(Struct, frozen=True):
     end_table: Table = ()  # This table belongs to `facts`. Its first row is the heading.
     advice: str = ""
     hints: tuple[PossibleBug, ...] = ()
-    failure_advice: str = ""  # This advice is only for a run whose test is known to have failed.
+    failure_advice: str = ""  # This advice helps only if the test has failed.
     timer_advice: str = ""  # This is also only for a failed test, and it is too unsure to count as a possible bug.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
@@ -92,9 +92,14 @@ class Answer(Struct, frozen=True):
         """The first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
 
-    def paragraphs(self, *, with_facts: bool, has_failed: bool = False) -> tuple[list[str], list[str]]:
-        """Return the main paragraphs, and the remarks that follow them. After a broken rule, all are remarks."""
+    def paragraphs(self, *, with_facts: bool, has_failed: bool | None = False) -> tuple[list[str], list[str]]:
+        """Return the main paragraphs, and the remarks that follow them. After a broken rule, all are remarks.
+
+        `has_failed` is None if the test's result is unknown.
+        """
         before, after = (self.failure_advice, self.timer_advice) if has_failed else ("", "")
+        if has_failed is None:  # Many correct runs have `timer_advice`, so leave it out.
+            before = if_failed(self.failure_advice)
         facts = (before, self.advice, self.facts, after) if with_facts else ()
         if self.is_undecided or self.hints or (self.clusters > 1 and not self.broken):
             return list(self.notes), list(filter(None, facts))
@@ -131,7 +136,7 @@ def check(*paths: Path | str) -> Answer:
         summary = sentences(tr("No cluster in this file breaks a rule."), scope, summary)
     failure_advice = timer_advice = ""
     if any(it.role is LEADER for it in states) and not (broken or advice or hints):
-        failure_advice = stuck_leader(trace.events, logs) or stuck_candidates(trace.events, len(logs))
+        failure_advice = advice_for_failure(trace.events, logs)
         timer_advice = "" if failure_advice else many_winners(trace.events)
     shows_all_entries = recording.clusters == 1 and Assumption.ENTRIES in recording.verdict.assumptions
     return Answer(

@@ -10,7 +10,7 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.own_raft.elections import down_at_end, equal_timeouts, last_terms, refused_votes
+from raftlab.own_raft.elections import down_at_end, equal_timeouts, last_terms, refused_votes, stuck_candidates
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -89,7 +89,17 @@ def conflict(logs: Mapping[str, Log], leader: str | None = None) -> str:
     return ""
 
 
-def stuck_leader(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
+def advice_for_failure(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
+    """Return advice about the end of a run that has had a leader, or "". It helps only if the test has failed."""
+    return _stuck_leader(events, logs) or stuck_candidates(events, len(logs))
+
+
+def if_failed(advice: str) -> str:
+    """Return the advice for a failed test with this condition before it. Use it if the test's result is unknown."""
+    return advice and tr("If your test has failed: {quotation}", quotation=advice)
+
+
+def _stuck_leader(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
     """Return advice if the last leader doesn't commit its entry on a majority, or if its followers don't catch up.
 
     A correct run can also end like this. So show this advice only if the test has failed.

@@ -638,7 +638,7 @@ def test_only_a_failed_test_gets_a_hint_about_a_missing_commit(end: str, code: i
     ran = raftlab("check -n 1 -- sh -c", f'cp in "$RAFTLAB"; exit {code}')
 
     assert ("A majority has entry" in ran.stdout) == has_hint
-    assert "A majority has entry" not in raftlab("check in").stdout
+    assert ("If your test has failed: A majority" in raftlab("check in").stdout) == (end == "a")
 
 
 def test_a_possible_bug_that_is_not_explained_gets_a_command() -> None:
@@ -694,6 +694,30 @@ def test_goroutines_are_shown_although_their_paths_lack_this_folder(folder, show
 
     assert shown in ran.stdout, ran.stderr
     assert ("`Unlock`" in ran.stdout) == ("[Lock]" in shown)
+
+
+@pytest.mark.parametrize("waits", [True, False])
+def test_goroutines_that_wait_for_a_lock_come_before_the_advice_about_elections(waits: bool) -> None:
+    Path("A.1.jsonl").write_text(recording("a term=1 role=candidate vote=a"))
+    write_results([Run("A", result="timeout", output="stacks", stem="A.1", waits_for_lock=waits)], Path())
+
+    text = raftlab("check A.1.jsonl").stdout
+
+    assert text.count("stacks") == 1
+    assert (text.index("stacks") < text.index("random timeout")) == waits
+
+
+def test_a_second_check_keeps_the_results_of_passed_tests_and_says_how_to_replace_them() -> None:
+    Path("good").write_text(recording(STORED))
+    raftlab("check -o out -- sh -c", 'cp good "$RAFTLAB"')
+    saved = Path("out/raftlab-results.json").read_text()
+
+    ran = raftlab("check -o out -- false")
+
+    assert "delete out/raftlab-results.json" in " ".join(ran.stderr.split())
+    assert (ran.exit_code, Path("out/raftlab-results.json").read_text()) == (2, saved)
+    Path("out/A.1.jsonl").touch()  # Without the results, a recording of a failed test would earn a point.
+    assert "delete" not in raftlab("check -o out -- false").stderr
 
 
 def test_a_hint_comes_before_the_numbers_and_the_output_of_a_failed_test() -> None:

@@ -1696,3 +1696,11 @@ def test_a_kept_vote_does_not_point_to_the_log_comparison(path):
 
     assert "keeps this vote" in text
     assert "compares the logs" not in text
+
+
+def test_the_debugger_gives_the_advice_for_a_failed_test_with_a_condition(path):
+    path.write_text(recording(STORED))
+
+    found = diagnose(open_traces([str(path)]).timeline)
+
+    assert found.hint == f"If your test has failed: {check(path).failure_advice}"

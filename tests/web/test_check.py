@@ -172,7 +172,7 @@ def test_a_recording_opens_without_a_result_that_raftlab_cannot_use(tmp_path, na
 
     assert error in text
     assert "finds no broken rule" in text
-    assert "has failed" not in text
+    assert "has failed in this run" not in text
 
 
 @pytest.mark.parametrize("other", ["#/", "#/debug", "#/check/example"])
@@ -231,3 +231,17 @@ def test_each_cause_of_a_missing_leader_has_its_own_paragraph(tmp_path):
     view = page_of(tmp_path, run="a term=1 role=candidate vote=a")
 
     assert sum(it.text.startswith("• ") for it in view.walk()) == 5
+
+
+@pytest.mark.parametrize("result", ["", "passed", "failed"])
+def test_without_the_result_of_the_test_the_advice_for_a_failure_has_a_condition(files, tmp_path, result):
+    if result:
+        write_results([Run("A", recording_error="keep it", result=result, stem=str(tmp_path / "good"))], tmp_path)
+    reader = Reader("#/check")
+
+    reader.use("Choose recordings", "files", files[:1])
+
+    for text in reader.view.text, " ".join(CliRunner().invoke(main, ["check", files[0]]).stdout.split()):
+        assert ("must also count itself" in text) == (result != "passed")
+        assert ("If your test has failed: A majority has entry 1" in text) == (not result)
+    assert (RESULTS in reader.view.text) == (not result)

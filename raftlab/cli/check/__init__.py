@@ -301,10 +301,12 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
     if shown.panic and shown.panic.place and not shown.first:
         say(shown.panic.sentence(), "")
+    if shown.waits_for_lock and not shown.first:  # A deadlock also stops elections and commits, so it comes first.
+        print_failure(shown)
     if shown.answer:
-        with_facts = shown.needs_facts or is_only_recording
-        print_answer(shown.answer, with_facts=with_facts, offers_page=offers_page, has_failed=shown.failed)
-    if shown.failed and not shown.first:
+        with_facts, has_failed = shown.needs_facts or is_only_recording, shown.failed if shown.result else None
+        print_answer(shown.answer, with_facts=with_facts, offers_page=offers_page, has_failed=has_failed)
+    if shown.failed and not (shown.first or shown.waits_for_lock):
         print_failure(shown)
     files = shown.answer.files if shown.answer else ()
     if files and (shown.went_wrong or is_only_recording) and not shown.first:

@@ -183,6 +183,12 @@ def _reserved(folder: Path, scratch: str) -> Iterator[None]:
                 "{scratch}. Name a new folder with -o"
             )
             raise RaftlabError(text.format(folder=folder, scratch=other))
+        if os.listdir(folder) == [RESULTS]:  # For a teacher, this file has a student's points. So don't replace it.
+            text = tr(
+                "{folder} has the results of an earlier check. If you no longer need them, delete {file}. "
+                "Or leave out -o: then raftlab saves the runs with a problem in a new folder each time"
+            )
+            raise RaftlabError(text.format(folder=folder, file=folder / RESULTS))
         if any(folder.iterdir()):
             raise RaftlabError(tr("{folder} is not empty. Name a new folder with -o", folder=folder))
         mark.touch(exist_ok=False)

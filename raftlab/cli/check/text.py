@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 RED, _BLACK, _BLUE, _WHITE = 203, 16, 25, 231  # These are numbers from the terminal's 256 colours.
 
 
-def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has_failed: bool = False) -> None:
+def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has_failed: bool | None = False) -> None:
     """Print the first broken rule with its proof and advice. Then print the facts and the extra hints."""
     if first := answer.first:
         rule = first.rule

@@ -159,10 +159,16 @@ class Check(Page):
         run = self._runs[answer.file]
         result = _test_result(run, Path(answer.file).parent)
         with_facts = run.needs_facts or not run.result
-        main, rest = answer.paragraphs(with_facts=with_facts, has_failed=run.failed)
+        main, rest = answer.paragraphs(with_facts=with_facts, has_failed=run.failed if run.result else None)
         remarks = _paragraphs("p.effect", main, answer.file) + _paragraphs("p.remarks", rest, answer.file)
         if with_facts and answer.end_table:
             remarks.append(_end_table(answer))
+        if not (answer.first or run.result or run.result_error):
+            text = tr(
+                "Has `raftlab check` saved this recording? Then drop the recording together with "
+                "`raftlab-results.json` to see the test's result."
+            )
+            remarks.append(tag("p.remarks", marked(text)))
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
             texts: Child = headline(first.text), tag("p.effect", first.rule.effect), errors, steps, result
