@@ -87,7 +87,7 @@ def test_the_ending_names_the_old_leader_whose_file_just_ends() -> None:
     assert "raftlab can't tell whether n3 still runs after 07:31:04." in diagnosed(OUTAGES / "emptyrepair-35").ending
 
 
-REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip-hash-check.*endpoint hashkv"
+REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status.*--skip-hash-check.*endpoint hashkv"
 
 
 @pytest.mark.parametrize(
@@ -98,7 +98,7 @@ REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip
         ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),
         ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.json", "snapshot save"),
         ("corrupt-majority", "compare the values.*member remove", "remove the node with the different hash"),
-        ("two-databases", "` away.*nodes together.*oldest keys.*node alone", "applies the committed|never restored"),
+        ("two-databases", "` away.*nodes together.*oldest keys.*one at a time", "applies the committed|never restored"),
         ("empty-voter", "first: Copy the old data.*n1 and n2.*keys.json.*member remove", "mount, restart|that ended"),
         ("empty-voter-repaired", "first: Copy the old data", "seems to be over"),
         ("empty-voter-restarted", "first: Copy the old data", " start n2 with this data|mount, and start n2"),
@@ -124,7 +124,7 @@ REBUILD = "copy each node's data.*start each node alone.*snapshot status.*--skip
         ("old-database", "first: Start n3", "If n3 is down"),
         ("restored-after-empty-starts", "^n1 and n2 could not start", "empty cluster|still on n3"),
         ("forced-behind", "n3 started with commit index 70, but n1 started with 107", "perhaps n3 doesn't have"),
-        ("no-snapshots", "Perhaps a `.snap` file.*If half or more.*unless it has no WAL", "can't use its Raft log"),
+        ("no-snapshots", "Perhaps a `.snap` file.*If half or more.*only those with a WAL", "can't use its Raft log"),
         ("unseen-stop", "from 10:15:26 or earlier.*move n2's data directory", "From about 10:15:26"),
         ("rolled-back", "last keys.*snapshot restore.*raftlab etcd writes.*hashkv.*watch keys", "a key that the"),
     ],

@@ -32,14 +32,14 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "install_snapshot",
         "7",
         tr(
-            "A follower installs a snapshot if the snapshot's last index is above the follower's commit index. "
-            "The follower looks in its own log for the snapshot's last entry, with the same index and term. If "
-            "it finds this entry, the follower keeps all later entries. Otherwise it deletes its whole log. The"
-            " snapshot replaces the follower's state machine, and its entries now count as committed and "
-            "applied. The snapshot must be on disk before the follower deletes entries or confirms the "
-            "snapshot.\n"
-            "A real node can crash after it saves the snapshot, and before it deletes the entries. So it must "
-            "compare its log with its snapshot again after a restart."
+            "A follower installs a snapshot if the snapshot's last index is above the follower's commit index. The "
+            "follower looks in its own log for the snapshot's last entry, with the same index and term. If it finds "
+            "this entry, the follower keeps all later entries. Otherwise it deletes its whole log. The snapshot "
+            "replaces the follower's state machine, and its entries now count as committed and applied. The snapshot "
+            "must be on disk before the follower deletes entries or confirms the snapshot.\n"
+            "A real node can crash after it saves the snapshot, and before it deletes the entries. So after a "
+            "restart, the node looks for the snapshot's last entry in its log. If the log doesn't continue the "
+            "snapshot, the node deletes the log."
         ),
         "Log Matching",
     ),

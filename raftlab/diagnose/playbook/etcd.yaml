@@ -296,11 +296,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
       reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again.
     - &choose-file
-      text: "{?!two_versions}If you still need to rebuild the cluster, start each node alone with its old data, unless it has no WAL. Stop it after 10 s. Then choose the database or backup with the highest revision."
+      text: "{?!two_versions}If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one. Then choose the database or backup with the highest revision."
       command: etcdutl snapshot status DB -w table
       reason: "Don't start a node without `.wal` files: it can create an empty WAL, and only look repaired. Run this command for each node's database, even without a start. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
     - <<: *choose-file
-      text: "{?two_versions}If you still need to rebuild the cluster, start each node alone with its old data, unless it has no WAL. Stop it after 10 s. Perhaps there are two versions of the data, each with its own keys. Choose the version that your clients need most, and take its newest database or backup."
+      text: "{?two_versions}If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one. Perhaps there are two versions of the data, each with its own keys. Choose the version that your clients need most, and take its newest database or backup."
       risk: "Risk: a file with a higher revision can lack the keys of the other version. Compare revisions only within one version, and keep all files."
     - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous step."
       wipes: true
@@ -377,7 +377,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
       reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. The old data of any voter except {peer} can have these keys. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
     - &compare-keys
-      text: Before you delete any old data, compare its keys and values with those of the cluster. Write the lost ones again with `etcdctl put`.
+      text: Before you delete any old data, compare its keys and values with those of the cluster. If the cluster lacks a key, write it again with `etcdctl put`.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
       reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. Then start one etcd with `--data-dir separate` and its own ports. `keys.json` has the keys and values in Base64.

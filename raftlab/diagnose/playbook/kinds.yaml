@@ -357,7 +357,7 @@ restore-mistake:
       - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} and {partner} are in the same cluster again."
       - "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
-    last: "The files show different cluster IDs at least {times}."
+    last: "The nodes report at least {times} that their cluster IDs don't match."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
   traits: [data-can-differ]
   headline: "These files are from {count} different clusters."
