@@ -10,7 +10,8 @@ from raftlab.core.times import format_clock
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft.facts import advice_for_failure, end_table, facts, if_failed
+from raftlab.own_raft.advice import advice_for
+from raftlab.own_raft.facts import Facts
 from raftlab.own_raft.notes import perhaps_broken
 from raftlab.own_raft.rules import RULES, texts_for
 from raftlab.trace import Timeline
@@ -68,23 +69,23 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     if findings:
         return _report(*findings)
     if doubt := timeline.header.doubt:
-        advice = tr("To see why raftlab isn't sure, run `raftlab check` on the recording.")
-        return Diagnosis(None, sentences(perhaps_broken(doubt), advice))
+        reason = tr("To see why raftlab isn't sure, run `raftlab check` on the recording.")
+        return Diagnosis(None, sentences(perhaps_broken(doubt), reason))
     if not timeline.postings("BecameLeader"):
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     nodes = timeline.state(len(timeline) - 1).nodes
     logs = {name: it.log for name, it in nodes.items()}
     last = {name: it.committed_at_crash if it.status is CRASHED else it.commit_index for name, it in nodes.items()}
     commits = {name: it for name, it in last.items() if it is not UNKNOWN}
-    events = list(timeline.events(0, len(timeline)))
-    advice, numbers = facts(events, logs, timeline.header.has_real_times)
-    advice = advice or if_failed(advice_for_failure(events, logs))
+    facts = Facts(list(timeline.events(0, len(timeline))), logs, timeline.header.has_real_times)
+    advice = advice_for(facts)
+    hint, guess = advice.before_facts(has_failed=None), advice.after_facts(has_failed=None)
     ends = (
         tr("{node} ends with commit index {commit} and last log index {index}.", node=node, commit=commit, index=index)
-        for node, commit, index in end_table(events, logs, commits)[1:]
+        for node, commit, index in facts.end_table(commits)
     )
     verdict = tr("raftlab finds no broken rule in this recording.")
-    return Diagnosis(True, sentences(verdict, advice, numbers, *ends), hint=advice)
+    return Diagnosis(True, sentences(verdict, hint, facts.summary(), guess, *ends), hint=hint)
 
 
 def _report(*findings: Finding) -> Diagnosis:

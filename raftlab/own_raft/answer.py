@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
 
-from raftlab.core.events import InvariantBroken
+from raftlab.core.events import BecameLeader, InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.model import LEADER
 from raftlab.core.origin import PossibleBug
@@ -18,8 +18,8 @@ from raftlab.importers.own_raft.events import trace_of
 from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
-from raftlab.own_raft.elections import many_winners
-from raftlab.own_raft.facts import Table, advice_for_failure, conflict, end_table, facts, if_failed
+from raftlab.own_raft.advice import Advice, advice_for
+from raftlab.own_raft.facts import Facts, Table, conflict
 from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
@@ -58,7 +58,6 @@ class Answer(Struct, frozen=True):
 
     `notes` says what raftlab couldn't check, and which other problems and causes are possible.
     If no rule is broken, `facts` says how far the cluster got, and `advice` says what to check if that is too little.
-    Correct code gets such advice, too, if its recording ends early.
     If no rule is broken, `hints` lists the lines with a possible bug. `notes` has their texts, too.
     `is_undecided` means that the lines lack a majority, but can't prove that a rule is broken.
     """
@@ -71,11 +70,9 @@ class Answer(Struct, frozen=True):
     notes: tuple[str, ...]
     clusters: int = 1
     facts: str = ""
-    end_table: Table = ()  # This table belongs to `facts`. Its first row is the heading.
-    advice: str = ""
+    end_table: Table = ()  # This table belongs to `facts`.
+    advice: Advice = Advice()
     hints: tuple[PossibleBug, ...] = ()
-    failure_advice: str = ""  # This advice helps only if the test has failed.
-    timer_advice: str = ""  # This is also only for a failed test, and it is too unsure to count as a possible bug.
     is_undecided: bool = False
     start_us: int | None = None  # This is the time of the first line, if it comes from a real clock.
     has_no_conflict: bool = False  # This is true for one cluster with no deleted entry, and no conflict at the end.
@@ -97,10 +94,8 @@ class Answer(Struct, frozen=True):
 
         `has_failed` is None if the test's result is unknown.
         """
-        before, after = (self.failure_advice, self.timer_advice) if has_failed else ("", "")
-        if has_failed is None:  # Many correct runs have `timer_advice`, so leave it out.
-            before = if_failed(self.failure_advice)
-        facts = (before, self.advice, self.facts, after) if with_facts else ()
+        before, after = self.advice.before_facts(has_failed), self.advice.after_facts(has_failed)
+        facts = (before, self.facts, after) if with_facts else ()
         if self.is_undecided or self.hints or (self.clusters > 1 and not self.broken):
             return list(self.notes), list(filter(None, facts))
         texts = [*filter(None, facts), *self.notes]
@@ -129,15 +124,12 @@ def check(*paths: Path | str) -> Answer:
     notes = [_ONLY_STARTS] if has_only_starts else list(notes_on(recording, trace))
     logs = {it.node: it.log for it in states}
     commits = {it.node: it.commit for it in states if not it.dead}
-    advice, summary = ("", "") if broken else facts(trace.events, logs, recording.has_clock)
-    table = end_table(trace.events, logs, commits) if summary else ()
+    has_leader = any(type(it) is BecameLeader for it in trace.events)
+    facts = Facts(trace.events, logs, recording.has_clock) if has_leader and not broken else None
+    summary = facts.summary() if facts else ""
     if recording.clusters > 1 and not broken:
         scope = tr("The next numbers are for the last cluster.") if summary else ""
         summary = sentences(tr("No cluster in this file breaks a rule."), scope, summary)
-    failure_advice = timer_advice = ""
-    if any(it.role is LEADER for it in states) and not (broken or advice or hints):
-        failure_advice = advice_for_failure(trace.events, logs)
-        timer_advice = "" if failure_advice else many_winners(trace.events)
     shows_all_entries = recording.clusters == 1 and Assumption.ENTRIES in recording.verdict.assumptions
     return Answer(
         files=tuple(recording.texts),
@@ -148,10 +140,8 @@ def check(*paths: Path | str) -> Answer:
         notes=(shown(recording.cut_short), *notes) if recording.cut_short else tuple(notes),
         clusters=recording.clusters,
         facts=summary,
-        end_table=table,
-        advice=advice,
-        failure_advice=failure_advice,
-        timer_advice=timer_advice,
+        end_table=facts.end_table(commits) if facts else (),
+        advice=advice_for(facts, has_hints=bool(hints)) if facts else Advice(),
         hints=hints,
         is_undecided=not broken and recording.false_assumption() in (Assumption.MAJORITIES, Assumption.NO_LEARNERS),
         start_us=start_us if has_date(start_us) else None,

@@ -1,4 +1,4 @@
-"""Find out why the elections in a recording have no winner, or too many winners."""
+"""Give advice if the elections in a recording have no winner, or too many winners."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
-from raftlab.language import listed, sentences, tr
+from raftlab.language import listed, tr
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable
 
-    from raftlab.core.log import Log
+    from raftlab.own_raft.facts import Facts
 
 _ALMOST_TOGETHER: Final = 0.05
 """Candidates start almost together if their times differ by less than this part of the time since the last term."""
@@ -26,22 +26,16 @@ _MANY_REFUSALS: Final = 4
 _ROLE_CHANGES: Final = (e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.NodeCrashed)
 
 
-def down_at_end(events: Sequence[e.Event]) -> set[str | None]:
-    """Return the nodes that have crashed and not restarted."""
-    last = {it.node: it for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
-    return {node for node, it in last.items() if type(it) is e.NodeCrashed}
-
-
-def many_winners(events: Sequence[e.Event]) -> str:
+def many_winners(facts: Facts) -> str:
     """Return advice if restarts can't explain the number of winners. Partitions can, so a correct run gets it, too."""
-    kinds = Counter(map(type, events))
-    if kinds[e.BecameLeader] - kinds[e.NodeRestarted] < _MANY_WINS:
+    if len(facts.wins) - sum(type(it) is e.NodeRestarted for it in facts.events) < _MANY_WINS:
         return ""
     return tr("If the leader changes again and again without a crash or a partition, check your timers.")
 
 
-def refused_votes(events: Sequence[e.Event], logs: Mapping[str, Log], first: int) -> str:
-    """Return advice if a node never votes for a candidate whose log is up to date, in the terms from `first` on."""
+def refused_votes(facts: Facts) -> str:
+    """Return advice if a node never votes for a candidate whose log is up to date, in the terms after the last win."""
+    events, logs, first = facts.events, facts.logs, facts.next_term
     candidates: dict[int, list[str]] = {}
     log_changes: dict[str | None, int] = {}  # the position of each node's last change of its log
     for at, event in enumerate(events):
@@ -79,21 +73,18 @@ def refused_votes(events: Sequence[e.Event], logs: Mapping[str, Log], first: int
     return ""
 
 
-def stuck_candidates(events: Sequence[e.Event], nodes: int) -> str:
-    """Return advice if a majority end as candidates in a term without a winner, and no candidate ever tries again.
-
-    A correct run can also end like this. So show this advice only if the test has failed.
-    """
+def stuck_candidates(facts: Facts) -> str:
+    """Return advice if a majority end as candidates in a term without a winner, and no candidate ever tries again."""
     roles: dict[str, e.Event] = {}
-    for event in events:
+    for event in facts.events:
         if isinstance(event, _ROLE_CHANGES):
             starts_election = isinstance(event, (e.BecamePreCandidate, e.BecameCandidate))
             if starts_election and type(roles.get(str(event.node))) is e.BecameCandidate:
                 return ""
             roles[str(event.node)] = event
-    term = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
+    term = facts.highest_term
     stuck = sorted(node for node, it in roles.items() if type(it) is e.BecameCandidate and it.term == term)
-    if len(stuck) < max(2, nodes // 2 + 1) or any(type(it) is e.BecameLeader and it.term == term for it in events):
+    if len(stuck) < _rivals(len(facts.logs)) or any(it.term == term for it in facts.wins):
         return ""
     return tr(
         "At the end, {nodes} are candidates in term {term}. In the whole run, raftlab sees no candidate that tries "
@@ -104,22 +95,24 @@ def stuck_candidates(events: Sequence[e.Event], nodes: int) -> str:
     )
 
 
-def last_terms(events: Sequence[e.Event], first: int, logs: Mapping[str, Log], has_clock: bool) -> str:
-    """Return sentences about the terms from `first` on, which have no winner. Return "" if there is no such term."""
-    last = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
-    if last <= first:
-        return tr("raftlab sees no winner in term {term}.", term=last) if last == first else ""
-    text = tr("raftlab sees no winner in terms {first} to {last}.", first=first, last=last)
-    starts = (it for it in events if type(it) is e.BecameCandidate and it.term >= first)
-    if has_clock and (advice := equal_timeouts(starts, len(logs))):
-        return sentences(text, advice)
-    reached = {it.node for it in events if type(it) is e.TermAdvanced and it.term >= first}
-    if last - first >= _IN_A_ROW and (behind := set(logs).difference(reached, down_at_end(events))):
-        text = sentences(text, tr("raftlab doesn't see {nodes} reach these terms.", nodes=listed(sorted(behind))))
-        later = dropwhile(lambda it: type(it) is not e.TermAdvanced or it.term <= first, events)
-        if behind.difference(it.node for it in later) and not refused_votes(events, logs, first):
-            return sentences(text, tr("If your test doesn't cut off or crash nodes, look for a deadlock."))
-    return text
+def silent_nodes(facts: Facts) -> str:
+    """Return advice if a running node does nothing during many terms without a winner."""
+    later = dropwhile(lambda it: type(it) is not e.TermAdvanced or it.term <= facts.next_term, facts.events)
+    if not facts.left_behind.difference(it.node for it in later):
+        return ""
+    return tr("If your test doesn't cut off or crash nodes, look for a deadlock.")
+
+
+def equal_timeouts_at_start(facts: Facts) -> str:
+    """Return advice about equal timeouts before the first win."""
+    starts = (it for it in facts.starts if it.term < facts.wins[0].term)
+    return equal_timeouts(starts, len(facts.logs)) if facts.has_clock else ""
+
+
+def equal_timeouts_at_end(facts: Facts) -> str:
+    """Return advice about equal timeouts after the last win."""
+    starts = (it for it in facts.starts if it.term >= facts.next_term)
+    return equal_timeouts(starts, len(facts.logs)) if facts.has_clock else ""
 
 
 def equal_timeouts(starts: Iterable[e.BecameCandidate], nodes: int) -> str:
@@ -138,9 +131,14 @@ def _close_elections(starts: Iterable[e.BecameCandidate], nodes: int) -> int:
     terms: dict[int, list[int]] = {}
     for start in starts:
         terms.setdefault(start.term, []).append(start.at_us)
-    majority = max(2, nodes // 2 + 1)
+    majority = _rivals(nodes)
     are_close = []
     for earlier, times in pairwise(terms.values()):
         gaps_us = (last - first for first, last in zip(times, times[majority - 1 :], strict=False))
         are_close.append(any(it < _ALMOST_TOGETHER * (times[0] - earlier[0]) for it in gaps_us))
     return max((len(list(row)) for is_close, row in groupby(are_close) if is_close), default=0)
+
+
+def _rivals(nodes: int) -> int:
+    """Return how many candidates block an election: a majority, but at least two."""
+    return max(2, nodes // 2 + 1)

@@ -71,14 +71,18 @@ class Run(Struct):
         """Return whether the end of the recording can explain a failure. A panic ends a run at any moment."""
         if self.result:
             return self.failed and not self.panic
-        return bool(self.answer and self.answer.advice)
+        return bool(self.answer and self.answer.advice.before_facts(has_failed=False))
+
+    def shows_facts(self, *, is_alone: bool) -> bool:
+        """Return whether the run's report has facts. A recording without a result has them if it is shown alone."""
+        return self.needs_facts or (is_alone and not self.result)
 
     @property
     def advice(self) -> str:
         """Return the advice that this run's report gives about the end of the recording, or ""."""
         if not (self.needs_facts and self.answer):
             return ""
-        return NO_LEADER if self.answer.only_lacks_leader else self.answer.advice or self.answer.failure_advice
+        return NO_LEADER if self.answer.only_lacks_leader else self.answer.advice.before_facts(self.failed)
 
     @property
     def restarts_empty(self) -> bool:

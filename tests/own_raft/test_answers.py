@@ -586,7 +586,7 @@ def test_without_a_clock_no_advice_blames_the_timeouts(path):
     changes = f"{';'.join(terms)}; a term=10 vote=b; b role=leader"
     path.write_text(re.sub(r'"t": [\d.]+, ', "", recording(changes)))
 
-    assert "random timeout" not in check(path).advice
+    assert "random timeout" not in check(path).advice.text
 
 
 @pytest.mark.parametrize(
@@ -922,7 +922,8 @@ _THIRD = "b log=12; b term=3 role=candidate; c term=3; b role=leader; b log=123"
         (f"{SECOND}; a log=111", "never conflict", "logs conflict"),
         (ELECTED, "all logs are empty", "last log index"),
         (ELECTED, "To step through the run: raftlab debug", "deadlock"),
-        (f"{ELECTED}; {_ALONE}", "raftlab doesn't see a and b reach these terms. If your test", "see c"),
+        (f"{ELECTED}; {_ALONE}", "raftlab doesn't see a and b reach these terms.", "see c"),
+        (f"{ELECTED}; {_ALONE}", "look for a deadlock", "nextIndex"),
         (f"{ELECTED}; {_ALONE}; a log=1; b log=1", "see a and b reach these terms", "deadlock"),
         (f"{ELECTED}; {_ALONE}; a down=true; b down=true", "no winner", "deadlock"),
         (f"{SECOND}; c log=1; {_THIRD}", "b 0 3", "nextIndex"),
@@ -1541,7 +1542,7 @@ def test_a_snapshot_can_have_the_entries_from_the_term_of_the_leader(path, first
     answer = check(path)
 
     assert not answer.broken
-    assert ("a has no entry from this term" in answer.advice) == is_behind
+    assert ("a has no entry from this term" in answer.advice.text) == is_behind
 
 
 def test_a_late_vote_comes_before_the_doubts_about_the_recorder(path):
@@ -1556,7 +1557,7 @@ def test_a_late_vote_comes_before_the_doubts_about_the_recorder(path):
 def test_a_leader_that_does_not_commit_must_count_itself(path):
     path.write_text(recording(STORED))
 
-    assert "must also count itself" in check(path).failure_advice
+    assert "must also count itself" in check(path).advice.text
 
 
 @pytest.mark.parametrize(
@@ -1597,7 +1598,7 @@ def test_many_close_elections_before_the_first_winner_point_to_the_timeouts(path
     elections = ";".join(term.format(it + 1, gap_ms) for it in range(terms))
     path.write_text(recording(f"{elections}; c term={terms} vote=a; a role=leader"))
 
-    assert ("random timeout" in check(path).advice) == has_advice
+    assert ("random timeout" in check(path).advice.text) == has_advice
 
 
 @pytest.mark.parametrize(
@@ -1703,4 +1704,14 @@ def test_the_debugger_gives_the_advice_for_a_failed_test_with_a_condition(path):
 
     found = diagnose(open_traces([str(path)]).timeline)
 
-    assert found.hint == f"If your test has failed: {check(path).failure_advice}"
+    assert found.hint == f"If your test has failed: {check(path).advice.text}"
+
+
+def test_equal_timeouts_before_and_after_the_only_winner_get_one_advice(path):
+    term = "b term={0} role=candidate vote=b ms=300; c term={0} role=candidate vote=c ms=1"
+    before, after = (";".join(map(term.format, it)) for it in (range(1, 13), range(13, 25)))
+
+    text = said(path, f"{before}; a term=12 vote=b; b role=leader; b role=follower; {after}")
+
+    assert text.count("random timeout") == 1
+    assert run("diagnose", path).stdout.count("random") == 1

@@ -304,7 +304,7 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     if shown.waits_for_lock and not shown.first:  # A deadlock also stops elections and commits, so it comes first.
         print_failure(shown)
     if shown.answer:
-        with_facts, has_failed = shown.needs_facts or is_only_recording, shown.failed if shown.result else None
+        with_facts, has_failed = shown.shows_facts(is_alone=is_only_recording), shown.failed if shown.result else None
         print_answer(shown.answer, with_facts=with_facts, offers_page=offers_page, has_failed=has_failed)
     if shown.failed and not (shown.first or shown.waits_for_lock):
         print_failure(shown)

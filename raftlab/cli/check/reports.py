@@ -141,9 +141,10 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
         ]
     parts.append(("p", run.panic.sentence() if run.panic else ""))
     if run.answer:
-        main, remarks = run.answer.paragraphs(with_facts=run.needs_facts, has_failed=run.failed)
+        with_facts = run.shows_facts(is_alone=False)
+        main, remarks = run.answer.paragraphs(with_facts=with_facts, has_failed=run.failed)
         parts += [("p", line) for it in main + remarks for line in it.split("\n")]
-        parts.append(("pre", "\n".join(end_lines(run.answer)) if run.needs_facts else ""))
+        parts.append(("pre", "\n".join(end_lines(run.answer)) if with_facts else ""))
     if run.result == "timeout":
         parts.append(("p", tr("The test didn't end in time, so raftlab stopped it.")))
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]

@@ -15,6 +15,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import limits
+from raftlab.own_raft.facts import END_HEADING
 from raftlab.own_raft.notes import split_list
 from raftlab.view.quorum import majority
 
@@ -73,8 +74,9 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
 
 def end_lines(answer: Answer) -> list[str]:
     """Return the lines of the table that shows how far each node got."""
-    widths = [max(map(cells, column)) + 3 for column in zip(*answer.end_table, strict=True)]
-    return ["".join(map(padded, row, widths)).rstrip() for row in answer.end_table]
+    rows = (END_HEADING, *answer.end_table) if answer.end_table else ()
+    widths = [max(map(cells, column)) + 3 for column in zip(*rows, strict=True)]
+    return ["".join(map(padded, row, widths)).rstrip() for row in rows]
 
 
 def print_limits(answers: list[Answer]) -> None:

@@ -16,6 +16,7 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.language import sentences, shown, tr, tr_as, tr_count
 from raftlab.own_raft.answer import Answer, Finding, check, join_nodes, limits
+from raftlab.own_raft.facts import END_HEADING
 from raftlab.own_raft.proof_lines import ProofLine
 from raftlab.own_raft.results import SavedResults
 from raftlab.own_raft.runs import RESULTS, Run, failure_words, unbroken_words
@@ -136,7 +137,7 @@ class Check(Page):
         if not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
-        is_about_end = answer.advice or self._runs[answer.file].failed
+        is_about_end = answer.advice.before_facts(has_failed=False) or self._runs[answer.file].failed
         start = leaders[0] if leaders and not is_about_end else answer.events - 1
         problems = answer.broken or answer.hints
         stepper.cursor.seek(problems[0].event if problems else start)
@@ -158,7 +159,7 @@ class Check(Page):
         other = tag("nav", chooser("label", tr("Open other files"), self.take_files))
         run = self._runs[answer.file]
         result = _test_result(run, Path(answer.file).parent)
-        with_facts = run.needs_facts or not run.result
+        with_facts = run.shows_facts(is_alone=True)
         main, rest = answer.paragraphs(with_facts=with_facts, has_failed=run.failed if run.result else None)
         remarks = _paragraphs("p.effect", main, answer.file) + _paragraphs("p.remarks", rest, answer.file)
         if with_facts and answer.end_table:
@@ -254,11 +255,10 @@ def _paragraphs(kind: str, texts: list[str], path: str) -> list[Element]:
 
 
 def _end_table(answer: Answer) -> Element:
-    heading, *rows = answer.end_table
     return tag(
         "table",
-        tag("tr", [tag("th", it, scope="col") for it in heading]),
-        [tag("tr", [tag("td", screen_text(it)) for it in row]) for row in rows],
+        tag("tr", [tag("th", it, scope="col") for it in END_HEADING]),
+        [tag("tr", [tag("td", screen_text(it)) for it in row]) for row in answer.end_table],
     )
 
 
@@ -275,7 +275,8 @@ def _test_result(run: Run, folder: Path) -> Child:
 
 def _rank(answer: Answer, run: Run) -> tuple[list[bool], str]:
     """Return a key that sorts broken rules first, then failed tests, possible bugs, advice and notes."""
-    kinds = answer.broken, run.failed, run.has_possible_bug, answer.advice, answer.broken or answer.notes
+    advice = answer.advice.before_facts(has_failed=False)
+    kinds = answer.broken, run.failed, run.has_possible_bug, advice, answer.broken or answer.notes
     return [not it for it in kinds], _name(answer.file)
 
 

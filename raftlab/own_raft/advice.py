@@ -1,0 +1,175 @@
+"""Choose one piece of advice for a run that has had a leader and breaks no rule."""
+
+from __future__ import annotations
+
+from math import inf
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
+from raftlab.core.log import UNKNOWN
+from raftlab.language import listed, tr, tr_count
+from raftlab.own_raft import elections
+from raftlab.own_raft.facts import COMMITS, Facts, conflict
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+
+class Advice(Struct, frozen=True):
+    """What the user can check. Correct code gets advice, too, if its recording ends early."""
+
+    text: str = ""
+    needs_failure: bool = False  # Many correct runs end like this, so the text helps only if the test has failed.
+    is_guess: bool = False  # A guess follows the facts, and doesn't count as a possible bug.
+
+    def before_facts(self, has_failed: bool | None) -> str:
+        """Return the text that comes before the facts, or "". `has_failed` is None if the test's result is unknown."""
+        if self.is_guess:
+            return ""
+        if self.needs_failure and has_failed is None:
+            return tr("If your test has failed: {quotation}", quotation=self.text)
+        return self.text if has_failed or not self.needs_failure else ""
+
+    def after_facts(self, has_failed: bool | None) -> str:
+        """Return the text that follows the facts, or ""."""
+        return self.text if self.is_guess and (has_failed or not self.needs_failure) else ""
+
+
+def advice_for(facts: Facts, *, has_hints: bool = False) -> Advice:
+    """Return the first advice that fits. A hint explains a failure better, so it replaces advice that needs one."""
+    for find, kind in _IN_ORDER:
+        if not (has_hints and kind.needs_failure) and (text := find(facts)):
+            return replace(kind, text=text)
+    return Advice()
+
+
+def _stuck_leader(facts: Facts) -> str:
+    """Return advice if the last leader doesn't commit its entry on a majority, or if its followers don't catch up."""
+    win, logs = facts.win, facts.logs
+    stops = any(isinstance(it, (e.NodeCrashed, e.BecameFollower)) and it.node == win.node for it in facts.since_win)
+    if facts.is_replaced or stops:
+        return ""
+    index = sorted(it.last_index if it.last_term == win.term else 0 for it in logs.values())[(len(logs) - 1) // 2]
+    if index <= facts.highest_commit:
+        has_just_won = facts.events[-1].at_us == win.at_us
+        return "" if has_just_won else _kept_conflict(facts) or _late_commits(facts)
+    return tr(
+        "A majority has entry {index} from the term of leader {leader}, but {leader} doesn't commit it. Check the "
+        "code that increases the leader's commit index. The leader must also count itself. But perhaps the followers' "
+        "answers are lost, or the test has ended too early.",
+        index=index,
+        leader=win.node,
+    )
+
+
+def _kept_conflict(facts: Facts) -> str:
+    """Return advice if the log of a running node in the last leader's term conflicts with this leader's log."""
+    leader, logs = facts.leader, facts.logs
+    for node in facts.in_leaders_term:
+        if conflict({leader: logs[leader], node: logs[node]}):
+            return tr(
+                "At the end, {node} is in the term of leader {leader}, but their logs still conflict. "
+                "Check that a follower compares `prevLogTerm` in each AppendEntries, even in a heartbeat. "
+                "Also check that it deletes conflicting entries, and that the leader lowers `nextIndex` after a "
+                "refusal. But perhaps the leader just can't reach {node}, or the test has ended too early.",
+                node=node,
+                leader=leader,
+            )
+    return ""
+
+
+def _late_commits(facts: Facts) -> str:
+    """Return advice if the followers have the leader's last entry, but only the leader commits it.
+
+    If a follower raises its commit index without storing an entry, heartbeats work. Then return "".
+    """
+    win, logs, later = facts.win, facts.logs, facts.since_win
+    log, followers = logs[facts.leader], set(facts.in_leaders_term) - {facts.leader}
+    if {(logs[it].last_index, logs[it].last_term) for it in followers} != {(log.last_index, win.term)}:
+        return ""
+    commits = [it for it in later if isinstance(it, COMMITS)]
+    stores = {(it.node, it.at_us) for it in later if appended_by(it)}
+    uses_heartbeats = any(it.node in followers and (it.node, it.at_us) not in stores for it in commits)
+    if uses_heartbeats or {it.node for it in commits if it.index == log.last_index} != {win.node}:
+        return ""
+    return tr(
+        "Only leader {leader} commits entry {index}, although this entry is also on {nodes}. "
+        "Check that followers use `leaderCommit` in heartbeats, too. But perhaps the test has ended too early.",
+        leader=win.node,
+        index=log.last_index,
+        nodes=listed(sorted(followers)),
+    )
+
+
+def _only_leaders_commit(facts: Facts) -> str:
+    """Return advice if the last leader reaches a follower, but only leaders ever commit entries."""
+    if facts.is_replaced or not facts.commits or sum(it.last_term == facts.win.term for it in facts.logs.values()) < 2:
+        return ""
+    if any(it.rule == "follow_commit" or type(it) is e.SnapshotInstalled for it in facts.commits):
+        return ""
+    return tr(
+        "raftlab sees no follower that raises its commit index. Perhaps the test has ended too early. Otherwise check "
+        "that the leader sends `leaderCommit` in each AppendEntries, and that the followers use it."
+    )
+
+
+def _follower_behind(facts: Facts) -> str:
+    """Return advice if the last leader stores entries, and a running node in its term gets none of them."""
+    events, logs, win = facts.events, facts.logs, facts.win
+    commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
+    first = next((it.index for event in events for it in appended_by(event) if it.term == win.term), inf)
+    ends = {it: logs[it].last_term for it in facts.in_leaders_term if logs[it].snapshot_index < first}
+    behind = sorted(name for name, term in ends.items() if term is not UNKNOWN and term < win.term)
+    log = logs[facts.leader]
+    has_committed = log.term_at(commit) == win.term
+    has_three_entries = log.term_at(max(0, log.last_index - 2)) == win.term  # Fewer entries can still be on their way.
+    if not (has_committed or has_three_entries):
+        if _has_repaired_a_log(events):
+            return ""
+        # Keep only the nodes that must refuse the leader's first entry, because they lack the entry before it.
+        before = next((it.index - 1 for it in log if it.term == win.term), 0)
+        behind = [it for it in behind if before and logs[it].term_at(before) != log.term_at(before)]
+    if not behind:
+        return ""
+    return tr_count(
+        "Leader {leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
+        " has no entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower "
+        "refuses entries. Also check that a new leader sets each `matchIndex` to 0. "
+        "But perhaps the leader just can't reach {node}, or the test has ended too early.",
+        "Leader {leader} stores an entry from term {term}. {node} also reach this term. But at the end, they have no "
+        "entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower refuses "
+        "entries. Also check that a new leader sets each `matchIndex` to 0. "
+        "But perhaps the leader just can't reach them, or the test has ended too early.",
+        len(behind),
+        leader=win.node,
+        node=listed(behind),
+        term=win.term,
+    )
+
+
+def _has_repaired_a_log(events: Sequence[e.Event]) -> bool:
+    """Return whether a node gets an entry from an older term. To send it, a leader must lower `nextIndex`."""
+    terms: dict[str | None, int] = {}
+    for event in events:
+        if type(event) is e.TermAdvanced:
+            terms[event.node] = event.term
+        elif any(it.term < terms.get(event.node, 0) for it in appended_by(event)):
+            return True
+    return False
+
+
+_IN_ORDER: Final = (
+    (elections.refused_votes, Advice()),
+    (elections.equal_timeouts_at_end, Advice()),
+    (_follower_behind, Advice()),
+    (_only_leaders_commit, Advice()),
+    (elections.equal_timeouts_at_start, Advice()),
+    (_stuck_leader, Advice(needs_failure=True)),
+    (elections.stuck_candidates, Advice(needs_failure=True)),
+    (elections.silent_nodes, Advice(is_guess=True)),
+    (elections.many_winners, Advice(needs_failure=True, is_guess=True)),
+)
