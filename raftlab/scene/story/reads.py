@@ -12,7 +12,6 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.reach import config_of, has_stopped_leading, runs
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import ClientBeat, EntryBeat, Exchange, Read, WaitingEntries
-from raftlab.scene.story.clients import client_title
 from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
@@ -174,7 +173,7 @@ class Reads:
             text = tr("{node} answers the client: `{key}` doesn't exist.", node=name, key=key)
             label = tr("no {key}", key=key)
         beat = Read(
-            "read.answer", *walk.now, node=name, key=key, is_key_missing=value is None, client=client_title(client),
+            "read.answer", *walk.now, node=name, key=key, is_key_missing=value is None, client=client,
             words=tr("has the answer"), label=label, draft=Draft(text, because),
         )  # fmt: skip
         is_new = walk.note_once_per_situation(beat, name, key, value)
@@ -191,7 +190,8 @@ class Reads:
         # The leader can step down later in this step. The answer is an effect of that, so its beat must come later.
         following = min(walk.position + 1, walk.stop - 1)
         position = walk.position if walk.timeline.event(following).starts_step else following
-        self._note_no_value(position, name, key, Draft(text, _why_it_fails(walk.cluster, name, outcome)))
+        because = _why_it_fails(walk.timeline.state(position), name, outcome)
+        self._note_no_value(position, name, key, Draft(text, because))
 
     def _note_no_value(self, position: int, name: str, key: str, draft: Draft) -> Read:
         beat = Read("read.no", *self.walk.at(position), node=name, key=key, words=tr("gets no value"), draft=draft)
