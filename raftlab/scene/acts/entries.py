@@ -145,7 +145,7 @@ def show_refuse_entries(director: Director, beat: Exchange) -> Act:
     """Show how a follower refuses the leader's entries."""
     leader, follower = beat.node, beat.other
     picture = director.show(director.after(beat.position), about=(follower, leader))
-    return Act(picture, picture, (Flight("no", follower, leader, NO, back=True),))
+    return Act(picture, replace(picture, refused=(follower,)), (Flight("no", follower, leader, NO, back=True),))
 
 
 def show_delete(director: Director, beat: Deletion) -> Act:
@@ -187,7 +187,7 @@ def show_send_snapshot(director: Director, beat: SnapshotCopy) -> Act:
     node, target = beat.node, beat.target
     near = director.stage.near_snapshot(beat.index)
     picture = director.show(director.after(beat.position), near=near, about=(node, target))
-    flight = Flight("snapshot", node, target, snapshot_text(beat.index), _term_of(picture, node))
+    flight = Flight("snapshot", node, target, snapshot_text(beat.index), _term_of(picture, node), stays=True)
     return Act(picture, picture, (flight,))
 
 

@@ -56,7 +56,7 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     if not done.matches:  # After a match, new entries replace the ones that failed.
         done = replace(done, failed=asked.failed)
     flights = tuple(replace(it, stays=False) for it in act.flights)  # The check shows what the message has said.
-    start, end = (replace(it, lit=asked.index, also_lit=()) for it in (act.start, act.end))
+    start, end = (replace(it, lit=asked.index, also_lit=(), refused=()) for it in (act.start, act.end))
     conflict = min((it.index for _, it in end.deleted), default=end.lit)  # Highlight the cause of a deletion.
     return Act(replace(start, check=asked), replace(end, check=done, lit=conflict), flights)
 

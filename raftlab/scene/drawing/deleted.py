@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from raftlab.language import tr
+from raftlab.language import tr, tr_count
 from raftlab.scene.drawing.entries import draw_crossed_out
 from raftlab.scene.drawing.layout import SMALLEST, WITH_STRIPE, Layout
 from raftlab.scene.measure import width_of
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 def draw_deleted(layout: Layout, row: Row, y: float) -> list[Shape]:
     """If a node has just deleted entries, draw them crossed out, beside the node or below their places.
 
-    If there is no room for them, draw nothing.
+    If there is no room for them, only say how many they are.
     """
     every = [cell for name, cell in layout.picture.deleted if name == row.name]
     cells = [cell for cell in every if cell.index in layout.columns]
@@ -33,7 +33,7 @@ def draw_deleted(layout: Layout, row: Row, y: float) -> list[Shape]:
     if is_between_rows and not has_check and beside:
         return beside
     if layout.gap < 40:
-        return []
+        return _count_beside(layout, row, len(every), y)
     is_lowest = row is lowest and layout.cell_height >= WITH_STRIPE  # No other row needs the room.
     height = WITH_STRIPE if is_lowest else min(50.0, layout.gap - 8)
     y += layout.cell_height / 2 + 4 + height / 2
@@ -66,10 +66,8 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
     # A leader's crown reaches into the row above the leader.
     is_near = any(it.role != "follower" and 0 <= layout.y[it.name] - y < 170 for it in picture.rows)
     free = places.leader_x + 40 if is_near else places.margin
-    is_taken = picture.bars or picture.is_asked or picture.arrows() or picture.is_cut(row) or row.fault
-    has_client = any(it.node == row.name for it in picture.clients)
     fits = start >= places.margin and left >= free
-    if not fits or is_taken or has_client:
+    if not fits or _is_left_taken(layout, row):
         return []
     label = Text(f"{row.name} deleted", 1, start, y + 13, word, SMALLEST, layout.theme.bad)
     found: list[Shape] = [label] if start >= free else []  # Above a crown, it would seem to label the leader.
@@ -81,3 +79,19 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
         key = f"{row.name} deleted {cell.index}"  # not translated
         found += draw_crossed_out(layout, key, cell, left + place * places.column, y, layout.cell_height)
     return found
+
+
+def _count_beside(layout: Layout, row: Row, count: int, y: float) -> list[Shape]:
+    """Write the number of deleted entries at the left of a follower. Return nothing if there is no room."""
+    words = tr_count("{count} entry deleted", "{count} entries deleted", count)
+    end = layout.x(row) - layout.half_width(row) - 16
+    if end - width_of(words, SMALLEST) < layout.places.margin or _is_left_taken(layout, row):
+        return []
+    return [Text(f"{row.name} deleted", 1, end, y + 13, words, SMALLEST, layout.theme.bad, "end")]
+
+
+def _is_left_taken(layout: Layout, row: Row) -> bool:
+    """Return whether something else needs the room at the left of a follower."""
+    picture = layout.picture
+    has_client = any(it.node == row.name for it in picture.clients)
+    return bool(picture.bars or picture.is_asked or picture.arrows() or picture.is_cut(row) or row.fault or has_client)
