@@ -327,7 +327,7 @@ def test_joint_consensus() -> None:
     assert run.all(e.BecameFollower, node="n1", rule="leave_cluster")
     assert set(run.leaders(2)) in ({"n4"}, {"n5"}, {"n6"})
     assert run.cluster.nodes["n4"].config.voters == ("n4", "n5", "n6")
-    assert run.committed(3, 5) > 15
+    assert run.cluster.nodes["n4"].commit_index == 5
 
 
 def test_single_server_change() -> None:
@@ -382,7 +382,7 @@ def test_snapshot_install() -> None:
     assert 4.5 < installed.at_us / 1e6 < 4.6
     assert not run.all(e.EntryAppended, 4.5, installed.at_us / 1e6, node="n3")
     assert run.cluster.nodes["n3"].last_applied == run.cluster.nodes["n2"].last_applied
-    assert run.values("k40") == {"40"}
+    assert run.values("x") == {"3"}
 
 
 def test_snapshot_in_chunks() -> None:

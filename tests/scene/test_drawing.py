@@ -177,3 +177,21 @@ def test_a_sentence_of_one_long_word_stays_one_line() -> None:
     frame = Drawing(DARK).frame(Scene(word, "", Picture(), Picture(), 1, (), (), 0, 0))
 
     assert [it.text for it in frame.moving if isinstance(it, Text) and it.key.startswith("sentence")] == [word]
+
+
+@pytest.mark.parametrize(
+    ("name", "kind", "texts"),
+    [
+        ("figure-7", "elect.win", ["yes"] * 3),
+        ("figure-7", "log.refuse", ["no"]),
+        ("figure-7", "log.drop", ["2 entries deleted"]),
+        ("snapshot-install", "snap.send", ["1–4"] * 3),  # n1 has the snapshot, n2 has it, and one is on its way.
+    ],
+)
+def test_a_resting_picture_shows_what_its_caption_says(name: str, kind: str, texts: list[str]) -> None:
+    story = show(name)
+    number = [it.kind for it in story.beats].index(kind)
+
+    shapes = _all(Drawing(DARK).frame(story.scene(number, story.result_ms(number))))
+
+    assert [it.text for it in shapes if isinstance(it, Text) and it.text in texts] == texts

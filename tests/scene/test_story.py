@@ -175,6 +175,19 @@ def test_an_old_leader_steps_down_before_it_leaves_a_client_without_an_answer() 
     assert told.index("down.term") < told.index("read.no")
 
 
+def test_a_node_that_has_stepped_down_does_not_try_to_prove_that_it_leads() -> None:
+    (refusal,) = (beat for beat in show("stale-read").beats if beat.kind == "read.no")
+
+    assert refusal.reason == "No leader has confirmed the value, so it could be old."
+
+
+def test_a_client_keeps_its_name_when_it_gets_an_answer() -> None:
+    story = show("stale-read")
+    clients = (story.act(number).end.client for number in range(len(story.beats)))
+
+    assert {it.name for it in clients if it} == {"client"}
+
+
 @pytest.mark.parametrize(
     ("name", "sentence", "reason"),
     [
@@ -268,7 +281,7 @@ def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
 
     assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
     assert (last.sentence, last.reason) == (
-        'n5 confirms "old+new", too.',
+        'n4 confirms "old+new", too.',
         "Now majorities of the old voters and of the new voters have confirmed it.",
     )
 
@@ -536,7 +549,7 @@ script:
         ("one-way-partition", "elect.many", ["In 2 s, the nodes elect a leader 3 more times."]),
         ("flapping-link", "link", ["Now 90% of the messages from n1 and n2 to n3 get lost."]),
         ("transfer-aborted", "log.catchup", ["n3 gets its 18 missing entries."]),
-        ("figure-7", "log.refuse", ["Node a refuses a message from leader1."]),
+        ("figure-7", "elect.start", ["Node g asks the others for their votes."]),
         ("promoted-learner", "conf.learn", []),
         ("one-change-at-a-time", "conf.learn", []),
         ("both-halves", "conf.learn", []),

@@ -62,7 +62,7 @@ steps:
 def test_a_cluster_may_be_a_scenario_that_ships() -> None:
     lesson = read_lesson("minutes: 1\nclusters: {a: figure-7}\nsteps: [{read: one}]\n", "x", "f")
 
-    assert lesson.clusters["a"].nodes[0] == "leader1"
+    assert lesson.clusters["a"].nodes[0] == "g"
 
 
 MISTAKES = [
