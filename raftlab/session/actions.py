@@ -101,7 +101,7 @@ _KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
         tr("normal read"),
-        tr("the read sees every finished write, or fails"),
+        tr("you see each finished write, or an error"),
         "read",
         lambda node, key: Read(key, node or None),
         tr("Which node should answer?"),

@@ -104,7 +104,7 @@ def test_an_author_can_replace_words_and_add_moments() -> None:
         ("longer-log", "n3's last entry is from term 2. n1's last entry is from term 1."),
         ("torn-disk", "n1's log ends with entry 2, but n2's log ends with entry 1."),
         ("outdated-candidate", "n2 has entry 1, and n3's log is empty."),
-        ("clock-drift", "n2 and n1 have longer logs that end with the same term."),
+        ("clock-drift", "The logs of n2 and n1 end with the same term as n3's, but are longer."),
     ],
 )
 def test_a_refused_vote_says_how_the_logs_differ(name: str, reason: str) -> None:
