@@ -77,16 +77,24 @@ def test_a_commit_keeps_its_count_if_the_terms_are_hidden() -> None:
         ("answer-to-a-heartbeat", "acknowledge-past-message", "n2 counts n1, but n1 doesn't have this entry."),
         ("vote-before-fsync", "vote-before-fsync", "n3 has lost its newest term or vote, which was not on disk yet."),
         ("voter-restarts", "forget-vote-at-restart", "n2 has voted for n1, but it forgets this vote."),
+        ("read-before-own-commit", "read-before-own-commit", "The newer `x=2` is already committed."),
+        ("late-append", "truncate-without-conflict", "The node then stores only the entries in the leader's message."),
     ],
 )
 def test_a_caption_names_what_a_broken_rule_causes(name: str, off: str, reason: str) -> None:
     lane = Lane.begin(replace(open_scenario(name), off=(off,)))
-    lane.move_to(1_000_000)
+    lane.move_to(open_scenario(name).end_us)
 
-    assert reason in [it.reason for it in tell(lane.timeline).beats]
+    assert any(reason in f"{it.sentence} {it.reason}" for it in tell(lane.timeline).beats)
 
 
 def test_a_leader_that_hears_no_answers_gets_no_count_of_copies() -> None:
     (waiting,) = (it for it in show("tests/data/stories/deaf-leader.yaml").beats if it.kind == "entry.wait")
 
     assert waiting.reason == "The messages of n1 reach n2 and n3, but no answer comes back."
+
+
+def test_a_learner_that_cannot_answer_is_not_why_an_entry_waits() -> None:
+    (waiting,) = (it for it in show("tests/data/stories/deaf-to-learner.yaml").beats if it.kind == "entry.wait")
+
+    assert waiting.reason.startswith("1 of 3 voters is not a majority")

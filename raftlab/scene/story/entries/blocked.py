@@ -8,11 +8,11 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
 from raftlab.language import listed, tr, tr_count
-from raftlab.scene.reach import config_of, reached, runs, share_in_words, weakest
+from raftlab.scene.reach import config_of, loses_all, reached, runs, share_in_words, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import WaitingEntries
 from raftlab.scene.words import entry_name, list_or_count
-from raftlab.view.quorum import is_quorum
+from raftlab.view.quorum import is_quorum, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -77,8 +77,9 @@ def _draft(cluster: Cluster, leader: str, entries: list[Entry], reachable: list[
         text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=nodes)
     else:
         text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
-    hearing = (it for it in cluster.nodes if runs(cluster, it) and not cluster.is_cut(leader, it))
-    if unheard := [it for it in hearing if cluster.is_cut(it, leader)]:  # A count would look like a count of copies.
+    hearing = [it for it in voters_of(config) if runs(cluster, it) and not loses_all(cluster.link(leader, it))]
+    unheard = [it for it in hearing if cluster.is_cut(it, leader)]
+    if unheard and is_quorum(config, [*reachable, *unheard]):  # A count would look like a count of copies.
         because = tr("The messages of {leader} reach {nodes}, but no answer comes back.")
         return Draft(text, because.format(leader=leader, nodes=list_or_count(unheard)))
     count, total, group = weakest(config, reachable)

@@ -69,6 +69,8 @@ class Deletions:
         verdict, cause = self._reason(lost, leader, event.from_index, was_committed=was_committed)
         # If a rule is off, there can be two leaders. Then we say only whether the entries were committed.
         sure_reason = verdict if walk.cluster.off else ""
+        if "truncate-without-conflict" in walk.cluster.off:
+            sure_reason = sentences(verdict, tr("The node then stores only the entries in the leader's message."))
         draft = Draft(_sentence([name], what), sentences(verdict, cause), sure_reason)
         beat = Deletion(
             "log.drop", *walk.now, node=leader, action_start=walk.position, index=event.from_index, nodes=[name],
