@@ -49,6 +49,21 @@ def test_the_last_writes_are_read_after_a_damaged_record_and_without_replaced_en
     ]
 
 
+@pytest.mark.parametrize("damage", [b"\xff" * 6, bytes(8), b"\x18"])
+def test_a_damaged_length_does_not_hide_the_last_write(damage: bytes, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"first")
+    header = len(wal.segments[0])
+    for index, key in enumerate((b"broken", b"next", b"last"), 2):
+        wal.put(index, 1, key)
+    wal.segments[0] = wal.segments[0][:header] + damage + wal.segments[0][header + len(damage) :]
+
+    assert _commands(wal, tmp_path, "--last", "1") == [
+        "etcdctl put -- last v",
+        "note: raftlab skips a damaged record after entry 1",
+    ]
+
+
 def test_a_directory_without_a_wal_is_refused(tmp_path: Path) -> None:
     result = CliRunner().invoke(main, ["etcd", "writes", str(tmp_path)])
 

@@ -41,7 +41,10 @@ _PLACEHOLDERS: Final = {
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
     "NEXT_NAME": tr("NEXT_NAME is the `--name` of the node that you add."),
     "NEXT_URL": tr("NEXT_URL is the URL at which other nodes reach the node that you add."),
-    "OLD_DIR": tr("OLD_DIR is a node's data directory from before the restore, or its copy."),
+    "OLD_DIR": tr(
+        "OLD_DIR is a node's data directory from before the restore. If you have moved or changed it, also try its "
+        "copy."
+    ),
     "OLD_WAL": tr("OLD_WAL is the earlier value of `--wal-dir`."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),
     "PEER": tr("PEER.crt is the file that `--peer-cert-file` names."),

@@ -291,7 +291,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest keys.
-    - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. If a majority runs, with the same hash and your oldest keys, skip the restore. Otherwise stop all nodes again."
+    - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest keys. If so, skip the restore. Otherwise stop all nodes again."
       command: etcdctl endpoint hashkv --cluster
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
       reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again.
@@ -419,7 +419,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?cannot_commit}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
         command: ps -eo pid,stat,comm
         reason: "`T` in the column `STAT` means that a process is paused. To continue it, run `kill -CONT` with its process ID."
-      - text: "{?cannot_commit}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
+      - text: "{?cannot_commit}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory. Replace only one node at a time."
         wipes: true
         purpose: add-node
         removes_node: true

@@ -32,6 +32,8 @@ TORN: Final = stored("incomplete last record")
 _SEGMENT_BYTES: Final = 64 << 20
 _CHUNK_BYTES: Final = 1 << 20
 _SECTOR_BYTES: Final = 512
+_FRAME_START: Final = re.compile(rb"(.{4})\0\0\0[\0\x81-\x87](?=\x08[\x01-\x05]\x10)", re.DOTALL)
+"""A frame begins with its length and its padding. Then come the record's kind, and the tag of its checksum."""
 
 
 class Record(NamedTuple):
@@ -58,7 +60,7 @@ def sequence_of(segment: Path) -> int | None:
 class Frames:
     """Reads the records of one WAL. `unread` is the number of segments (files) that are not opened yet.
 
-    With `skips_damage`, a record with damaged content gets the kind DAMAGED, and the reading goes on.
+    With `skips_damage`, a damaged record gets the kind DAMAGED, and the reading goes on.
     """
 
     def __init__(self, segments: Sequence[Path], *, skips_damage: bool = False) -> None:
@@ -83,7 +85,7 @@ class Frames:
             self.unread -= 1
             try:
                 with open_unpacked(path) as file:
-                    yield from self._segment(file)
+                    yield from self._searched(file) if self._skips_damage else self._segment(file)
             except (OSError, EOFError, zlib.error, ValueError) as error:
                 text = stored("{name} can't be read to its end: {error}", name=path.name, error=error)
                 raise Trouble(stored("the file can't be read to its end"), text) from None
@@ -130,6 +132,19 @@ class Frames:
             yield self._checked(frame[:length], file)
             self._number += 1
             self._offset += 8 + len(frame)
+
+    def _searched(self, file: BufferedIOBase) -> Iterator[Record]:
+        """Search for the start of each frame. So a damaged length can't hide the later records."""
+        data = b"".join(_chunks(file, 2 * _SEGMENT_BYTES))
+        start, end = 0, len(data.rstrip(b"\0"))
+        while found := _FRAME_START.search(data, start, end):
+            if found.start() - start >= 8:  # Padding has at most 7 bytes.
+                yield Record(self._number, DAMAGED, b"")
+            frame = data[found.end() : found.end() + int.from_bytes(found[1], "little")]
+            yield (record := self._checked(frame, file))
+            start = found.end() + (0 if record.kind == DAMAGED else len(frame))
+        if end - start >= 8:
+            yield Record(self._number, DAMAGED, b"")
 
     def _segment(self, file: BufferedIOBase) -> Iterator[Record | Trouble]:
         yield from self._frames(file)
