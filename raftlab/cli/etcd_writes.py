@@ -20,17 +20,22 @@ def command(directory: Path, last: int) -> None:
     """Print the last writes in a WAL as etcdctl commands.
 
     DIR is a node's data directory, or its folder with the .wal files. raftlab skips records with a wrong checksum. A
-    WAL can also have writes that etcd never confirmed.
+    WAL can also have writes that etcd never confirmed, or that it refused. So read the commands before you run them.
 
-    The commands have the whole values. Commands for a transaction or for a key with a lease are comments. Check these
-    commands yourself.
+    The commands have the whole values. Commands for a transaction or for a key with a lease are comments. If the WAL
+    shows that the cluster has users, each write of another user than root is a comment, too.
     """
     from raftlab.importers.etcd.wal.writes import read_writes
 
-    segments = sorted(directory.glob("member/wal/*.wal")) or sorted(directory.glob("*.wal"))
+    found = sorted(directory.glob("member/wal/*.wal")) or sorted(directory.glob("*.wal"))
+    segments = [it for it in found if it.is_file()]
     if not segments:
         raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))
     writes, notes = read_writes(segments)
+    if len(writes) > last:
+        notes.append(
+            tr("raftlab shows the last {last} of {all} writes. For more, use --last", last=last, all=len(writes))
+        )
     for write in writes[-last:]:
         say(*write.lines())
     for note in notes if writes else (*notes, tr("raftlab found no writes in this WAL")):

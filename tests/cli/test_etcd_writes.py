@@ -9,6 +9,7 @@ from raftlab.cli import main
 from tests.importers.wals import Writer, number, octets
 
 PUT = octets(1, b"k") + octets(2, b"v")
+NO_COMMAND = "# raftlab has no command for this write."
 
 
 def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
@@ -25,6 +26,12 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
         (octets(4, octets(1, b"\n") + octets(2, b"\0")), r"echo AA== | base64 -d | etcdctl put -- $'\x0a'"),
         (octets(4, PUT + number(3, 7)), "# etcdctl put -- k v"),
         (octets(5, octets(1, b"a") + octets(2, b"b")), "etcdctl del -- a b"),
+        (octets(5, octets(1, b"z") + octets(2, b"\0")), "etcdctl del --from-key -- z"),
+        (octets(5, octets(1, b"\0") + octets(2, b"\0")), "etcdctl del --from-key -- ''"),
+        (octets(5, octets(1, b"a") + octets(2, b"b\0")), NO_COMMAND),
+        (octets(4, PUT + number(5, 1)), NO_COMMAND),
+        (octets(4, PUT + number(6, 1)), "# etcdctl put -- k v"),
+        (octets(4, PUT) + octets(100, octets(2, b"root")), "etcdctl put -- k v"),
         (octets(6, octets(2, octets(2, PUT))), "# then: etcdctl put -- k v"),
     ],
 )
@@ -46,6 +53,8 @@ def test_the_last_writes_are_read_after_a_damaged_record_and_without_replaced_en
         "etcdctl put -- second v",
         "etcdctl put -- last v",
         "note: raftlab skips a damaged record after entry 2",
+        "note: raftlab finds no entry between 2 and 4",
+        "note: raftlab shows the last 2 of 3 writes. For more, use --last",
     ]
 
 
@@ -58,13 +67,26 @@ def test_a_damaged_length_does_not_hide_the_last_write(damage: bytes, tmp_path: 
         wal.put(index, 1, key)
     wal.segments[0] = wal.segments[0][:header] + damage + wal.segments[0][header + len(damage) :]
 
-    assert _commands(wal, tmp_path, "--last", "1") == [
+    assert _commands(wal, tmp_path, "--last", "1")[:2] == [
         "etcdctl put -- last v",
         "note: raftlab skips a damaged record after entry 1",
     ]
 
 
+@pytest.mark.parametrize("sign", [octets(1000, b""), octets(4, PUT) + octets(100, octets(2, b"eve"))])
+def test_a_write_that_etcd_can_have_refused_is_a_comment(sign: bytes, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.entry(1, 1, sign)
+    wal.entry(2, 1, octets(5, octets(1, b"secret")))
+
+    lines = _commands(wal, tmp_path)
+
+    assert lines[-1] == "# etcdctl del -- secret"
+    assert all(it.startswith("#") for it in lines)
+
+
 def test_a_directory_without_a_wal_is_refused(tmp_path: Path) -> None:
+    (tmp_path / "folder.wal").mkdir()
     result = CliRunner().invoke(main, ["etcd", "writes", str(tmp_path)])
 
     assert result.exit_code == 2

@@ -15,24 +15,35 @@ from raftlab.language import shown, tr
 
 _PUT, _DELETE, _TRANSACTION = 4, 5, 6
 """These are field numbers in etcd's InternalRaftRequest. Inside a transaction, each number is lower by 2."""
+_HEADER, _FIRST_ABOUT_USERS = 100, 1000
+"""The header names the request's user. The fields from 1000 on manage users and their rights."""
 _LONGEST_ARGUMENT: Final = 4096
 
 
 class Write(NamedTuple):
-    """An entry that can change keys. `data` is its request."""
+    """An entry that can change keys. `data` is its request. With `needs_rights`, etcd has perhaps refused it."""
 
     entry: int
     data: bytes
+    needs_rights: bool = False
 
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
-        return [f"# {self.entry}: {describe(0, self.data).text}", *_commands(message(self.data))]
+        request = message(self.data)
+        commands = [*_commands(request)] or ["# " + tr("raftlab has no command for this write.")]
+        if self.needs_rights:
+            user = _user(request)
+            warning = tr("Perhaps etcd has refused this write. Its user is {user}.", user=_word(user))
+            if not user:
+                warning = tr("Perhaps etcd has refused this write, because it has no user.")
+            commands = [f"# {it}" for it in (warning, *commands)]
+        return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
 
 
 def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
     """Return the writes in a WAL, without those that a leader has replaced. Also return a note for each damage."""
     writes: list[Write] = []
-    notes, index = [], 0
+    notes, index, has_users = [], 0, False
     frames = Frames(segments, skips_damage=True)
     try:
         for record in frames.records():
@@ -42,14 +53,32 @@ def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
                 notes.append(tr("raftlab skips a damaged record after entry {index}", index=index))
             elif record.kind == ENTRY:
                 entry = message(record.data)
-                index, data = integer(entry, 3), octets(entry, 4)
+                before, index, data = index, integer(entry, 3), octets(entry, 4)
+                if before and index > before + 1:
+                    notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
+                has_users = has_users or (not integer(entry, 1) and _shows_users(data))
                 while writes and writes[-1].entry >= index:
                     writes.pop()
                 if describe(integer(entry, 1), data).text.startswith(("put ", "del ", "txn ")):  # not translated
                     writes.append(Write(index, data))
     except (Trouble, ValueError) as error:
         notes.append(shown((error if isinstance(error, Trouble) else frames.damage(str(error))).text))
+    if has_users:  # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
+        writes = [it._replace(needs_rights=_user(message(it.data)) != b"root") for it in writes]
     return writes, list(dict.fromkeys(notes))
+
+
+def _user(request: Fields) -> bytes:
+    return octets(message(octets(request, _HEADER)), 2)
+
+
+def _shows_users(data: bytes) -> bool:
+    """Return whether this request comes from a user who has logged in, or manages users."""
+    try:
+        request = message(data)
+        return bool(_user(request)) or max(request, default=0) >= _FIRST_ABOUT_USERS
+    except ValueError:
+        return False
 
 
 def _commands(request: Fields) -> Iterator[str]:
@@ -64,7 +93,11 @@ def _commands(request: Fields) -> Iterator[str]:
                 yield f"{start}echo {b64encode(value).decode()} | base64 -d | etcdctl put -- {key}"  # not translated
     for delete in messages(request, _DELETE):
         keys = [_word(it) for it in (octets(delete, 1), octets(delete, 2)) if it]
-        if keys and all(keys):
+        if octets(delete, 2) == b"\0" and (
+            keys[0] or octets(delete, 1) == b"\0"
+        ):  # This range has no end. If it also begins with a zero byte, it has all keys.
+            yield f"etcdctl del --from-key -- {keys[0] or shlex.quote('')}"  # not translated
+        elif keys and all(keys):
             yield f"etcdctl del -- {' '.join(keys)}"  # not translated
     for transaction in messages(request, _TRANSACTION):
         for branch, field in (("then", 2), ("else", 3)):
