@@ -178,7 +178,7 @@ def test_an_old_leader_steps_down_before_it_leaves_a_client_without_an_answer() 
 def test_a_node_that_has_stepped_down_does_not_try_to_prove_that_it_leads() -> None:
     (refusal,) = (beat for beat in show("stale-read").beats if beat.kind == "read.no")
 
-    assert refusal.reason == "No leader has confirmed the value, so it could be old."
+    assert refusal.reason == "It isn't the leader, so its value could be old."
 
 
 def test_a_client_keeps_its_name_when_it_gets_an_answer() -> None:
@@ -415,7 +415,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "joint-votes",
             "n2 asks the others for their votes.",
-            "We have forced this election. n2 needs votes from 2 of 3 new and 2 of 3 old voters.",
+            "We let its timer run out early. n2 needs votes from 2 of 3 new and 2 of 3 old voters.",
         ),
         (
             "joint-votes",
@@ -430,7 +430,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "leader-crashes-during-read",
             "n3 refuses the read.",
-            "No leader has confirmed the value, so it could be old.",
+            "It isn't the leader, so its value could be old.",
         ),
         ("leader-becomes-learner", "n1 steps down. It isn't a voter any more.", ""),
         ("lease-refusal", "n2 does not vote for n3.", "n2 heard from the leader a short time ago."),
@@ -457,7 +457,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "read-without-leader",
             "n3 refuses the read.",
-            "No leader has confirmed the value, so it could be old.",
+            "It isn't the leader, so its value could be old.",
         ),
     ],
 )
@@ -718,7 +718,7 @@ def test_an_election_that_a_command_starts_is_not_blamed_on_the_timer(
     start = next(beat for beat in tell(lane.timeline).beats if beat.kind == "elect.start")
 
     assert start.node == "n2"
-    assert start.reason.startswith("We have forced this election.") == is_forced
+    assert start.reason.startswith("We let its timer run out early.") == is_forced
 
 
 def test_an_election_is_not_told_as_lost_while_its_votes_are_on_their_way() -> None:

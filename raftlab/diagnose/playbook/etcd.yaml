@@ -318,7 +318,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: If you have restored the nodes, list the last writes in the old WAL. Repeat them in order, from the first missing one on.
       wipes: true
       command: raftlab etcd writes OLD_DIR
-      risk: "Risk: perhaps etcd never confirmed some of these writes. And an old write can overwrite a newer value."
+      risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
       reason: Use the node with the newest data of the version that you have restored. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
     - &other-keys
       text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`."

@@ -213,4 +213,4 @@ def _why_it_fails(cluster: Cluster, name: str, outcome: str) -> str:
         return tr("{name} can't prove that it is still the leader, so its value could be old.", name=name)
     if outcome == "refused" and cluster.parameters.read_mode == "log":
         return tr("It isn't the leader.")
-    return tr("No leader has confirmed the value, so it could be old.")
+    return tr("It isn't the leader, so its value could be old.")

@@ -124,7 +124,7 @@ class Elections:
         if self._is_transfer(event):
             cause = tr("The leader has asked for this election.")
         elif not is_setup and self._is_forced(event):
-            cause, is_forced = tr("We have forced this election."), True
+            cause, is_forced = tr("We let its timer run out early."), True
         else:
             cause = self._why_timer_ran_out(name, event)
         self.end(event)
