@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
-from raftlab.language import listed, tr, tr_count
+from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.own_raft import elections
 from raftlab.own_raft.facts import COMMITS, Facts, conflict
 
@@ -31,7 +31,7 @@ class Advice(Struct, frozen=True):
         if self.is_guess:
             return ""
         if self.needs_failure and has_failed is None:
-            return tr("If your test has failed: {quotation}", quotation=self.text)
+            return sentences(self.text, tr("This matters only if your test has failed."))
         return self.text if has_failed or not self.needs_failure else ""
 
     def after_facts(self, has_failed: bool | None) -> str:
@@ -139,10 +139,12 @@ def _follower_behind(facts: Facts) -> str:
         "Leader {leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
         " has no entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower "
         "refuses entries. Also check that a new leader sets each `matchIndex` to 0. "
+        "If your code uses `matchIndex` to choose what to send, a value that is too high skips entries. "
         "But perhaps the leader just can't reach {node}, or the test has ended too early.",
         "Leader {leader} stores an entry from term {term}. {node} also reach this term. But at the end, they have no "
         "entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower refuses "
         "entries. Also check that a new leader sets each `matchIndex` to 0. "
+        "If your code uses `matchIndex` to choose what to send, a value that is too high skips entries. "
         "But perhaps the leader just can't reach them, or the test has ended too early.",
         len(behind),
         leader=win.node,

@@ -151,8 +151,11 @@ def check(*paths: Path | str) -> Answer:
     )
 
 
-def limits(answers: Sequence[Answer]) -> str:
-    """Return a warning for recordings without a broken rule: their code can still have bugs."""
+def limits(answers: Sequence[Answer], *, has_advice: bool = False) -> str:
+    """Return a warning for recordings without a broken rule: their code can still have bugs.
+
+    If the user already has advice about a problem, don't suggest another test.
+    """
     has_leader = any(it.facts for it in answers)
     untested = tr(
         "Here no node deletes an entry, so perhaps the logs never conflict. Test this case, too. Cut off the leader, "
@@ -160,7 +163,7 @@ def limits(answers: Sequence[Answer]) -> str:
     )
     return sentences(
         tr("This doesn't prove that your Raft is correct. Many bugs appear only in some runs."),
-        untested if all(it.has_no_conflict for it in answers) and has_leader else "",
+        untested if all(it.has_no_conflict for it in answers) and has_leader and not has_advice else "",
     )
 
 

@@ -30,7 +30,10 @@ def many_winners(facts: Facts) -> str:
     """Return advice if restarts can't explain the number of winners. Partitions can, so a correct run gets it, too."""
     if len(facts.wins) - sum(type(it) is e.NodeRestarted for it in facts.events) < _MANY_WINS:
         return ""
-    return tr("If the leader changes again and again without a crash or a partition, check your timers.")
+    return tr(
+        "If the leader changes again and again without a crash or a partition, check your timers. "
+        "A leader must send AppendEntries even when it has no new entries."
+    )
 
 
 def refused_votes(facts: Facts) -> str:
@@ -65,6 +68,7 @@ def refused_votes(facts: Facts) -> str:
                 "But {node} doesn't vote for {candidate}, although the log of {candidate} is not behind its own log. "
                 "Check how your code compares the logs in RequestVote. The terms of the last entries decide. "
                 "The length of the logs matters only if these terms are equal. "
+                "An equal log is good enough for a vote, so check whether you wrote `>` instead of `>=`. "
                 "Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.",
                 count=count,
                 node=node,

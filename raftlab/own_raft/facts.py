@@ -36,7 +36,7 @@ class Facts:
         self.is_replaced = self.highest_term > self.win.term
         self.next_term = max(it.term for it in self.wins) + 1  # No term from here on has a winner.
         last = {it.node: it for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
-        running = {it for it in logs if type(last.get(it)) is not e.NodeCrashed}
+        self.running = running = {it for it in logs if type(last.get(it)) is not e.NodeCrashed}
         terms = {it.node: it.term for it in advances}
         self.in_leaders_term = sorted(it for it in running if terms.get(it) == self.win.term)  # only running nodes
         self.left_behind: set[str] = set()  # the running nodes that miss many terms without a winner
@@ -78,7 +78,8 @@ class Facts:
             commit = str(commits.get(node, "?"))
             if node in forgot:
                 commit = tr("{index} (after its restart)", index=commit)
-            rows.append((node, commit, str(self.logs[node].last_index)))
+            name = node if node in self.running else tr("{node} (down)", node=node)
+            rows.append((name, commit, str(self.logs[node].last_index)))
         return tuple(rows)
 
 

@@ -100,6 +100,11 @@ class Run(Struct):
         return bool(self.answer and self.answer.hints) or (self.failed and bool(self.advice))
 
     @property
+    def advises_first(self) -> bool:
+        """Return whether advice comes before the facts, even if this advice has a condition."""
+        return bool(self.answer and self.answer.advice.before_facts(self.failed if self.result else None))
+
+    @property
     def went_wrong(self) -> bool:
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
         return bool(self.first or self.failed or self.error or self.restarts_empty or self.has_possible_bug)

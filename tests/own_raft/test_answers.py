@@ -49,7 +49,11 @@ def test_check_shows_both_votes(path):
 
 @pytest.mark.parametrize(
     ("changes", "is_untested"),
-    [(STORED, True), (f"{SECOND}; b log=12; c log=12; a log=11; a term=2 role=follower vote=none log=12", False)],
+    [
+        (f"{STORED}; a commit=1; b commit=1", True),
+        (STORED, False),  # This run gets advice about its missing commit.
+        (f"{SECOND}; b log=12; c log=12; a log=11; a term=2 role=follower vote=none log=12", False),
+    ],
 )
 def test_a_clean_result_proves_nothing(path, changes, is_untested):
     text = said(path, changes)
@@ -1342,6 +1346,10 @@ def test_check_and_diagnose_both_begin_with_a_late_step_down_even_after_an_impor
         assert re.search(r"handles a higher term.*a is still the leader.*answers AppendEntries", text), command
 
 
+def test_the_timer_hint_asks_for_heartbeats_without_entries(path):
+    assert "even when it has no new entries" in said(path, UNREST)
+
+
 def test_a_trace_has_the_timer_hint_too(path):
     path.write_text(recording(UNREST))
 
@@ -1352,7 +1360,7 @@ def test_a_trace_has_the_timer_hint_too(path):
     ("end", "commits"),
     [
         ("c", "a 1 1 b 1 1 c 0 0"),
-        ("b down=true", "a 1 1 b 1 1 c 0 0"),
+        ("b down=true", "a 1 1 b (down) 1 1 c 0 0"),
         ("b boot=5 commit=0", "a 1 1 b 0 (after its restart) 1 c 0 0"),
         ("b boot=5 commit=0; b commit=1; c boot=5", "a 1 1 b 1 1 c 0 0"),
         ("c term=1 log=1 commit=1", ""),
@@ -1363,7 +1371,7 @@ def test_the_last_commit_indexes_are_named_if_they_differ(path, end, commits):
     checked = said(path, f"{STORED}; a commit=1; b commit=1; {end}")
 
     diagnosed = " ".join(run("diagnose", path).stdout.split())
-    ends = re.findall(r"(\w) ends with commit index (.*?) and last log index (\d)", diagnosed)
+    ends = re.findall(r"(\w(?: \(down\))?) ends with commit index (.*?) and last log index (\d)", diagnosed)
 
     assert "".join(re.findall(r"node last commit index last log index (.*?) A recording", checked)) == commits
     assert " ".join(map(" ".join, ends)) == commits
@@ -1467,6 +1475,7 @@ def test_many_winners_in_a_failed_test_point_to_the_timers(path, wins, boot, has
     assert f"{wins} elections" in facts
     assert "timers" not in facts
     assert ("check your timers" in str(others)) == has_advice
+    assert ("no new entries" in str(others)) == has_advice
 
 
 def test_the_count_of_disturbed_leaders_is_a_minimum(path):
@@ -1620,6 +1629,7 @@ def test_a_node_that_never_votes_for_a_good_candidate_points_to_the_log_comparis
     text = said(path, f"{ELECTED}; c term=1 vote=a; a log=11; {logs}; {elections}{later}")
 
     assert ("doesn't vote for b" in text and "RequestVote" in text) == has_advice
+    assert ("An equal log is good enough" in text) == has_advice
 
 
 def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
@@ -1704,7 +1714,7 @@ def test_the_debugger_gives_the_advice_for_a_failed_test_with_a_condition(path):
 
     found = diagnose(open_traces([str(path)]).timeline)
 
-    assert found.hint == f"If your test has failed: {check(path).advice.text}"
+    assert found.hint == f"{check(path).advice.text} This matters only if your test has failed."
 
 
 def test_equal_timeouts_before_and_after_the_only_winner_get_one_advice(path):

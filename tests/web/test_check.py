@@ -12,6 +12,8 @@ from raftlab.own_raft.go_output import Panic
 from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import RESULTS, Run
 from raftlab.session.debug.source_lines import line_of
+from raftlab.web.page import Browser
+from raftlab.web.pages.check import Check
 from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, STORED, recording
 from tests.web.reader import Reader
 
@@ -243,5 +245,15 @@ def test_without_the_result_of_the_test_the_advice_for_a_failure_has_a_condition
 
     for text in reader.view.text, " ".join(CliRunner().invoke(main, ["check", files[0]]).stdout.split()):
         assert ("must also count itself" in text) == (result != "passed")
-        assert ("If your test has failed: A majority has entry 1" in text) == (not result)
+        assert ("too early. This matters only if your test has failed." in text) == (not result)
+        assert ("Test this case, too" in text) == (result == "passed")
     assert (RESULTS in reader.view.text) == (not result)
+
+
+def test_advice_about_the_end_opens_the_last_event_without_the_result_of_the_test(files):
+    page = Check(Browser())
+
+    page.take_files(files[:1])
+
+    answer, stepper = page._chosen
+    assert stepper.cursor.selection.position == answer.events - 1

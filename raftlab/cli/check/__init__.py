@@ -287,7 +287,7 @@ def _print(
     print_other_hints(groups, shown)
     answers = [it.answer for it in all_runs if it.answer]
     if answers and not recorded_only_starts(all_runs) and not any(it.went_wrong for it in worst):
-        print_limits(answers)
+        print_limits(answers, has_advice=len(all_runs) == 1 and shown.advises_first)
     for page in pages:
         print_history(page, shown.answer.files if shown.answer else ())
     if shown.answer and stop_code not in ENDED_BY_SIGNAL:

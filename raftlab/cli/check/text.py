@@ -79,9 +79,9 @@ def end_lines(answer: Answer) -> list[str]:
     return ["".join(map(padded, row, widths)).rstrip() for row in rows]
 
 
-def print_limits(answers: list[Answer]) -> None:
+def print_limits(answers: list[Answer], *, has_advice: bool) -> None:
     """Warn that recordings without a broken rule prove little."""
-    _paragraph(limits(answers))
+    _paragraph(limits(answers, has_advice=has_advice))
     say()
 
 

@@ -200,7 +200,8 @@ def _timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | Non
     text = stored("Again and again, a node starts an election although the cluster has a leader.")
     look_at = stored("Check that a follower resets its election timer after each AppendEntries from its leader.")
     advice = stored("Also check that the time between two heartbeats is much shorter than the election timeout.")
-    bug = _bug("timer-not-reset", recording, trace, origin, text, look_at, advice)
+    when_idle = stored("A leader must send AppendEntries even when it has no new entries.")
+    bug = _bug("timer-not-reset", recording, trace, origin, text, look_at, advice, when_idle)
     proofs = unrest.entry or win, election, new_term
     return replace(bug, event=election.position, effect=unrest.effect, example=example, proofs=proofs)
 

@@ -137,7 +137,7 @@ class Check(Page):
         if not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
-        is_about_end = answer.advice.before_facts(has_failed=False) or self._runs[answer.file].failed
+        is_about_end = self._runs[answer.file].advises_first or self._runs[answer.file].failed
         start = leaders[0] if leaders and not is_about_end else answer.events - 1
         problems = answer.broken or answer.hints
         stepper.cursor.seek(problems[0].event if problems else start)
@@ -176,7 +176,7 @@ class Check(Page):
         elif run.has_possible_bug:
             texts = headline(tr("raftlab finds a possible bug.")), result, remarks, errors
         else:
-            more = not run.failed and tag("p.remarks", limits(self._answers))
+            more = not run.failed and tag("p.remarks", limits(self._answers, has_advice=run.advises_first))
             texts = headline(tr("raftlab finds no broken rule.")), result, remarks, more, errors
         finding = tag("section.finding", tag("div", texts), _rule(first, remarks) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
