@@ -36,7 +36,10 @@ def command(directory: Path, last: int) -> None:
         notes.append(
             tr("raftlab shows the last {last} of {all} writes. For more, use --last", last=last, all=len(writes))
         )
-    for write in writes[-last:]:
-        say(*write.lines())
+    printed = [it.lines() for it in writes[-last:]]
+    if count := sum(all(line.startswith("#") for line in it) for it in printed):
+        notes.append(tr("writes that are only comments: {count}. Check these writes yourself", count=count))
+    for lines in printed:
+        say(*lines)
     for note in notes if writes else (*notes, tr("raftlab found no writes in this WAL")):
         say_note(note)

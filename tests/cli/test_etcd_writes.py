@@ -33,13 +33,18 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
         (octets(4, PUT + number(6, 1)), "# etcdctl put -- k v"),
         (octets(4, PUT) + octets(100, octets(2, b"root")), "etcdctl put -- k v"),
         (octets(6, octets(2, octets(2, PUT))), "# then: etcdctl put -- k v"),
+        (octets(6, octets(2, octets(2, PUT + number(5, 1)))), "# then: raftlab has no command for this write."),
+        (octets(9, number(1, 5)), NO_COMMAND),  # The end of a lease deletes its keys.
     ],
 )
 def test_a_write_becomes_a_command_with_its_whole_value(request_data: bytes, command: str, tmp_path: Path) -> None:
     wal = Writer()
     wal.entry(1, 1, request_data)
 
-    assert _commands(wal, tmp_path) == [command]
+    first, *notes = _commands(wal, tmp_path)
+
+    assert first == command
+    assert notes == ["note: writes that are only comments: 1. Check these writes yourself"] * command.startswith("#")
 
 
 def test_the_last_writes_are_read_after_a_damaged_record_and_without_replaced_entries(tmp_path: Path) -> None:
@@ -79,10 +84,21 @@ def test_a_write_that_etcd_can_have_refused_is_a_comment(sign: bytes, tmp_path: 
     wal.entry(1, 1, sign)
     wal.entry(2, 1, octets(5, octets(1, b"secret")))
 
-    lines = _commands(wal, tmp_path)
+    *lines, _note = _commands(wal, tmp_path)
 
     assert lines[-1] == "# etcdctl del -- secret"
     assert all(it.startswith("#") for it in lines)
+
+
+def test_an_alarm_gets_a_note_and_a_new_user_changes_nothing(tmp_path: Path) -> None:
+    wal = Writer()
+    for index, data in enumerate((octets(1100, b""), octets(10, number(1, 1) + number(3, 1)), octets(4, PUT)), 1):
+        wal.entry(index, 1, data)
+
+    command, note = _commands(wal, tmp_path)
+
+    assert command == "etcdctl put -- k v"
+    assert "During an alarm" in note
 
 
 def test_a_directory_without_a_wal_is_refused(tmp_path: Path) -> None:

@@ -13,11 +13,12 @@ from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages,
 from raftlab.importers.etcd.wal.requests import describe
 from raftlab.language import shown, tr
 
-_PUT, _DELETE, _TRANSACTION = 4, 5, 6
+_RANGE, _PUT, _DELETE, _TRANSACTION = 3, 4, 5, 6
 """These are field numbers in etcd's InternalRaftRequest. Inside a transaction, each number is lower by 2."""
-_HEADER, _FIRST_ABOUT_USERS = 100, 1000
-"""The header names the request's user. The fields from 1000 on manage users and their rights."""
+_HEADER, _AUTH_ENABLE = 100, 1000
+"""The header names the request's user. The request `auth enable` makes etcd check the users' rights."""
 _LONGEST_ARGUMENT: Final = 4096
+_NO_COMMAND: Final = tr("raftlab has no command for this write.")
 
 
 class Write(NamedTuple):
@@ -30,7 +31,7 @@ class Write(NamedTuple):
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
         request = message(self.data)
-        commands = [*_commands(request)] or ["# " + tr("raftlab has no command for this write.")]
+        commands = [*_commands(request)] or [f"# {_NO_COMMAND}"]
         if self.needs_rights:
             user = _user(request)
             warning = tr("Perhaps etcd has refused this write. Its user is {user}.", user=_word(user))
@@ -59,7 +60,10 @@ def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
                 has_users = has_users or (not integer(entry, 1) and _shows_users(data))
                 while writes and writes[-1].entry >= index:
                     writes.pop()
-                if describe(integer(entry, 1), data).text.startswith(("put ", "del ", "txn ")):  # not translated
+                text = describe(integer(entry, 1), data).text
+                if text.startswith("alarm"):  # not translated
+                    notes.append(tr("this WAL has a request about alarms. During an alarm, etcd can refuse writes"))
+                if text.startswith(("put ", "del ", "txn ", "lease revoke")):  # not translated
                     writes.append(Write(index, data))
     except (Trouble, ValueError) as error:
         notes.append(shown((error if isinstance(error, Trouble) else frames.damage(str(error))).text))
@@ -73,10 +77,10 @@ def _user(request: Fields) -> bytes:
 
 
 def _shows_users(data: bytes) -> bool:
-    """Return whether this request comes from a user who has logged in, or manages users."""
+    """Return whether this request comes from a user who has logged in, or turns on the check of rights."""
     try:
         request = message(data)
-        return bool(_user(request)) or max(request, default=0) >= _FIRST_ABOUT_USERS
+        return bool(_user(request)) or _AUTH_ENABLE in request
     except ValueError:
         return False
 
@@ -103,7 +107,7 @@ def _commands(request: Fields) -> Iterator[str]:
         for branch, field in (("then", 2), ("else", 3)):
             for operation in messages(transaction, field):
                 inner = {number + 2: values for number, values in operation.items()}
-                yield from (f"# {branch}: {it}" for it in _commands(inner))
+                yield from (f"# {branch}: {it}" for it in [*_commands(inner)] or [_NO_COMMAND] * (_RANGE not in inner))
 
 
 def _is_plain(data: bytes) -> bool:
