@@ -56,7 +56,8 @@ def test_the_entries_of_two_owners_are_marked(number: int, nodes: list[str]) -> 
 def test_a_refusal_stays_in_the_picture(number: int) -> None:
     show = scene(number)
     assert all(nodes_with("refusal", show, it) == ["n2", "n3"] for it in steps(show, "elect.no"))
-    last_vote = steps(show, "elect.no")[-1] + 1
+    votes = [step for step in steps(show, "message") if step < steps(show, "elect.win")[-1]]
+    last_vote = max(votes) if votes else steps(show, "elect.no")[-1] + 1
     assert nodes_with("refusal", show, last_vote) == ["n2", "n3"]
 
 
