@@ -38,7 +38,9 @@ def command(directory: Path, last: int) -> None:
         )
     printed = [it.lines() for it in writes[-last:]]
     if count := sum(all(line.startswith("#") for line in it) for it in printed):
-        notes.append(tr("writes that are only comments: {count}. Check these writes yourself", count=count))
+        notes.append(
+            tr("raftlab prints only comments for {count} of the writes. Check these writes yourself", count=count)
+        )
     for lines in printed:
         say(*lines)
     for note in notes if writes else (*notes, tr("raftlab found no writes in this WAL")):

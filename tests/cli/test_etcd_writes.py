@@ -44,7 +44,9 @@ def test_a_write_becomes_a_command_with_its_whole_value(request_data: bytes, com
     first, *notes = _commands(wal, tmp_path)
 
     assert first == command
-    assert notes == ["note: writes that are only comments: 1. Check these writes yourself"] * command.startswith("#")
+    assert notes == [
+        "note: raftlab prints only comments for 1 of the writes. Check these writes yourself"
+    ] * command.startswith("#")
 
 
 def test_the_last_writes_are_read_after_a_damaged_record_and_without_replaced_entries(tmp_path: Path) -> None:

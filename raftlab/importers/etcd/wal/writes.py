@@ -96,18 +96,20 @@ def _commands(request: Fields) -> Iterator[str]:
             else:
                 yield f"{start}echo {b64encode(value).decode()} | base64 -d | etcdctl put -- {key}"  # not translated
     for delete in messages(request, _DELETE):
-        keys = [_word(it) for it in (octets(delete, 1), octets(delete, 2)) if it]
-        if octets(delete, 2) == b"\0" and (
-            keys[0] or octets(delete, 1) == b"\0"
-        ):  # This range has no end. If it also begins with a zero byte, it has all keys.
-            yield f"etcdctl del --from-key -- {keys[0] or shlex.quote('')}"  # not translated
+        first, end = octets(delete, 1), octets(delete, 2)
+        keys = [_word(it) for it in (first, end) if it]
+        if first == end == b"\0":
+            yield "etcdctl del --from-key -- ''"  # not translated
+        elif end == b"\0" and _word(first):  # This range has no end.
+            yield f"etcdctl del --from-key -- {_word(first)}"  # not translated
         elif keys and all(keys):
             yield f"etcdctl del -- {' '.join(keys)}"  # not translated
     for transaction in messages(request, _TRANSACTION):
         for branch, field in (("then", 2), ("else", 3)):
             for operation in messages(transaction, field):
                 inner = {number + 2: values for number, values in operation.items()}
-                yield from (f"# {branch}: {it}" for it in [*_commands(inner)] or [_NO_COMMAND] * (_RANGE not in inner))
+                if _RANGE not in inner:  # A read changes nothing.
+                    yield from (f"# {branch}: {it}" for it in [*_commands(inner)] or [_NO_COMMAND])
 
 
 def _is_plain(data: bytes) -> bool:
