@@ -27,8 +27,8 @@ def command(directory: Path, last: int) -> None:
     """
     from raftlab.importers.etcd.wal.writes import read_writes
 
-    found = sorted(directory.glob("member/wal/*.wal")) or sorted(directory.glob("*.wal"))
-    segments = [it for it in found if it.is_file()]
+    found = (sorted(filter(Path.is_file, directory.glob(it))) for it in ("member/wal/*.wal", "wal/*.wal", "*.wal"))
+    segments = next(filter(None, found), None)
     if not segments:
         raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))
     writes, notes = read_writes(segments)

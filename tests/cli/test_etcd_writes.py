@@ -11,6 +11,9 @@ from tests.importers.wals import Writer, number, octets
 PUT = octets(1, b"k") + octets(2, b"v")
 NO_COMMAND = "# raftlab has no command for this write."
 
+LEASE = "# This key had a lease. With this command, the key would never expire."
+BRANCH = "# etcd has run either the lines with `then` or those with `else`. The WAL doesn't say which."
+
 
 def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
     wal.write(folder / "member" / "wal")
@@ -24,29 +27,56 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
     [
         (octets(4, octets(1, b"a b") + octets(2, b"$x" * 99)), f"etcdctl put -- 'a b' '{'$x' * 99}'"),
         (octets(4, octets(1, b"\n") + octets(2, b"\0")), r"echo AA== | base64 -d | etcdctl put -- $'\x0a'"),
-        (octets(4, PUT + number(3, 7)), "# etcdctl put -- k v"),
+        (octets(4, PUT + number(3, 7)), f"{LEASE}\n# etcdctl put -- k v"),
+        (
+            octets(4, octets(1, b"k") + octets(2, b"v" * 4097)),
+            f"echo {'dnZ2' * 1365}dnY= | base64 -d | etcdctl put -- k",
+        ),
+        (octets(5, octets(1, b"a") + octets(2, b"a\0")), "etcdctl del -- a"),
         (octets(5, octets(1, b"a") + octets(2, b"b")), "etcdctl del -- a b"),
         (octets(5, octets(1, b"z") + octets(2, b"\0")), "etcdctl del --from-key -- z"),
         (octets(5, octets(1, b"\0") + octets(2, b"\0")), "etcdctl del --from-key -- ''"),
         (octets(5, octets(1, b"a") + octets(2, b"b\0")), NO_COMMAND),
         (octets(4, PUT + number(5, 1)), NO_COMMAND),
-        (octets(4, PUT + number(6, 1)), "# etcdctl put -- k v"),
+        (octets(4, PUT + number(6, 1)), f"{LEASE}\n# etcdctl put -- k v"),
         (octets(4, PUT) + octets(100, octets(2, b"root")), "etcdctl put -- k v"),
-        (octets(6, octets(2, octets(2, PUT))), "# then: etcdctl put -- k v"),
-        (octets(6, octets(2, octets(2, PUT + number(5, 1)))), "# then: raftlab has no command for this write."),
-        (octets(9, number(1, 5)), NO_COMMAND),  # The end of a lease deletes its keys.
+        (octets(6, octets(2, octets(2, PUT))), f"{BRANCH}\n# then: etcdctl put -- k v"),
+        (octets(6, octets(3, octets(2, PUT + number(3, 7)))), f"{BRANCH}\n# else: etcdctl put -- k v  # with a lease"),
+        (
+            octets(6, octets(2, octets(2, PUT + number(5, 1)))),
+            f"{BRANCH}\n# then: raftlab has no command for this write.",
+        ),
+        (
+            octets(9, number(1, 5)),
+            "# This lease has ended, so etcd has deleted its keys. This entry doesn't name them.",
+        ),
     ],
 )
 def test_a_write_becomes_a_command_with_its_whole_value(request_data: bytes, command: str, tmp_path: Path) -> None:
     wal = Writer()
     wal.entry(1, 1, request_data)
 
-    first, *notes = _commands(wal, tmp_path)
+    note = "note: raftlab prints only comments for 1 of the writes. Check these writes yourself"
 
-    assert first == command
-    assert notes == [
-        "note: raftlab prints only comments for 1 of the writes. Check these writes yourself"
-    ] * command.startswith("#")
+    assert _commands(wal, tmp_path) == command.splitlines() + [note] * command.startswith("#")
+
+
+@pytest.mark.parametrize("name", [".", "member", "member/wal"])
+def test_each_folder_above_the_wal_files_can_be_named(name: str, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"k")
+    wal.write(tmp_path / "member" / "wal")
+
+    assert "etcdctl put -- k v" in CliRunner().invoke(main, ["etcd", "writes", str(tmp_path / name)]).output
+
+
+def test_a_cut_last_record_gets_a_note(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"whole")
+    wal.put(2, 1, b"cut in the middle")
+    wal.segments[0] = wal.segments[0][: wal.segments[0].index(b"middle")]
+
+    assert _commands(wal, tmp_path) == ["etcdctl put -- whole v", "note: raftlab skips a damaged record after entry 1"]
 
 
 def test_the_last_writes_are_read_after_a_damaged_record_and_without_replaced_entries(tmp_path: Path) -> None:

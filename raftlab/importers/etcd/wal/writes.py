@@ -13,7 +13,7 @@ from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages,
 from raftlab.importers.etcd.wal.requests import describe
 from raftlab.language import shown, tr
 
-_RANGE, _PUT, _DELETE, _TRANSACTION = 3, 4, 5, 6
+_RANGE, _PUT, _DELETE, _TRANSACTION, _REVOKE = 3, 4, 5, 6, 9
 """These are field numbers in etcd's InternalRaftRequest. Inside a transaction, each number is lower by 2."""
 _HEADER, _AUTH_ENABLE = 100, 1000
 """The header names the request's user. The request `auth enable` makes etcd check the users' rights."""
@@ -31,14 +31,25 @@ class Write(NamedTuple):
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
         request = message(self.data)
-        commands = [*_commands(request)] or [f"# {_NO_COMMAND}"]
-        if self.needs_rights:
-            user = _user(request)
-            warning = tr("Perhaps etcd has refused this write. Its user is {user}.", user=_word(user))
-            if not user:
-                warning = tr("Perhaps etcd has refused this write, because it has no user.")
-            commands = [f"# {it}" for it in (warning, *commands)]
+        commands = [*_commands(request)]
+        if doubts := [*self._doubts(request, has_commands=bool(commands))]:
+            commands = [f"# {it}" for it in (*doubts, *commands)]
         return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
+
+    def _doubts(self, request: Fields, *, has_commands: bool) -> Iterator[str]:
+        """Yield the reasons why a command can do something else than this write did."""
+        if self.needs_rights and (user := _user(request)):
+            yield tr("Perhaps etcd has refused this write. Its user is {user}.", user=_word(user))
+        elif self.needs_rights:
+            yield tr("Perhaps etcd has refused this write, because it has no user.")
+        if _TRANSACTION in request:
+            yield tr("etcd has run either the lines with `then` or those with `else`. The WAL doesn't say which.")
+        elif _REVOKE in request:
+            yield tr("This lease has ended, so etcd has deleted its keys. This entry doesn't name them.")
+        elif not has_commands:
+            yield _NO_COMMAND
+        elif any(map(_has_lease, messages(request, _PUT))):
+            yield tr("This key had a lease. With this command, the key would never expire.")
 
 
 def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
@@ -86,15 +97,14 @@ def _shows_users(data: bytes) -> bool:
 
 
 def _commands(request: Fields) -> Iterator[str]:
-    """Yield the commands for a request. If a command doesn't do exactly the same, it becomes a comment."""
+    """Yield the commands for a request. In a transaction, each line begins with its branch."""
     for put in messages(request, _PUT):
         key, value = _word(octets(put, 1)), octets(put, 2)
         if key and not integer(put, 5):  # With field 5, the key keeps its value.
-            start = "# " if integer(put, 3) or integer(put, 6) else ""  # The key has a lease.
             if _is_plain(value) and len(value) <= _LONGEST_ARGUMENT:
-                yield f"{start}etcdctl put -- {key} {shlex.quote(value.decode())}"  # not translated
+                yield f"etcdctl put -- {key} {shlex.quote(value.decode())}"  # not translated
             else:
-                yield f"{start}echo {b64encode(value).decode()} | base64 -d | etcdctl put -- {key}"  # not translated
+                yield f"echo {b64encode(value).decode()} | base64 -d | etcdctl put -- {key}"  # not translated
     for delete in messages(request, _DELETE):
         first, end = octets(delete, 1), octets(delete, 2)
         keys = [_word(it) for it in (first, end) if it]
@@ -102,6 +112,8 @@ def _commands(request: Fields) -> Iterator[str]:
             yield "etcdctl del --from-key -- ''"  # not translated
         elif end == b"\0" and _word(first):  # This range has no end.
             yield f"etcdctl del --from-key -- {_word(first)}"  # not translated
+        elif end == first + b"\0" and _word(first):  # This range has only one key.
+            yield f"etcdctl del -- {_word(first)}"  # not translated
         elif keys and all(keys):
             yield f"etcdctl del -- {' '.join(keys)}"  # not translated
     for transaction in messages(request, _TRANSACTION):
@@ -109,7 +121,13 @@ def _commands(request: Fields) -> Iterator[str]:
             for operation in messages(transaction, field):
                 inner = {number + 2: values for number, values in operation.items()}
                 if _RANGE not in inner:  # A read changes nothing.
-                    yield from (f"# {branch}: {it}" for it in [*_commands(inner)] or [_NO_COMMAND])
+                    lease = "  # " + tr("with a lease") if any(map(_has_lease, messages(inner, _PUT))) else ""
+                    yield from (f"{branch}: {it}{lease}" for it in [*_commands(inner)] or [_NO_COMMAND])
+
+
+def _has_lease(put: Fields) -> bool:
+    """Return whether a put gives its key a lease, or keeps the key's lease."""
+    return bool(integer(put, 3) or integer(put, 6))
 
 
 def _is_plain(data: bytes) -> bool:
