@@ -74,7 +74,7 @@ class Evidence:
     def _is_before_3_4(self) -> bool:
         """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
         history = self.history
-        if versions := [it.logged.value for it in history.settings("etcd-version")]:
+        if versions := self.timeline.header.etcd_versions:
             return all(re.match(r"3\.[0-3]\.", it) for it in versions)
         sign = history.last("follower") or history.last("election") or history.last("follows")
         origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None

@@ -109,7 +109,8 @@ def later_restore(case: Case) -> Sign | None:
 def is_rebuilt(case: Case) -> bool:
     """Return whether all voters start from a restored snapshot after the trouble, and then have the same leader."""
     history, leaders = case.history, []
-    for node in {*case.voters, *case.nodes}:
+    # `--force-new-cluster` removes the other voters, but they can still run.
+    for node in {*case.voters, *case.nodes, *history.voters(case.node, case.start_us - 1)}:
         starts = [it for it in history.all("started", node, case.last.at_us + 1) if it.restored]
         if not starts:
             return False

@@ -98,6 +98,7 @@ class Imported(Struct):
     peer_urls: dict[str, str] = {}
     client_urls: dict[str, str] = {}
     plain_clients: bool = False
+    etcd_versions: tuple[str, ...] = ()
     cluster_tokens: dict[str, str] = {}
     hints: tuple[PossibleBug, ...] = ()
     doubt: Doubt | None = None

@@ -138,6 +138,7 @@ def _import_logs(
         peer_urls=imported.peer_urls,
         client_urls=imported.client_urls,
         plain_clients=imported.plain_clients,
+        etcd_versions=imported.etcd_versions,
         cluster_tokens=imported.cluster_tokens,
         times_contradict=imported.times_contradict,
         group=imported.group,

@@ -76,6 +76,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This field has a node's `--advertise-client-urls`, if they never change in the files."""
     plain_clients: bool = False
     """This is True if the log files show client URLs of etcd, and none of these URLs uses TLS."""
+    etcd_versions: tuple[str, ...] = ()
+    """This field has all versions of etcd that the log files name."""
     cluster_tokens: dict[str, str] = {}
     """This field has the `--initial-cluster-token` with which a node of etcd started as part of a new cluster."""
     hints: tuple[PossibleBug, ...] | None = None

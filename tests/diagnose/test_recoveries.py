@@ -36,6 +36,27 @@ def test_a_rebuilt_cluster_has_only_restored_voters_and_one_leader(tmp_path, lat
     assert ("has restored all voters" in as_text(diagnosed(tmp_path / "logs"), 500)) == is_rebuilt
 
 
+def test_a_restore_of_the_node_that_forced_a_new_cluster_does_not_rebuild_the_old_one(tmp_path: Path) -> None:
+    forced = "healthy; 10 c stops; 11 c forces; 11 c starts 2; 11 c voters 12; 12 c leads 3"
+    write_logs(f"{forced}; 20 c stops; 30 c restores; 31 c leads 2; 40 a connects b", tmp_path / "logs")
+    text = as_text(diagnosed(tmp_path / "logs"), 500)
+
+    assert "has restored all voters" not in text
+    assert "stop c at once" in text
+
+
+@pytest.mark.parametrize(
+    ("version", "tool", "notes"), [("3.4.23", "etcdctl", 0), ("3.5.9", "etcdutl", 0), ("", "etcdutl", 1)]
+)
+def test_a_restore_uses_a_tool_that_this_etcd_has(tmp_path: Path, version: str, tool: str, notes: int) -> None:
+    start = f"0 abc warns etcd Version: {version}; " if version else ""
+    write_logs(f"{start}healthy; 10 bc stops; 11 bc starts 0; 12 b leads 2; 12 c follows b 2", tmp_path / "logs")
+    text = as_text(diagnosed(tmp_path / "logs"), 500)
+
+    assert set(re.findall(r"(\w+) snapshot restore", text)) == {tool}
+    assert text.count("older than 3.5") == notes
+
+
 @pytest.mark.parametrize(("earlier", "has_lost_data"), [("", False), ("6 d starts 2; 7 d stops; ", True)])
 def test_a_new_voter_can_lose_data_only_if_it_has_run(tmp_path: Path, earlier: str, has_lost_data: bool) -> None:
     errors = "10 c stops; 11 c fails wal: crc mismatch; 12 d fails cannot fetch cluster info; 14 a gives-up 2"

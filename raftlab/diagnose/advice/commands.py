@@ -19,6 +19,7 @@ _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= 
 RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of a running node, such as `http://HOST:2379`.")
 EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
 TLS_NOTE: Final = tr("If your client URLs begin with `https://`, add your TLS flags.")
+_OLD_TOOL: Final = tr("If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`.")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
@@ -101,6 +102,11 @@ def with_endpoints(known: Evidence, finding: Finding) -> Finding:
     actions = [
         replace(it, command=_NO_ENDPOINTS.sub(r"\g<0> --endpoints=RUNNING_NODE", it.command)) for it in finding.do_first
     ]
+    # `etcdutl` exists since etcd 3.5. Before that, `etcdctl` had the same commands.
+    is_old = {bool(re.match(r"3\.[0-4]\.", it)) for it in known.timeline.header.etcd_versions}
+    if is_old == {True}:
+        actions = [_without_etcdutl(it) for it in actions]
+    first_etcdutl = next((it for it in actions if "etcdutl" in it.command + it.reason and is_old != {False}), None)
     first_placeholder = next((it for it in actions if "RUNNING_NODE" in it.command), None)
     first_command = next((it for it in actions if "etcdctl" in it.command), None)
     first_mention = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
@@ -109,6 +115,11 @@ def with_endpoints(known: Evidence, finding: Finding) -> Finding:
         needs_tls_note = action is first_command and not known.timeline.header.plain_clients
         note = sentences(known.old_etcd if action is first_mention else "", TLS_NOTE if needs_tls_note else "")
         reason = sentences(RUNNING_NODE if action is first_placeholder else "", action.reason)
-        return replace(action, note=note, reason=reason)
+        return replace(action, note=note, reason=sentences(reason, _OLD_TOOL if action is first_etcdutl else ""))
 
     return replace(finding, do_first=tuple(map(explained, actions)))
+
+
+def _without_etcdutl(action: Action) -> Action:
+    command, reason = (it.replace("etcdutl", "etcdctl") for it in (action.command, action.reason))
+    return replace(action, command=command, reason=reason)

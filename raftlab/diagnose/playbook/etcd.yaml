@@ -294,11 +294,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest keys. If so, skip the restore. Otherwise stop all nodes again."
       command: etcdctl endpoint hashkv --cluster
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
-      reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again.
+      reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again. Then start the clients.
     - &choose-file
       text: "{?!two_versions}If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one. Then choose the database or backup with the highest revision."
       command: etcdutl snapshot status DB -w table
-      reason: "Don't start a node without `.wal` files: it can create an empty WAL, and only look repaired. Run this command for each node's database, even without a start. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+      reason: "Don't start a node without `.wal` files: it can create an empty WAL, and only look repaired. Run this command for each node's database, even without a start. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
     - <<: *choose-file
       text: "{?two_versions}If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one. Perhaps there are two versions of the data, each with its own keys. Choose the version that your clients need most, and take its newest database or backup."
       risk: "Risk: a file with a higher revision can lack the keys of the other version. Compare revisions only within one version, and keep all files."
@@ -350,7 +350,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
-      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need."
       risk: &from-copy-risk "Risk: you lose all changes that are not in FILE. A node's database can lack the last confirmed writes, even if its WAL has them. Keep the old data directories."
     - *last-writes
     - *other-keys
@@ -380,7 +380,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: Before you delete any old data, compare its keys and values with those of the cluster. If the cluster lacks a key, write it again with `etcdctl put`.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. Then start one etcd with `--data-dir separate` and its own ports. `keys.json` has the keys and values in Base64.
+      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports. `keys.json` has the keys and values in Base64.
   rebuilt:
     - text: Somebody has restored all voters from a snapshot. Check that the cluster has the old keys.
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
@@ -606,7 +606,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: new-cluster
       command: *restore
-      reason: &old-tool "If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
       risk: "Risk: you lose the changes that only the other nodes have."
     - *last-writes
     - *watchers
@@ -618,7 +617,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: new-cluster
       command: *restore
-      reason: *old-tool
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *last-writes
     - *watchers
@@ -628,7 +626,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "Raft can't merge the versions of the data, so choose one node's file `member/snap/db`."
       reason: A restored node has the keys of its snapshot, and the changes since the restore. Only the old data directories have the changes between the snapshot and the restore. So a higher revision doesn't prove that a node has all keys.
     - &restore-version
-      - {<<: *restore-chosen, reason: *old-tool}
+      - *restore-chosen
       - *last-writes
       - *other-keys
       - *same-hashes
@@ -642,7 +640,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token TOKEN \
           --initial-advertise-peer-urls PEER_URL
-      reason: "Use the same values for ALL and TOKEN as in the restore of {nodes}. Otherwise the nodes get different cluster IDs. If that restore had no `--initial-cluster-token`, leave out this flag. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+      reason: "Use the same values for ALL and TOKEN as in the restore of {nodes}. Otherwise the nodes get different cluster IDs. If that restore had no `--initial-cluster-token`, leave out this flag."
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - text: "If you have already restored all nodes, check that they are running and can reach each other."
       is_fallback: true
@@ -658,7 +656,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: new-cluster
       command: *restore
-      reason: *old-tool
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *last-writes
   new-instead-of-join:

@@ -120,7 +120,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
 
 
 def _add_settings(imported: Imported, names: Names, streams: Sequence[Sequence[Fact]]) -> None:
-    """Add the URLs and the cluster tokens that the files show. The diagnosis uses them in its commands."""
+    """Add the URLs, versions and cluster tokens that the files show. The diagnosis uses them in its commands."""
     imported.peer_urls = {names.key(it): urls for it in names.identifiers() if (urls := names.urls(it))}
     for (flag, node), values in names.settings.items():
         if flag == "advertise-client-urls" and node and len(values) == 1:
@@ -129,6 +129,7 @@ def _add_settings(imported: Imported, names: Names, streams: Sequence[Sequence[F
     imported.client_urls |= {name: min(urls) for name, urls in names.client_urls.items() if len(urls) == 1}
     for start in (it for facts in streams for it in facts if it.cluster_token and it.node):
         imported.cluster_tokens.setdefault(names.key(start.node), start.cluster_token)
+    imported.etcd_versions = tuple(sorted(names.settings.get(("etcd-version", ""), ())))
     clients = [it for (flag, _), values in names.settings.items() if flag.endswith("-client-urls") for it in values]
     imported.plain_clients = any("http://" in it for it in clients) and not any("s://" in it for it in clients)
 
