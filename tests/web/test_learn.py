@@ -247,7 +247,7 @@ def test_a_stop_before_a_failure_does_not_look_like_success():
     learner.press("c")
     learner.choose("n1")
     learner.see_all()
-    assert "The task isn't finished yet" in learner.view.text
+    assert "It is still your turn" in learner.view.text
 
 
 def test_the_picture_marks_the_nodes_that_are_chosen_for_a_cut():
