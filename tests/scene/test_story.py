@@ -411,7 +411,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
             "n2 crashes.",
             "1 of 2 voters still runs. Without a majority, no leader can commit new entries.",
         ),
-        ("joint-growth", "A second entry lists only the new voters.", "3 of 5 voters are a majority now."),
+        ("joint-growth", "A second entry lists only the new voters.", "A majority now needs 3 of 5 voters."),
         (
             "joint-votes",
             "n2 asks the others for their votes.",

@@ -108,7 +108,7 @@ class Members:
             return  # In etcd, the next leader can apply the same entry later.
         change, result = _what_changes(name, old, new), tr("The cluster has only 1 voter now.")
         if len(new) > 1:
-            result = tr("{need} of {total} voters are a majority now.", need=majority(len(new)), total=len(new))
+            result = tr("A majority now needs {need} of {total} voters.", need=majority(len(new)), total=len(new))
         draft = Draft(change, result)
         if walk.before.config.outgoing:
             draft = Draft(tr("A second entry lists only the new voters."), sentences(change, result))
