@@ -1143,6 +1143,19 @@ def test_the_label_of_a_request_names_the_only_leader() -> None:
     assert to_the_leader(at("commit", 4).play.session.state()) == "to the leader n1"
 
 
+@pytest.mark.parametrize(
+    ("name", "step", "result"),
+    [("commit", 8, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
+)
+def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> None:
+    show = at(name, step)
+
+    show.answer(show.play.step.answer)
+
+    assert show.board is not None
+    assert result in show.board.sheet.sentence
+
+
 def test_a_board_shows_the_answer_only_after_the_right_answer() -> None:
     show = at("quorum-math", 6)
     for answer, label in (("6", "? nodes:"), ("7", "7 nodes:")):
