@@ -58,6 +58,10 @@ class Board(Struct, frozen=True):
         """
         raise NotImplementedError
 
+    def shows_modified_raft(self) -> bool:
+        """Return whether the board's nodes break a rule of Raft on purpose."""
+        return False
+
     def facts(self) -> Mapping[str, object]:
         """Return the variables that the goal of a task can use. Each state of a board has the same variable names."""
         return {}

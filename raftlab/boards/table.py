@@ -24,20 +24,26 @@ class WordTable(Board, frozen=True):
 
     pages: tuple[Sheet, ...]
     page: int = 1
+    is_modified: bool = False
     moves = ("page",)
 
     @classmethod
     def read(cls, reader: Reader, folder: Path) -> Self:
         pages = []
         rows: Rows = ()
+        is_modified = False
         for item in reader.items() if reader.is_list else [reader]:
-            fields = item.fields((), ("say", "why", "rows", "point", "wait"))
+            fields = item.fields((), ("say", "why", "rows", "point", "wait", "modified"))
             if "rows" in fields:
                 rows = tuple(tuple(map(_box, row.items())) for row in fields["rows"].items())
             say, why = (tr(fields[name].text()) if name in fields else "" for name in ("say", "why"))
             cursor = fields["point"].integer(1, len(rows)) - 1 if "point" in fields else None
             pages.append(Sheet(say, why, rows, cursor, waits="wait" in fields and fields["wait"].boolean()))
-        return cls(tuple(pages) or (Sheet(),))
+            is_modified |= "modified" in fields and fields["modified"].boolean()
+        return cls(tuple(pages) or (Sheet(),), is_modified=is_modified)
+
+    def shows_modified_raft(self) -> bool:
+        return self.is_modified
 
     def sheet(self) -> Sheet:
         return self.pages[self.page - 1]

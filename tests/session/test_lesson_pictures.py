@@ -1156,6 +1156,19 @@ def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> No
     assert result in show.board.sheet.sentence
 
 
+@pytest.mark.parametrize(
+    ("name", "step", "label"),
+    [("disks", 10, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 8, "")],
+)
+def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str) -> None:
+    show = at(name, step)
+    before = show.play.label
+
+    show.solve()
+
+    assert before == show.play.label == label
+
+
 def test_a_board_shows_the_answer_only_after_the_right_answer() -> None:
     show = at("quorum-math", 6)
     for answer, label in (("6", "? nodes:"), ("7", "7 nodes:")):

@@ -85,7 +85,7 @@ def _solution(show: LessonShow) -> list[Slide]:
     play, resting, slides = show.play, list(show.players), list[Slide]()
     show.solve()
     if show.board is not None:
-        title = play.words.clusters[play.step.board] if show.players else ""
+        title = play.words.clusters[play.step.board] if show.players else play.label
         slides += [Slide(replace(it, reason=plain(it.reason)), title) for it in show.board.show.sheets[1:]]
     for number, player in enumerate(show.players):
         if player is not resting[number]:
@@ -171,7 +171,7 @@ def _page(show: LessonShow) -> Slide:
     lasts = [_beat(show, number, len(it.show.beats) - 1) for number, it in enumerate(show.players)]
     board = show.board.show.sheets[-1] if show.board else None
     if board and not lasts:
-        lasts = [Slide(board, board.sentence)]
+        lasts = [Slide(board, show.play.label or board.sentence)]
     elif board and board.act:
         lasts.insert(0, Slide(replace(board, rows=()), show.play.words.clusters[show.play.step.board]))
     slide = lasts[0] if lasts else Slide(Sheet())
