@@ -502,14 +502,22 @@ def test_a_heartbeat_visibly_refills_the_timer_of_each_follower() -> None:
     assert [after > before + 50 for before, after in zip(low, full, strict=True)] == [True] * 4
 
 
-def test_sending_a_hidden_log_from_its_start_takes_too_many_messages() -> None:
+def test_going_back_too_far_in_a_hidden_log_takes_too_many_messages() -> None:
     show = at("log-replication", 11)
 
-    for index in "12345":
+    for index in "72345":
         show.move(f"send {index}")
 
     assert not show.play.verdict.right
     assert show.board.sheet.rows[-1][0].text == "Messages sent: 5"
+
+
+def test_a_lucky_guess_does_not_replace_the_search_in_a_hidden_log() -> None:
+    show = at("log-replication", 11)
+
+    show.move("send 5")
+
+    assert "you skipped the search" in show.play.verdict.words
 
 
 @pytest.mark.parametrize(
