@@ -237,7 +237,6 @@ class _Request(Struct):
     answered_us: int = 0
 
 
-_NOT_DONE: Final = {"unknown": tr("result unknown"), "nobody": tr("reached no node")}
 _DONE: Final = {
     "done": tr_as("request", "done"), "else": tr("check failed"), "error": tr("error"),
     "missing": tr("no such key"), "forgotten": tr("result unknown"), "deleted": tr_as("request", "done"),
@@ -262,8 +261,10 @@ def _requests(timeline: Timeline, position: int) -> list[_Request]:
 def _answer(event: e.ClientAnswered | e.ReadAnswered) -> Box:
     if isinstance(event, e.ReadAnswered):
         return Box(tr("no such key") if event.value is None else tr("got {value}", value=event.value), "strong")
+    if event.outcome == "nobody":
+        return Box(tr("{node} isn't running", node=event.node) if event.node else tr("found no leader"), "bad")
     if event.outcome != "ok":
-        return Box(_NOT_DONE.get(event.outcome, tr_as("request", "refused")), "bad")
+        return Box(tr("result unknown") if event.outcome == "unknown" else tr_as("request", "refused"), "bad")
     return Box(_DONE.get(event.meaning) or tr("got {value}", value=event.answer), "strong")
 
 
@@ -282,7 +283,7 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
         if request.last.at_us > request.first.at_us:
             command = tr("{command} again", command=command)
         result = _result(request, timeline.time_of(position), table.timeout_us)
-        yield Box(f"{command} → {request.last.node or tr('no node')}"), result
+        yield Box(f"{command} → {request.last.node}" if request.last.node else command), result
 
 
 def _result(request: _Request, now_us: int, timeout_us: int | None) -> Box:

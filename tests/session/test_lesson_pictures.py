@@ -520,6 +520,14 @@ def test_a_lucky_guess_does_not_replace_the_search_in_a_hidden_log() -> None:
     assert "you skipped the search" in show.play.verdict.words
 
 
+def test_a_client_finds_no_leader_during_a_handover() -> None:
+    show = at("tuning", 7)
+
+    tables = [show.tables() for _ in results(show)][-1]
+
+    assert [box.text for box in tables[0]] == ["c1", "x=5", "found no leader (at once)"]
+
+
 @pytest.mark.parametrize(
     ("name", "step", "command"),
     [
