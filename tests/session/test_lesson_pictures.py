@@ -72,7 +72,7 @@ def pictures(name: str, step: int) -> list[str]:
     ("name", "step", "expected"),
     [
         ("why-logs", 5, "tea="),
-        ("uses", 4, "missing"),
+        ("uses", 6, "missing"),
         ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
         ("single-server-changes", 10, "-n1"),
@@ -1409,7 +1409,7 @@ def test_a_link_that_is_broken_in_one_direction_has_a_head_at_its_receiver() -> 
 
 
 def test_the_caption_of_a_transaction_says_whether_its_check_succeeds() -> None:
-    show = at("uses", 4)
+    show = at("uses", 6)
 
     show.do(Propose("if lock missing then lock=bob"))
 

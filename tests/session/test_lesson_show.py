@@ -807,7 +807,6 @@ def test_a_commit_counts_even_if_the_only_node_that_knew_it_crashes_twice() -> N
     [
         ("take-the-lock", "succeeds: `if lock missing then lock=bob`"),
         ("token", "is false: `if token==1 then file=alice`"),
-        ("queue", "succeeds: `if job2==free then job2=you`"),
     ],
 )
 def test_a_solution_shows_the_transaction_that_decides_the_task(step: str, result: str) -> None:

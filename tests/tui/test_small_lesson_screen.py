@@ -78,9 +78,9 @@ async def test_a_short_table_stays_visible_above_a_long_text() -> None:
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
-    async with showing(lambda: screen_at("uses", 4), SMALL) as (app, _):
+    async with showing(lambda: screen_at("uses", 6), SMALL) as (app, _):
         assert words_on(app).count("grant L1 3s") == 3
-    async with showing(lambda: screen_at("uses", 6), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("uses", 9), SMALL) as (app, pilot):
         await pilot.press("s", "n")
         assert words_on(app).count("✗file=alice") == 3
 
@@ -202,7 +202,7 @@ def test_no_other_leader_gets_the_request_after_f_is_cut_off() -> None:
 
 
 async def test_you_can_type_your_own_command_into_a_list_of_commands() -> None:
-    async with showing(lambda: screen_at("uses", 6), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("uses", 9), SMALL) as (app, pilot):
         await pilot.press("p", *"token=2", "enter")
 
         assert [it.text for it in app.screen.show.play.session.state().nodes["n1"].log][-1] == "token=2"
@@ -221,7 +221,7 @@ async def test_a_log_repair_shows_all_entries_and_names_the_columns() -> None:
 
 
 async def test_the_goal_stays_visible_when_an_animation_takes_lines_from_the_text() -> None:
-    async with showing(lambda: screen_at("uses", 6), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("uses", 9), SMALL) as (app, pilot):
         await pilot.press("p", "enter")
 
         assert "Goal:" in words_in(app, "#text")
@@ -229,7 +229,7 @@ async def test_the_goal_stays_visible_when_an_animation_takes_lines_from_the_tex
 
 @pytest.mark.parametrize(("keys", "moves"), [("p escape", True), ("space p escape", False)])
 async def test_a_closed_dialog_leaves_the_animation_as_it_was(keys: str, moves: bool) -> None:
-    screen = screen_at("uses", 6)
+    screen = screen_at("uses", 9)
     async with showing(lambda: screen, SMALL) as (_, pilot):
         await pilot.press("p", "enter", *keys.split())
 
@@ -238,7 +238,7 @@ async def test_a_closed_dialog_leaves_the_animation_as_it_was(keys: str, moves: 
 
 @pytest.mark.parametrize(
     ("lesson", "step", "key"),
-    [("split-votes", 5, "o"), ("tuning", 6, "m"), ("uses", 6, "p"), ("partition-recovery", 4, "slash")],
+    [("split-votes", 5, "o"), ("tuning", 6, "m"), ("uses", 9, "p"), ("partition-recovery", 4, "slash")],
 )
 async def test_a_dialog_covers_neither_the_task_nor_its_table(lesson: str, step: int, key: str) -> None:
     screen = screen_at(lesson, step)
@@ -343,8 +343,8 @@ async def test_your_right_answer_gets_a_tick() -> None:
         ("split-votes", 4, "", "There is no leader.", 2),
         ("split-votes", 4, "", "time left", 2),
         ("partition-recovery", 9, "", "┆t1 x=7┆", 2),
-        ("uses", 5, "1 enter n", "✓lock,file=bob", 3),
-        ("uses", 11, "", "boss=anna @L1", 3),
+        ("uses", 7, "1 enter n", "✓lock,file=bob", 3),
+        ("uses", 6, "", "lock=alice @L1", 3),
         ("a-real-outage", 9, "1 down", "term 2: lease is not expired", 1),
     ],
 )

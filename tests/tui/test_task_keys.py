@@ -226,7 +226,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
         ("reads", 3, "s n", "This value is old."),
         ("tuning", 7, "s n", "x=6 → n2"),
         ("cost", 1, "1 enter n", "7 of 7 confirmed"),
-        ("uses", 6, "s n", "✓file=bob"),
+        ("uses", 9, "s n", "✓file=bob"),
         ("final-exam", 22, "1 s", "This is the solution."),
     ],
 )
