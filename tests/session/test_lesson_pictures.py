@@ -72,7 +72,7 @@ def pictures(name: str, step: int) -> list[str]:
     ("name", "step", "expected"),
     [
         ("why-logs", 5, "tea="),
-        ("uses", 4, "missing"),
+        ("uses", 6, "missing"),
         ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
         ("single-server-changes", 10, "-n1"),
@@ -502,14 +502,30 @@ def test_a_heartbeat_visibly_refills_the_timer_of_each_follower() -> None:
     assert [after > before + 50 for before, after in zip(low, full, strict=True)] == [True] * 4
 
 
-def test_sending_a_hidden_log_from_its_start_takes_too_many_messages() -> None:
+def test_going_back_too_far_in_a_hidden_log_takes_too_many_messages() -> None:
     show = at("log-replication", 11)
 
-    for index in "12345":
+    for index in "72345":
         show.move(f"send {index}")
 
     assert not show.play.verdict.right
     assert show.board.sheet.rows[-1][0].text == "Messages sent: 5"
+
+
+def test_a_lucky_guess_does_not_replace_the_search_in_a_hidden_log() -> None:
+    show = at("log-replication", 11)
+
+    show.move("send 5")
+
+    assert "you skipped the search" in show.play.verdict.words
+
+
+def test_a_client_finds_no_leader_during_a_handover() -> None:
+    show = at("tuning", 7)
+
+    tables = [show.tables() for _ in results(show)][-1]
+
+    assert [box.text for box in tables[0]] == ["c1", "x=5", "found no leader (at once)"]
 
 
 @pytest.mark.parametrize(
@@ -1419,7 +1435,7 @@ def test_a_link_that_is_broken_in_one_direction_has_a_head_at_its_receiver() -> 
 
 
 def test_the_caption_of_a_transaction_says_whether_its_check_succeeds() -> None:
-    show = at("uses", 4)
+    show = at("uses", 6)
 
     show.do(Propose("if lock missing then lock=bob"))
 
