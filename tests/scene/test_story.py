@@ -615,6 +615,23 @@ def told_with(parameters: str, *script: str) -> Show:
     return Show(tell(lane.timeline, ""))
 
 
+@pytest.mark.parametrize(
+    ("name", "off", "faults"),
+    [
+        ("answer-to-a-heartbeat", "acknowledge-past-message", ["Leader n2 crashes.", "n3 restarts."]),
+        ("refusal-with-a-hint", "match-on-rejection", ["Leader n2 crashes. n3 restarts."]),
+        ("one-change-at-a-time", "change-while-pending", ["n1 restarts."]),
+    ],
+)
+def test_a_full_story_keeps_the_crashes_and_restarts_that_later_beats_need(
+    name: str, off: str, faults: list[str]
+) -> None:
+    lane = Lane.begin(replace(open_scenario(name), off=(off,)))
+    lane.move_to(open_scenario(name).end_us)
+
+    assert set(faults) <= {it.sentence for it in tell(lane.timeline, "broken rules").beats}
+
+
 def test_a_leader_counts_for_a_joint_list_only_after_its_disk_has_saved_it() -> None:
     script = ("500ms, crash: n3", "900ms, stall: {node: n1, for: 800ms}", "1s, members: [n3, n4, n5]")
     half, whole = (beat for beat in told_with("catch-up-rounds: 0", *script).beats if beat.kind == "conf.yes")

@@ -217,6 +217,7 @@ class Fault(Beat, kw_only=True):
     """The faults and repairs of one moment, from `position` to `action_end`: "fault"."""
 
     affected_nodes: Sequence[str]  # Something happens to these nodes themselves, not only to their links.
+    stopped_nodes: Sequence[str]  # These affected nodes don't run afterwards.
     is_return: bool  # Nodes run again, and nothing else happens.
     changes_links: bool  # Links are cut or repaired.
 

@@ -26,7 +26,7 @@ from raftlab.scene.story.observers import find_beats
 from raftlab.scene.story.recordings import proof_beats, way_to_proof
 from raftlab.scene.story.searched.beats import is_from_search, searched_beats
 from raftlab.scene.story.status import status
-from raftlab.scene.story.weights import heaviest, lift_causes, weigh
+from raftlab.scene.story.weights import heaviest, lift_causes, weigh, with_stops_and_returns
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -105,7 +105,8 @@ def tell(
         topic: Beats about this topic get a higher weight.
         teaches: The last beat shows these two sentences of the scenario.
         lines: The scenario's author has added these beats.
-        most: This limits the number of beats before the last beat. `lines` and the elections of `etcd up` can add more.
+        most: This limits the number of beats before the last beat. `lines`, the elections of `etcd up`, and
+            the crashes and restarts that other beats need can add more.
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
         is_complete: If true, the story tells whole elections and every commit, even beyond `most`.
@@ -129,7 +130,8 @@ def tell(
     beats = heaviest(possible, max(most + 1, sum(it.weight >= WRITTEN for it in possible)))
 
     if header.is_live_etcd:
-        story = _story_of(with_whole_elections(possible, beats), observed, timeline, start, lines)
+        beats = with_stops_and_returns(possible, with_whole_elections(possible, beats))
+        story = _story_of(beats, observed, timeline, start, lines)
         explain_terms(timeline, story.beats)
         return story
     if is_complete or is_lecture:
@@ -138,7 +140,7 @@ def tell(
         beats = longer
     if is_lecture and not has_majority(observed.cluster):
         beats = without_repeated_elections(beats)
-    story = _story_of(beats, observed, timeline, start, lines)
+    story = _story_of(with_stops_and_returns(possible, beats), observed, timeline, start, lines)
     shows_one_variant = header.scenario == RANDOM_RUN and len(observed.cluster.off) == 1 and not start
     if shows_one_variant and damage_in(timeline, observed.end):
         add_timing_mistake(story.beats, *observed.cluster.off)

@@ -2,6 +2,7 @@
 
 Each kind of beat has a basic weight in `scene.kinds`. `weigh` changes this weight, and `lift_causes` protects the
 causes of heavy beats. Then `heaviest` keeps as many beats as the story has room for.
+`with_stops_and_returns` can add a few more.
 
 We chose the numbers by reading the stories of all scenarios. If you change a number, run tests/scene.
 """
@@ -13,19 +14,22 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.kinds import kinds_named
 from raftlab.scene.story.beat_families import (
+    Answers,
     CatchUp,
     Commit,
     Deletion,
     ElectionBeat,
+    ElectionResult,
     Exchange,
     Fault,
     JointConfirmations,
+    OldEntry,
     Read,
 )
 from raftlab.scene.story.lines import WRITTEN
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
 
     from raftlab.scene.story.beat import Beat
 
@@ -156,3 +160,35 @@ def _makes_sense(beat: Beat, kept: list[Beat]) -> bool:
     if beat.is_about("elect.two"):  # Two rival candidates are interesting only together with the result.
         return any(it.is_about("elect.split", "elect.lost") for it in same_term)
     return not needs or any(it.kind == needs and (needs == "elect.two" or it.node == beat.node) for it in same_term)
+
+
+def with_stops_and_returns(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
+    """Return `kept`, and the faults without which a crashed node would vote, or a running node would restart.
+
+    These faults get extra room. With a higher weight, they would push out the elections and the broken rules.
+    """
+    faults = [it for it in possible if isinstance(it, Fault)]
+    while missing := next(_missing_faults(faults, kept), None):
+        kept = sorted([*kept, missing], key=possible.index)
+    return kept
+
+
+def _missing_faults(faults: list[Fault], kept: list[Beat]) -> Iterator[Fault]:
+    """Yield a node's last fault if the node acts, and the viewer would be wrong about whether it has been running."""
+    stopped: set[str] = set()  # The viewer thinks that these nodes don't run.
+    for beat in kept:
+        for name in _acting_nodes(beat):
+            own = [it for it in faults if it.position < beat.position and name in it.affected_nodes]
+            if own and own[-1] not in kept and (name in own[-1].stopped_nodes) != (name in stopped):
+                yield own[-1]
+        if isinstance(beat, Fault):
+            stopped = stopped.difference(beat.affected_nodes).union(beat.stopped_nodes)
+
+
+def _acting_nodes(beat: Beat) -> Sequence[str]:
+    """Return the nodes that take part in this beat, for example with a vote or a confirmation."""
+    if isinstance(beat, Fault):
+        return beat.affected_nodes
+    if isinstance(beat, ElectionResult | Commit | OldEntry):
+        return [beat.node, *beat.voters]
+    return [beat.node, *(beat.nodes if isinstance(beat, Answers) else _repaired_followers(beat))]

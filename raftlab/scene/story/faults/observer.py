@@ -9,6 +9,7 @@ from raftlab.core.commands import ChangeMembers
 from raftlab.core.model import LEADER
 from raftlab.core.widths import cells
 from raftlab.language import sentences
+from raftlab.scene.reach import runs
 from raftlab.scene.story.beat import LONGEST_SENTENCE, Draft
 from raftlab.scene.story.beat_families import Fault
 from raftlab.scene.story.faults.group import RETURNS, STOPS, FaultGroup
@@ -76,12 +77,14 @@ class Faults:
         draft = self._draft(group, links)
         if not draft.sentence:
             return
+        affected = [it.node for it in group.events if it.node and not isinstance(it, e.LinkChanged)]
         beat = Fault(
             "fault",
             *walk.at(group.first),
             action_end=group.last,
             draft=draft,
-            affected_nodes=[it.node for it in group.events if it.node and not isinstance(it, e.LinkChanged)],
+            affected_nodes=affected,
+            stopped_nodes=[name for name in affected if not runs(walk.cluster, name)],
             changes_links=bool(links),
             is_return=all(isinstance(it, RETURNS) for it in group.events),
         )
