@@ -1299,6 +1299,12 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
     assert not any(row.is_learner for it in pictures for row in it.rows)
 
 
+def test_a_long_label_leaves_no_half_crown_in_a_small_terminal() -> None:
+    lines = CellDrawing(80, 11, DARK).draw(at("joint-consensus", 12).players[0].scene()).lines()
+
+    assert [it.split()[0] for it in lines if "unaware" in it] == ["removed,", "removed,"]
+
+
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
     show = at("joint-consensus", 12)
     before = show.players[0].scene().after
@@ -1306,7 +1312,7 @@ def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
     show.finish()
 
     for picture in (before, show.players[0].scene().after):
-        assert [row.group for row in picture.rows] == ["n1: removed", "n2: removed", "", "", ""]
+        assert [row.group for row in picture.rows] == ["removed, unaware"] * 2 + ["", "", ""]
 
 
 @pytest.mark.parametrize(("step", "shows_term"), [(6, False), (7, True)])

@@ -159,6 +159,10 @@ def paint_labels_beside_nodes(painting: Painting) -> None:
         x = places.follower_x - 1 - cells(label) if row.role == "follower" else places.message_columns[0] + 1
         if row.group:
             if not _group_after_log(painting, row):
+                if row.role == "follower" and x > places.leader_x and not canvas.is_free(x, y, cells(label)):
+                    canvas.fill(
+                        places.leader_x, y, x - places.leader_x, 1, painting.palette.ground
+                    )  # Leave no half crown.
                 canvas.text(x, y, label, painting.palette.muted)
         elif _label_place(painting, row, label) == "node" and canvas.is_free(x, y, cells(label)):
             canvas.text(x, y, label, painting.palette.bad)

@@ -29,14 +29,19 @@ _JOINT_LABELS: Final = {
 
 
 def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Label each node that a committed list of members has just removed."""
+    """Label each node that a committed list of members has just removed. Say if the node doesn't know this."""
+
+    def label(node: Node) -> str:
+        if node.name in voters_of(node.config):
+            return tr("removed, unaware")
+        return tr("{node}: removed", node=node.name)
 
     def labelled(picture: Picture) -> Picture:
         nodes = timeline.state(picture.position).nodes.values()
         with_committed_list = [it for it in nodes if 0 < it.config_index <= it.commit_index]
-        removed = {node.name for node in nodes if any(_is_removed_by(node, it) for it in with_committed_list)}
+        labels = {it.name: label(it) for it in nodes if any(_is_removed_by(it, owner) for owner in with_committed_list)}
         return picture.with_each_row(
-            lambda it: replace(it, group=tr("{node}: removed", node=it.name)) if it.name in removed and it.log else it
+            lambda it: replace(it, group=labels[it.name]) if it.name in labels and it.log else it
         )
 
     return act.changed(labelled)
