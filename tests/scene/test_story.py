@@ -632,6 +632,19 @@ def test_a_full_story_keeps_the_crashes_and_restarts_that_later_beats_need(
     assert set(faults) <= {it.sentence for it in tell(lane.timeline, "broken rules").beats}
 
 
+@pytest.mark.parametrize("name", ["check-quorum", "exactly-once"])
+def test_a_follower_names_the_leader_in_only_one_beat(name: str) -> None:
+    assert [it.kind for it in show(name).beats if "says that" in it.sentence] == ["client.hint"]
+
+
+def test_a_follower_names_a_crashed_leader_in_only_one_beat() -> None:
+    timeline = told_with("", "500ms, crash: n1", "510ms, propose: {text: x=1, node: n2}").timeline
+
+    assert [it.kind for it in tell(timeline, "clients and keys").beats if "says that" in it.sentence] == [
+        "client.wrong"
+    ]
+
+
 def test_a_leader_counts_for_a_joint_list_only_after_its_disk_has_saved_it() -> None:
     script = ("500ms, crash: n3", "900ms, stall: {node: n1, for: 800ms}", "1s, members: [n3, n4, n5]")
     half, whole = (beat for beat in told_with("catch-up-rounds: 0", *script).beats if beat.kind == "conf.yes")

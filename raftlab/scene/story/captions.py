@@ -21,12 +21,20 @@ Beats without a draft skip the steps 1 and 3. They get their captions when they 
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
 from raftlab.language import tr
-from raftlab.scene.story.beat_families import Commit, ElectionBeat, ElectionResult, RepeatedElection, SplitVote
+from raftlab.scene.story.beat_families import (
+    ClientBeat,
+    Commit,
+    ElectionBeat,
+    ElectionResult,
+    RepeatedElection,
+    SplitVote,
+)
 from raftlab.scene.story.recordings import recorded_draft
 from raftlab.scene.words import as_sentence, tight
 from raftlab.view.quorum import is_quorum
@@ -44,6 +52,7 @@ _BY_RULES: Final = ("elect.win", "elect.pair", "elect.split", "elect.lost", "ent
 def write_captions(beats: list[Beat], *, has_rule_off: bool, is_own_raft: bool) -> None:
     """Write the caption of each beat that has a draft and no sentence yet."""
     _name_terms_of_lost_elections(beats)
+    _name_leader_once(beats)
     general_reasons: set[str] = set()
     for beat in beats:
         if beat.sentence or not beat.draft.sentence:
@@ -70,6 +79,17 @@ def _name_terms_of_lost_elections(beats: list[Beat]) -> None:
     for beat in [it for it in lost if texts.count(it.draft.sentence) > 1]:
         text = tr("{node} asks for votes in term {term}.", node=beat.node, term=beat.term)
         beat.draft = replace(beat.draft, sentence=text)
+
+
+def _name_leader_once(beats: list[Beat]) -> None:
+    """If the answer that names the leader has its own beat, take this answer out of the request's beat."""
+    for asks, hint in pairwise(beats):
+        if isinstance(asks, ClientBeat) and hint.is_about("client.hint") and asks.position + 1 == hint.position:
+            if asks.is_about("client.again"):
+                text = tr("{client} sends {what} again.", client=asks.client, what=asks.label)
+                asks.draft = replace(asks.draft, sentence=text)
+            elif asks.is_about("client.ask"):
+                asks.draft = replace(asks.draft, reason="")
 
 
 def _with_tries(again: RepeatedElection, beats: list[Beat]) -> Draft:

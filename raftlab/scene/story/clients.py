@@ -101,6 +101,7 @@ class Clients:
                     tr("The client must ask again until it reaches a working leader."),
                 )
                 walk.note_once(self._beat("client.wrong", event, draft, words, leader))
+                return
             draft = Draft(tr("{node} isn't the leader. It says that {leader} leads.", node=name, leader=leader))
             walk.note_once(self._beat("client.hint", event, draft, words, leader))
         elif event.outcome == "refused" and name:
