@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from raftlab.core.events import MessageSent
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, REMOVED, UP
-from raftlab.language import tr_as
+from raftlab.language import listed, tr_as
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
@@ -139,6 +139,13 @@ def groups(config: Config) -> list[tuple[str, tuple[str, ...]]]:
     return [("old", config.outgoing), ("new", config.voters)] if config.outgoing else [("", config.voters)]
 
 
+def both_shares(config: Config, names: Collection[str]) -> str:
+    """Count `names` in each list of a joint configuration: "2 of 3 old voters and 3 of 3 new voters"."""
+    return listed(
+        share_in_words(sum(it in names for it in group), len(group), title) for title, group in groups(config)
+    )
+
+
 def weakest(config: Config, names: Collection[str]) -> tuple[int, int, str]:
     """Return three values for a group of voters: how many of them are in `names`, the group's size, and its name.
 
@@ -177,8 +184,8 @@ def reached(cluster: Cluster, name: str) -> list[str]:
 
     A link is broken if it is cut, or if it loses all messages.
     """
-    listed = config_of(cluster, name).members()
-    return [it for it in listed if it == name or (runs(cluster, it) and _has_both_links(cluster, name, it))]
+    known = config_of(cluster, name).members()
+    return [it for it in known if it == name or (runs(cluster, it) and _has_both_links(cluster, name, it))]
 
 
 def longer_logs(cluster: Cluster) -> list[str]:

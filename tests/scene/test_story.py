@@ -645,6 +645,21 @@ def test_a_follower_names_a_crashed_leader_in_only_one_beat() -> None:
     ]
 
 
+@pytest.mark.parametrize(
+    ("fault", "caption"),
+    [
+        ("crash: n3", "n2 has votes from only 1 of 2 new and 1 of 3 old voters. It needs a majority of each list."),
+        ("heal: ", "n2 has votes from 2 of 3 old voters and 2 of 2 new voters. Both are majorities."),
+        ("heal: ", "n1 starts to change the voters to n2 and n3."),
+    ],
+)
+def test_a_joint_election_counts_the_votes_of_both_lists(fault: str, caption: str) -> None:
+    change = "300ms, members: {voters: [n2, n3], mode: joint, leave: explicit}"
+    told = told_with("", change, "500ms, crash: n1", f"500ms, {fault}", "510ms, timer: {node: n2, after: 0s}")
+
+    assert any(caption in f"{it.sentence} {it.reason}" for it in told.beats)
+
+
 def test_a_leader_counts_for_a_joint_list_only_after_its_disk_has_saved_it() -> None:
     script = ("500ms, crash: n3", "900ms, stall: {node: n1, for: 800ms}", "1s, members: [n3, n4, n5]")
     half, whole = (beat for beat in told_with("catch-up-rounds: 0", *script).beats if beat.kind == "conf.yes")

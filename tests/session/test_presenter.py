@@ -730,7 +730,7 @@ def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
     it.player.act(Propose("z=3"))
 
     reasons = [beat.reason for beat in it.player.show.beats]
-    assert "s1 commits a new entry of term 4. This also commits the older `x=2`." in reasons
+    assert "A majority has a new entry of term 4. This also commits the older `x=2`." in reasons
 
 
 def test_a_commit_introduces_an_entry_that_nobody_has_seen() -> None:

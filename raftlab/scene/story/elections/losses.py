@@ -5,12 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.messages import RequestVote, RequestVoteReply
+from raftlab.core.model import Config
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.reach import messages_on_their_way, reached, weakest
+from raftlab.scene.reach import groups, messages_on_their_way, reached, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import ElectionResult, SplitVote
 from raftlab.scene.words import list_or_count
-from raftlab.view.quorum import is_quorum, majority, need_words
+from raftlab.view.quorum import count_words, is_quorum, majority, need_words
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
@@ -52,7 +53,11 @@ def add_loss(walk: Walk, election: Election, position: int, cause: str = "") -> 
         return  # The candidate has enough votes, but perhaps its own vote isn't on disk yet.
     yes, total, title = weakest(election.config, election.yes)
     text, needs = (it.format(node=election.node, yes=yes, total=total, need=majority(total)) for it in _LOST[title])
-    if not yes and title in _NO_VOTE:
+    if title and not any(is_quorum(Config(voters=it), election.yes) for _, it in groups(election.config)):
+        share = count_words(election.config, election.yes)
+        text = tr("{node} has votes from only {share} voters.", node=election.node, share=share)
+        needs = tr("It needs a majority of each list.")
+    elif not yes and title in _NO_VOTE:
         text = _NO_VOTE[title].format(node=election.node)
     then = tr("Later, it can ask again in a new term.")
     if _is_open(election, walk.cluster):

@@ -14,7 +14,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import config_of, runs
+from raftlab.scene.reach import both_shares, config_of, runs
 from raftlab.scene.story.beat import Draft, Wording
 from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult
 from raftlab.scene.story.elections.refusals import refusal_of
@@ -75,12 +75,17 @@ def held_beat(walk: Walk, election: Election) -> ElectionBeat:
     return ElectionBeat("elect.held", *walk.at(election.position), draft=draft)
 
 
-def win_beat(position: int, at_us: int, node: str, term: int, voters: Sequence[str], share: str) -> ElectionResult:
-    """Return the beat in which a node wins. `share` counts its votes in words, or is "" if they are unknown."""
-    draft = Draft(
-        tr("{node} becomes the leader of term {term}.", node=node, term=term),
-        tr("{share} votes are a majority.", share=share),
-    )
+def win_beat(
+    position: int, at_us: int, node: str, term: int, voters: Sequence[str], config: Config | None
+) -> ElectionResult:
+    """Return the beat in which a node wins. `config` is None if its votes are unknown."""
+    share = count_words(config, voters) if config else ""
+    because = tr("{share} votes are a majority.", share=share)
+    if config and config.outgoing:
+        because = tr(
+            "{node} has votes from {shares}. Both are majorities.", node=node, shares=both_shares(config, voters)
+        )
+    draft = Draft(tr("{node} becomes the leader of term {term}.", node=node, term=term), because)
     return ElectionResult(
         "elect.win", position, at_us, node=node, term=term, voters=voters, share=share, has_unknown_votes=not share,
         draft=draft, wording=Wording(without_term=tr("{node} becomes the leader.", node=node)),
@@ -226,14 +231,14 @@ class Elections:
         elif walk.timeline.header.is_simulation:
             self._win_with_earlier_votes(name, term)
         else:
-            walk.note(win_beat(*walk.now, name, term, voters=[name], share=""))
+            walk.note(win_beat(*walk.now, name, term, voters=[name], config=None))
         walk.situation += 1
 
     def _win_with_earlier_votes(self, name: str, term: int) -> None:
         """Add the beat for the win of an election that began before this story. No other beat names its voters."""
         cluster = self.walk.cluster
         yes = counted_voters(cluster.nodes[name])
-        win = self.walk.note(win_beat(*self.walk.now, name, term, yes, count_words(config_of(cluster, name), yes)))
+        win = self.walk.note(win_beat(*self.walk.now, name, term, yes, config_of(cluster, name)))
         others = [it for it in yes if it != name]
         if gone := [it for it in others if not runs(cluster, it) or cluster.is_cut(it, name)]:
             because = tr("{voter} had voted before the failure, so this vote still counts.", voter=gone[0])

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.messages import RequestVote
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import enough, messages_on_their_way
+from raftlab.scene.reach import both_shares, enough, messages_on_their_way
 from raftlab.scene.story.beat import Draft, Wording
 from raftlab.scene.story.beat_families import Answers, ElectionBeat
 from raftlab.scene.story.elections.losses import add_loss
@@ -118,16 +118,20 @@ def _add_win(walk: Walk, election: Election) -> None:
     name, config = election.node, election.config
     if walk.timeline.header.is_own_raft and not is_quorum(config, election.yes):
         # A recording can lack the lines of some votes.
-        election.note(walk, win_beat(*walk.at(election.win_position), name, election.term, voters=[name], share=""))
+        election.note(walk, win_beat(*walk.at(election.win_position), name, election.term, [name], config=None))
         return
     yes = enough(config, election.yes)
-    share, others = count_words(config, yes), yes[1:]
+    others = yes[1:]
     is_voter = name in voters_of(config)
     no_voter = "" if is_voter else tr("{node} isn't a voter, so its own vote doesn't count.", node=name)
     if others:
         text = tr("{who} vote for {node}.") if len(others) > 1 else tr("{who} votes for {node}.")
-        because = tr("With its own vote, {node} gets {share} votes.", node=name, share=share)
+        because = tr("With its own vote, {node} gets {share} votes.", node=name, share=count_words(config, yes))
+        if config.outgoing:
+            because = tr(
+                "With its own vote, {node} has votes from {shares}.", node=name, shares=both_shares(config, yes)
+            )
         draft = Draft(text.format(who=list_or_count(others), node=name), because, sure_reason=no_voter)
         election.note(walk, Answers("elect.votes", *walk.at(election.win_position - 1), nodes=others, draft=draft))
-    win = election.note(walk, win_beat(*walk.at(election.win_position), name, election.term, yes, share))
+    win = election.note(walk, win_beat(*walk.at(election.win_position), name, election.term, yes, config))
     win.draft = replace(win.draft, sure_reason=no_voter)

@@ -186,7 +186,7 @@ class NewCommits:
         )
 
     def _older_commits(self, leader: Node) -> str:
-        """Say that the leader commits an entry of its own term. Name the older entries that this commits, too."""
+        """Say that a majority has an entry of the leader's term. Name the older entries that this commits, too."""
         walk, term = self.walk, leader.current_term
         older = [
             it for it in leader.log if it.term != term and not walk.commits.has(it.index, it.term, walk.position - 1)
@@ -195,7 +195,7 @@ class NewCommits:
             return tr("All earlier entries are committed, too.")
         are_many = len(older) > NAMED_ENTRIES
         names = indices(older[0].index, older[-1].index) if are_many else listed(map(entry_name, older))
-        text = tr("{leader} commits a new entry of term {term}.", leader=leader.name, term=term)
+        text = tr("A majority has a new entry of term {term}.", term=term)
         return sentences(text, tr("This also commits the older {entries}.", entries=names))
 
     def _is_users_first(self, entry: Entry, commit: Commit) -> bool:

@@ -89,8 +89,11 @@ class Members:
             )
         else:
             kind, self._joint = "conf.joint", JointEntry(walk, event.index, event.config)
-            text = tr("One entry has both lists. New voters: {who}.")
-            rule = tr("{old_majority} of {old} old voters and {new_majority} of {new} new voters must confirm it.")
+            text = tr("{node} starts to change the voters to {who}.")
+            rule = tr(
+                "{old_majority} of {old} old voters and {new_majority} of {new} new voters must confirm the entry "
+                '"old+new".'
+            )
         rule = rule.format(old_majority=majority(len(old)), old=len(old), new_majority=majority(len(new)), new=len(new))
         draft = Draft(text.format(node=name, who=list_or_count(new, _NAMED_VOTERS)), rule)
         if walk.cluster.off:  # The usual reason names the majorities, and a broken rule can make them false.
