@@ -1299,10 +1299,10 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
     assert not any(row.is_learner for it in pictures for row in it.rows)
 
 
-def test_a_long_label_leaves_no_half_crown_in_a_small_terminal() -> None:
+def test_a_long_label_gets_shorter_beside_a_crown_in_a_small_terminal() -> None:
     lines = CellDrawing(80, 11, DARK).draw(at("joint-consensus", 12).players[0].scene()).lines()
 
-    assert [it.split()[0] for it in lines if "unaware" in it] == ["removed,", "removed,"]
+    assert [it.split()[:2] for it in lines if "removed" in it] == [["removed", "n1"], ["▐▄█▄▌", "removed"]]
 
 
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:

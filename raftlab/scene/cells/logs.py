@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final, Literal
 
 from raftlab.core.log import UNKNOWN
@@ -154,15 +155,15 @@ def paint_labels_beside_nodes(painting: Painting) -> None:
     if painting.picture.arrows():
         return
     places, canvas = painting.places, painting.canvas
+    # If a follower's group would cover a crown, all groups end at their first comma.
+    starts = ((places.follower_x - 1 - cells(it.group), it) for it in painting.picture.rows if it.role == "follower")
+    has_room = all(canvas.is_free(x, painting.y[it.name], cells(it.group)) for x, it in starts)
     for row in painting.picture.rows:
-        label, y = row.group or row.fault, painting.y[row.name]
+        group = row.group if has_room else re.split("[,，]", row.group)[0]
+        label, y = group or row.fault, painting.y[row.name]
         x = places.follower_x - 1 - cells(label) if row.role == "follower" else places.message_columns[0] + 1
         if row.group:
             if not _group_after_log(painting, row):
-                if row.role == "follower" and x > places.leader_x and not canvas.is_free(x, y, cells(label)):
-                    canvas.fill(
-                        places.leader_x, y, x - places.leader_x, 1, painting.palette.ground
-                    )  # Leave no half crown.
                 canvas.text(x, y, label, painting.palette.muted)
         elif _label_place(painting, row, label) == "node" and canvas.is_free(x, y, cells(label)):
             canvas.text(x, y, label, painting.palette.bad)
