@@ -21,7 +21,7 @@ from raftlab.language import tr
         "raftlab adapter java > Raftlab.java",
     )
 )
-@click.argument("language", type=click.Choice(list(RECORDERS), case_sensitive=False))
+@click.argument("language", type=click.Choice(list(RECORDERS), case_sensitive=False), metavar="LANGUAGE")
 @click.option(
     "--example",
     is_flag=True,

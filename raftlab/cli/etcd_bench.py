@@ -43,7 +43,7 @@ _EXAMPLES = examples(
 
 
 @click.command("bench", epilog=_EXAMPLES)
-@click.argument("what", type=click.Choice(list(_OPTIONS)), default="all")
+@click.argument("what", type=click.Choice(list(_OPTIONS)), default="all", metavar="[KIND]")
 @click.argument("name", default="")
 @click.option(
     "--nodes", type=Number(1, 9), default=3, show_default=True, help=tr("The number of nodes in the new cluster.")

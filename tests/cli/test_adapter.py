@@ -58,3 +58,8 @@ def test_go_records_a_missing_command_as_nil(tmp_path, monkeypatch) -> None:
     subprocess.run(["go", "test", "-vet=off", "-run=Steps"], check=True, env={**os.environ, "RAFTLAB": "out.jsonl"})
 
     assert b'[1,1,"nil"]' in Path("out.jsonl").read_bytes()
+
+
+@pytest.mark.parametrize(("command", "choice"), [("adapter", "rust"), ("etcd bench", "article")])
+def test_a_wrong_choice_lists_the_right_ones_once(command: str, choice: str) -> None:
+    assert CliRunner().invoke(main, [*command.split(), "c"]).output.count(choice) == 1
