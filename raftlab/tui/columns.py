@@ -43,12 +43,15 @@ class Columns(Modal[Result]):
         self._cluster, self._columns = cluster, columns
         self._current = 0
 
+    def label(self, name: str) -> str:
+        return node_label(self._cluster, name)
+
     def rows(self) -> list[Line]:
         """Return a line with the column headings, and then a line for each node."""
         found: list[Line] = [(Piece("     "), Piece("".join(padded(it, _WIDTH) for it in self._columns), "muted"))]
         for number, (name, place) in enumerate(self.places.items()):
             here = number == self._current
-            label = node_label(self._cluster, name) if name in self._cluster.nodes else tr("+ {name} new", name=name)
+            label = self.label(name) if name in self._cluster.nodes else tr("+ {name} new", name=name)
             found.append(
                 (
                     Piece("▸ " if here else "  ", "gold_text"),
@@ -133,6 +136,11 @@ class MembersScreen(Columns[ChangeMembers]):
     def __init__(self, draft: Membership, *, with_joint: bool) -> None:
         super().__init__(tr("change the membership"), draft.cluster, draft.COLUMNS, draft.places)
         self.draft, self._with_joint = draft, with_joint
+        self._first_places = dict(draft.places)
+
+    def label(self, name: str) -> str:
+        """Return only the name of a moved node, because its current role would contradict its new column."""
+        return super().label(name) if self.places[name] == self._first_places.get(name) else f"→ {name}"
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         return self._with_joint or action not in ("way", "stay")

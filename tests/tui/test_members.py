@@ -13,9 +13,11 @@ from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session import Lane, Session
 from raftlab.session.actions import present
+from raftlab.session.drafts import Membership
 from raftlab.session.menus import node_options
 from raftlab.session.player import Player
 from raftlab.trace import Timeline
+from raftlab.tui.columns import MembersScreen
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.state_diff import cluster_lines
@@ -191,3 +193,11 @@ async def test_a_lesson_about_a_broken_rule_is_labelled(monkeypatch: pytest.Monk
     monkeypatch.setattr("raftlab.session.lesson.play.variants_of", lambda recording, cluster: ("commit_any_term",))
     async with showing(lambda: LearnScreen(lesson), SMALL) as (app, _):
         assert " modified Raft " in words_in(app, "#title")
+
+
+def test_a_moved_node_does_not_show_its_old_role_in_the_new_column() -> None:
+    screen = MembersScreen(Membership(state("votes")), with_joint=False)
+
+    screen.draft.move("n4")
+
+    assert (screen.label("n2"), screen.label("n4")) == ("● n2 follower", "→ n4")
