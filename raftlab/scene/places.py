@@ -74,8 +74,8 @@ def wide(columns: int) -> Places:
     """Return the layout for a wide screen. The more entries it shows, the narrower they are."""
     if columns <= WIDE.columns:
         return replace(WIDE, columns=columns, column=min(212, WIDE.column * WIDE.columns / max(3, columns)))
-    without_bars = replace(WIDE, bar_width=0, leader_x=196, follower_x=440, log_x=560)
-    return replace(without_bars, columns=columns, column=(WIDE.right - without_bars.log_x) / columns)
+    long_logs = replace(WIDE, bar_width=320, leader_x=480, follower_x=830, log_x=922)
+    return replace(long_logs, columns=columns, column=(WIDE.right - long_logs.log_x) / columns)
 
 
 def narrow(columns: int) -> Places:

@@ -62,7 +62,7 @@ def draw_arrows(layout: Layout) -> list[Shape]:
         if arrow.text == NO and reason != NO and layout.row_height >= 100 and right - left - wider >= 54:
             labels[voter.name] = draw_tall_tag(key, theme, right - wider / 2, y, reason, colour)
             right -= wider + 4
-        elif arrow.text == NO or right - left - width >= 90 or (arrow.text == YES and not layout.places.bar_width):
+        elif arrow.text == NO or right - left - width >= 90:
             height = min(60, layout.cell_height)
             labels[voter.name] = draw_tag(key, theme, right - width / 2, y, height, arrow.label, colour)
             right -= width + 4

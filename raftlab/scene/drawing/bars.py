@@ -47,8 +47,6 @@ def _bars_on_top(layout: Layout) -> list[Shape]:
 def _bars_at_left(layout: Layout) -> list[Shape]:
     """Draw the bars beside their nodes. They are thinner if they are close to each other, or share a client's room."""
     bars, found = layout.picture.bars, list[Shape]()
-    if not layout.places.bar_width:
-        return found
     middles = [layout.bar_y(bar) for bar in bars]
     if len(weakest := layout.picture.fitting_bars()) < len(bars):
         bars, middles = weakest, [layout.y[bar.node] for bar in weakest]
