@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import Config
 from raftlab.language import tr_as
-from raftlab.scene.picture import JOINT, LEARNER, MEMBERS
+from raftlab.scene.picture import JOINT, LEARNER, LEARNERS, MEMBERS
 from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
@@ -69,7 +69,7 @@ def change_of_voters(cluster: Cluster, node: Node, entry: Entry) -> str:
     if {*old.learners} != {*new.learners} and {*old.voters} - {*new.learners} == {*new.voters}:
         learner, *others = {*old.learners} ^ {*new.learners}
         if others:
-            return MEMBERS
+            return LEARNERS
         label = LEARNER if learner in new.learners else "-{node}"
         return label.format(node=short_name(learner))
     changes = [f"{'+' if it in new.voters else '-'}{short_name(it)}" for it in {*old.voters} ^ {*new.voters}]

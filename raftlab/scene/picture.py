@@ -24,6 +24,7 @@ COLUMNS: Final = 5
 LONGEST: Final = 8
 """A command with more characters than this is shortened."""
 MEMBERS: Final = tr_as("entry", "voters")
+LEARNERS: Final = tr_as("entry", "learners")
 LEARNER: Final = tr_as("entry", "{node} learner")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""

@@ -142,7 +142,7 @@ STATES: dict[str, tuple[Picture, tuple[str, ...]]] = {
         ("1 of 2 old voters", "0 of 2 new voters"),
     ),
     "a node without a term has no corners": (Picture((Row("n1"),), without_terms=True), (" ▄▄▄▄▄\n",)),
-    "a wide snapshot": (Picture((Row("n1", snapshot=3),), columns=(1, 2, 3)), ("in snapshot: 1–3",)),
+    "a wide snapshot": (Picture((Row("n1", snapshot=3),), columns=(1, 2, 3)), ("snapshot 1–3",)),
     "old entries that don't count": (
         Picture((Row("s1"),), bars=(Bar("s1", ("s1", "s2", "s3"), ("s1", "s2"), 2, "2 of 3", 0, 4, "only term 4"),)),
         ("only term 4", "┆  s1  ┆"),

@@ -184,8 +184,10 @@ def test_a_sentence_of_one_long_word_stays_one_line() -> None:
     [
         ("figure-7", "elect.win", ["yes"] * 3),
         ("figure-7", "log.refuse", ["no"]),
-        ("figure-7", "log.drop", ["2 entries deleted"]),
-        ("snapshot-install", "snap.send", ["1–4"] * 3),  # n1 has the snapshot, n2 has it, and one is on its way.
+        ("figure-7", "log.drop", ["deleted"]),
+        ("figure-7", "elect.win", ["4 of 7 votes"]),
+        ("joint-consensus", "conf.joint", ["learners"] * 6),
+        ("snapshot-install", "snap.send", ["snapshot 1–4", "snapshot 1–4", "1–4"]),  # The last one is on its way.
     ],
 )
 def test_a_resting_picture_shows_what_its_caption_says(name: str, kind: str, texts: list[str]) -> None:

@@ -13,12 +13,12 @@ def test_many_hints_for_keys_get_smaller_and_all_fit() -> None:
     assert last.x + width_of(last.text, last.size) < 1920
 
 
-def test_the_last_slide_has_the_promise_and_the_command_for_the_lessons() -> None:
+def test_the_last_slide_has_the_promise_and_says_how_to_start_raftlab() -> None:
     texts = " ".join(it.text for it in LectureDrawing(DARK).frame(LectureScreen(rules=((8, "A rule."),))).moving)
-    assert "8 A rule." in texts
+    assert "scene 8 A rule." in texts
 
     assert "Once Raft commits an entry, every later leader has it." in texts
-    assert "raftlab learn" in texts
+    assert "from your teacher. In this folder, type `make run`" in texts
     assert "In Search of an Understandable Consensus Algorithm" in texts
 
 

@@ -175,6 +175,19 @@ def test_an_old_leader_steps_down_before_it_leaves_a_client_without_an_answer() 
     assert told.index("down.term") < told.index("read.no")
 
 
+def test_a_failed_check_of_a_read_is_followed_by_a_successful_one() -> None:
+    reads = [it for it in kinds("stale-read") if it.startswith("read.")]
+
+    assert reads == ["read.ask", "read.proof", "read.no", "read.ask", "read.proof", "read.answer"]
+
+
+def test_figure_7_highlights_each_entry_that_the_leader_goes_back_to() -> None:
+    story = show("figure-7")
+    acts = (story.act(number) for number, it in enumerate(story.beats) if it.kind == "message")
+
+    assert [it.end.lit for it in acts if it.flights[0].source == "e"] == [9, 8, 7, 6]
+
+
 def test_a_node_that_has_stepped_down_does_not_try_to_prove_that_it_leads() -> None:
     (refusal,) = (beat for beat in show("stale-read").beats if beat.kind == "read.no")
 

@@ -10,7 +10,7 @@ from raftlab.core.widths import cells, cut, wrap
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import hue
-from raftlab.scene.picture import JOINT, LEARNER, LONGEST, MEMBERS
+from raftlab.scene.picture import JOINT, LEARNER, LEARNERS, LONGEST, MEMBERS
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.painting import Painting
@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 _SHORTER: Final = {
     JOINT: tr_as("entry", "joint"),
     MEMBERS: tr_as("entry", "list"),
+    LEARNERS: tr_as("entry", "list"),
 }
 """A narrow membership entry gets these labels."""
 _MOST_LINES: Final = 4

@@ -233,6 +233,6 @@ def _snapshot(painting: Painting, row: Row, y: int, palette: Palette) -> None:
     if row.shows_snapshot_term:
         texts = (tr("last term: {term}", term=term), tr("term {term}", term=term))
         text = next((it for it in texts if cells(it) <= width), str(term))
-    elif cells(named := tr("in snapshot: {entries}", entries=text)) < width:
+    elif cells(named := tr("snapshot {entries}", entries=text)) < width:
         text = named
     paint_snapshot(painting, places.log_x, y, width, text, hue(term), palette)

@@ -152,7 +152,11 @@ def draw_snapshot(layout: Layout, row: Row, y: float) -> list[Shape]:
     if row.has_longer_snapshot:
         size = size_to_fit(tr("deleted"), 36, width, bold=True)
         return [draw_label(f"{key} text", x + width / 2, baseline(y, size), tr("deleted"), size, layout.theme.muted)]
-    text = tr("last term: {term}", term=term) if row.shows_snapshot_term else snapshot_text(row.snapshot)
+    text = snapshot_text(row.snapshot)
+    if row.shows_snapshot_term:
+        text = tr("last term: {term}", term=term)
+    elif width_of(named := tr("snapshot {entries}", entries=text), 32, bold=True) <= width - 48:
+        text = named
     size = size_to_fit(text, 36, width - 48, bold=True)
     return [
         Box(key, 1, x, y - height / 2, width, height, 12, term_colour(term)),

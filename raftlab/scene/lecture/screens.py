@@ -237,20 +237,21 @@ class LectureDrawing:
         ]
 
     def _rules(self, rules: tuple[tuple[int, str], ...]) -> list[Shape]:
-        """Draw the summary at the end of a lecture: Raft's promise, a numbered list of the rules, and the paper."""
+        """Draw the summary at the end of a lecture: Raft's promise, the rules, the homework and the paper."""
         theme = self.theme
-        step = min(96.0, 690 / len(rules))
+        step = min(96.0, 640 / len(rules))
         title = tr("What to remember about Raft")
         promise, paper = promise_text(), paper_text()
+        homework = tr("Try it at home: get raftlab's folder from your teacher. In this folder, type `make run`.")
         found: list[Shape] = [
             Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True),
-            Text("homework", 1, WIDTH - MARGIN, 114, tr("Try it at home: `raftlab learn`"), 44, theme.ink, "end"),
             Text("reason", 1, MARGIN, 188, promise, 52, theme.gold, bold=True),
+            Text("homework", 1, MARGIN, 920, homework, size_to_fit(homework, 38, TEXT_WIDTH), theme.gold),
             Text("paper", 1, MARGIN, 974, paper, size_to_fit(paper, 38, TEXT_WIDTH), theme.gold),
         ]
-        size = min(size_to_fit(it, min(56.0, step * 0.7), WIDTH - MARGIN - 168) for _, it in rules)
+        size = min(size_to_fit(it, min(56.0, step * 0.7), WIDTH - MARGIN - 264) for _, it in rules)
         for place, (number, rule) in enumerate(rules):
-            y = 272 + place * step
-            found.append(Text(f"rule {place} number", 1, MARGIN, y, str(number), size, theme.gold, bold=True))
-            found.append(Text(f"rule {place}", 1, 168, y, rule, size, theme.ink))
+            y, scene = 272 + place * step, tr("scene {number}", number=number)
+            found.append(Text(f"rule {place} number", 1, MARGIN, y, scene, min(size, 38), theme.muted))
+            found.append(Text(f"rule {place}", 1, 264, y, rule, size, theme.ink))
         return found
