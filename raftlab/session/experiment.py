@@ -21,7 +21,7 @@ from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
 from raftlab.scene.lecture.tickets import buyer_of
 from raftlab.scene.show import Show
-from raftlab.scene.story import tell
+from raftlab.scene.story import recite, tell
 from raftlab.scene.story.ending import damage_in
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
 from raftlab.session.lane import Lane
@@ -53,7 +53,9 @@ class Experiment:
         with _limits(is_modified=bool(self.off)):
             lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))
             lane.run_limited(it.end_us or WITHOUT_END_US, MOST_EVENTS)
-        if self.setup():  # The scenario's own captions can be wrong for a changed run.
+        if it.beats_without and self.setup() == {"off": it.without}:
+            show = Show(recite(lane.timeline, it.beats_without))
+        elif self.setup():  # The scenario's own captions can be wrong for a changed run.
             # Later, the logs can look healthy again. So the story ends at the moment of the damage.
             damage = damage_in(lane.timeline, len(lane.timeline))
             stop = None if damage is None else lane.timeline.index_at(lane.timeline.time_of(damage)) + 1

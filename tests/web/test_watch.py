@@ -418,8 +418,19 @@ def test_the_summary_of_figure_8_shows_the_entry_that_it_is_about():
     assert [(name, it.text) for name, it in end.deleted] == [("s2", "x=2"), ("s3", "x=2")]
 
 
-def test_a_run_with_a_broken_rule_ends_at_the_damage_and_says_what_happened():
+def test_a_run_with_a_broken_rule_has_the_authors_story_if_there_is_one():
     show = experiment.Experiment("figure-8", {"off": "commit-old-term-by-counting"}).player.show
+    assert "Leader s1 crashes." in [it.sentence for it in show.beats]
+
+
+def test_a_node_that_compares_only_lengths_is_not_called_newer():
+    reasons = [it.reason for it in experiment.Experiment("figure-7", {"off": "vote-by-length"}).player.show.beats]
+    assert "c, d and f have longer logs than g." in reasons
+    assert not any("newer log" in it for it in reasons)
+
+
+def test_a_run_with_a_broken_rule_ends_at_the_damage_and_says_what_happened():
+    show = experiment.Experiment("figure-8", {"off": "commit-old-term-by-counting", "seed": "9"}).player.show
     end = show.act(len(show.beats) - 1).end
     assert "s2 and s3 delete `x=2`." in [it.sentence for it in show.beats]
     assert show.beats[-1].sentence.startswith("s5 applies `x=3`")

@@ -160,4 +160,4 @@ class ElectionBeats:
 
 def _is_behind(election: Election) -> bool:
     """Return whether a voter has refused the candidate because of its log."""
-    return any(it.reason == "log" for it in election.no)
+    return any(it.reason in ("log", "length") for it in election.no)

@@ -22,7 +22,8 @@ class Refusal(Struct, frozen=True):
     """A node's refusal to vote for a candidate."""
 
     node: str
-    reason: str  # as in `VoteRefused`, but "leads" or "restarted" replaces "lease" if the node leads or has restarted
+    reason: str
+    """As in `VoteRefused`. But "leads" and "restarted" can replace "lease", and "length" can replace "log"."""
     position: int
     logs: str  # If the logs are the reason and both are known, this text compares them.
     is_longer: bool  # If true, the logs end with the same term, so their lengths decide.
@@ -35,6 +36,8 @@ def refusal_of(event: e.VoteRefused, cluster: Cluster, position: int) -> Refusal
         reason = "leads"
     elif reason == "lease" and event.restarted:
         reason = "restarted"
+    elif reason == "log" and "vote-by-length" in cluster.off:
+        reason = "length"
     logs = _compare(voter, candidate) if reason == "log" else ""
     is_longer = bool(logs) and voter.log.last_term == candidate.log.last_term
     return Refusal(voter.name, reason, position, logs, is_longer)
@@ -68,6 +71,10 @@ def why_refused(refusals: list[Refusal], election: Election) -> str:
         case "log":
             return tr_count(
                 "{nodes} has a newer log than {node}.", "{nodes} have newer logs than {node}.", count, **facts
+            )
+        case "length":
+            return tr_count(
+                "{nodes} has a longer log than {node}.", "{nodes} have longer logs than {node}.", count, **facts
             )
         case "voted":
             return tr_count(

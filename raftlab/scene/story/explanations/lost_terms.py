@@ -188,7 +188,7 @@ def _why_nobody_wins(timeline: Timeline, term: int, end: int) -> str:
     cluster, events = timeline.state(end), timeline.events(0, end + 1)
     refusals = (it for it in events if isinstance(it, e.VoteRefused))
     newer = [it for it in refusals if (it.term, it.reason) == (term, "log") and runs(cluster, str(it.node))]
-    if len({it.candidate for it in newer}) == 1:
+    if len({it.candidate for it in newer}) == 1 and "vote-by-length" not in cluster.off:
         nodes = list_or_count(sorted({str(it.node) for it in newer}))
         return tr("{nodes} refused because of {candidate}'s older log.", nodes=nodes, candidate=newer[0].candidate)
     arrivals = (it for it in events if isinstance(it, e.MessageReceived))
