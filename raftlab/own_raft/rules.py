@@ -58,6 +58,7 @@ _COUNT_ONCE: Final = tr(
     "Count each voter only once, and only if `voteGranted` is true. Reset the count at the start of each election."
 )
 _ONLY_NEW: Final = tr("Append only the entries that the log doesn't have yet.")
+_FIRST_SENT: Final = tr("Check the leader, too: the entries in its request must begin at `prevLogIndex + 1`.")
 _CREATOR: Final = tr("Also check that only the leader creates entries.")
 _KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it must keep each entry's own term.")
 _COMMAND_ARRIVES: Final = tr(
@@ -145,6 +146,7 @@ RULES: Final = {
             ),
             _CONFLICT,
             _ONLY_NEW,
+            _FIRST_SENT,
             _CREATOR,
         ),
     ),
@@ -381,7 +383,7 @@ def texts_for(
         return RULES[invariant].after(_APPEND_ENTRIES, sentences(why, _CONFLICT))
     all_broken = (it.invariant for it in events if type(it) is InvariantBroken)
     if invariant == "Log Matching" and "Same Index" in all_broken:
-        return replace(RULES[invariant], checklist=(_ONLY_NEW, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))
+        return replace(RULES[invariant], checklist=(_ONLY_NEW, _FIRST_SENT, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))
     if broken.different_command is not None:
         tips, is_missing = RULES[invariant].checklist, broken.different_command in _NO_COMMAND
         tips = (_COMMAND_ARRIVES, *tips) if is_missing else (*tips, _COMMAND_ARRIVES)

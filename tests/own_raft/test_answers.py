@@ -327,6 +327,7 @@ def test_a_step_has_the_role_of_its_line(path):
         (f"{ELECTED}; b term=2", ""),
         (f"{ELECTED}; a role=follower; c term=1; c term=2 role=candidate vote=c; b term=2", ""),
         (f"{ELECTED}; b vote=none", "b resets its vote, although it is still in term 1."),
+        (f"{ELECTED}; b vote=none unsaved=true", "b resets its vote, although it is still in term 1."),
         (f"{ELECTED}; b vote=none; b role=candidate vote=b", ""),
         (f"{ELECTED}; a log=11; b log=11; a commit=2; a commit=1", ""),
     ],
@@ -346,6 +347,7 @@ def test_a_note_appears_only_where_it_fits(path, changes, part):
             ["At run.jsonl:13, a is still the leader"],
         ),
         (f"{ELECTED}; a log=1; a commit=1", ["more than half"]),
+        (f"{ELECTED}; b vote=none unsaved=true; b vote=c unsaved=false", ["The rule Vote Once"]),
         (f"{ELECTED}; c term=1 vote=a unsaved=true", ["c votes for a, but doesn't save its vote"]),
     ],
 )

@@ -38,7 +38,9 @@ class Disks:
         old, node = state.previous, state.node
         if old.unsaved and self._unsaved_terms.get(node) is not old:
             return  # `unsaved` can still be true from an earlier change.
-        if state.has_only_new_term or (old.unsaved and _saved(state) == _saved(old)):
+        # If a node only resets its vote, the reset is the bug. Saving it would make things worse.
+        only_resets_vote = old.vote and state.vote is None and state.term == old.term and state.log is old.log
+        if state.has_only_new_term or only_resets_vote or (old.unsaved and _saved(state) == _saved(old)):
             self._unsaved_terms[node] = state  # It is safe to save a new term just before the next message.
             return
         if state.changes_snapshot or state.restarted or not state.term:
