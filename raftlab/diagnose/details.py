@@ -34,6 +34,7 @@ class LostData(Struct):
     empty_nodes: list[str] = []  # The nodes whose log files show a start without data.
     without_file: list[str] = []  # The nodes without log files that have probably lost their data, too.
     has_new_directory: bool = False  # All empty nodes have started with a changed `--data-dir`.
+    has_unknown_database: bool = False  # The files don't show whether the empty leader has kept its database.
     directory_flag: str = ""  # The changed flag that explains the missing data: "data-dir" or "wal-dir".
     old_wal: str = ""  # The value of `--wal-dir` before this change.
     is_etcd: bool = False  # The files come from etcd.
@@ -41,6 +42,7 @@ class LostData(Struct):
     last_lost: int = 0  # The index of the last such entry, if there are several.
     has_data: bool = False  # The node has restarted with its old data.
     restored: bool = False  # All nodes of the case have started from a restored snapshot.
+    not_restarted: str = ""  # This node has run with its old data during the restore of the others.
     also_restored: list[str] = []  # The nodes that were restored later, as a repair.
     partner: str = ""  # The node works with this node again, after a repair.
 

@@ -119,7 +119,8 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
     if ending.enough and known.has_alarm():
         return tr("An alarm seems to be on. During an alarm, nobody can write.")
     if known.lacks_old_data():
-        return tr("The cluster still seems to lack its old data.")
+        has_databases = any(it.kind == "empty-majority" and it.has("high_revision") for it in known.outcomes)
+        return "" if has_databases else tr("The cluster still seems to lack its old data.")
     if gone := _left_behind(known):
         return fill(_WRITES_ALONE, {"leader": ending.leader, "gone": gone})
     seems_over = ending.all_follow and known.each_case_has_ended() and not known.lacks_promotion()
@@ -219,7 +220,7 @@ def _restored_alone(known: Evidence) -> str:
         return ""
     if len(history.voters(leader, start.at_us - _START_LOGS_VOTERS)) < 2:
         return ""
-    alone = tr("{leader} started from a restored snapshot at {time}, and leads a separate cluster with one voter.")
+    alone = tr("{leader} started from a restored snapshot at {time}, and is now the only voter of its cluster.")
     return fill(alone, {"leader": leader, "time": known.time(start.at_us)})
 
 

@@ -564,7 +564,7 @@ def test_files_that_end_before_the_trouble_prove_no_majority(tmp_path: Path) -> 
 def test_two_clusters_get_no_write_test_on_any_node() -> None:
     found = diagnosed(OUTAGES / "emptyrepair-35")
 
-    assert "separate cluster" in found.ending
+    assert "only voter" in found.ending
     assert not found.write_test
 
 

@@ -15,7 +15,7 @@ from tests.diagnose.test_short_outages import write_logs
 def test_a_restore_after_the_loss_of_data_is_checked_before_another_restore() -> None:
     found = diagnosed(OUTAGES / "emptyrepair-35")
 
-    assert "n1 started from a restored snapshot at 07:31:04, and leads a separate cluster" in found.ending
+    assert "n1 started from a restored snapshot at 07:31:04, and is now the only voter" in found.ending
     assert "other cluster" not in found.ending
     assert "no sign" not in found.findings[0].effect
     assert "has the old keys before you restore again" in found.findings[0].do_first[0].text
@@ -55,6 +55,35 @@ def test_a_restore_uses_a_tool_that_this_etcd_has(tmp_path: Path, version: str, 
 
     assert set(re.findall(r"(\w+) snapshot restore", text)) == {tool}
     assert text.count("older than 3.5") == notes
+
+
+@pytest.mark.parametrize(
+    ("name", "says", "never"),
+    [
+        (
+            "nowals-35",
+            "without their WALs .* n3 still had a database with keys.* restore `new-keys.db`",
+            "empty cluster|lack its",
+        ),
+        ("nowals-34", "probably lacked the old keys.* restore `new-keys.db`", "their WALs"),
+        ("restorerunning-35", "but n3 kept running with its old data.* the same hash", "restarts with"),
+    ],
+)
+def test_data_that_survives_a_new_start_of_raft_is_named(name: str, says: str, never: str) -> None:
+    text = " ".join(as_text(diagnosed(OUTAGES / name), 500).split())
+
+    assert re.search(says, text)
+    assert not re.search(never, text)
+
+
+@pytest.mark.parametrize(
+    "damage", ["", "20 abc stops; 21 abc fails invalid database; 30 abc reloads; 31 a leads 3; 31 bc follows a 3"]
+)
+def test_a_new_database_has_no_restored_data(tmp_path: Path, damage: str) -> None:
+    restore = "healthy; 10 abc stops; 11 abc restores; 12 a leads 2; 12 bc follows a 2"
+    write_logs("; ".join(filter(None, (restore, damage))), tmp_path / "logs")
+
+    assert ("with restored data" in diagnosed(tmp_path / "logs").ending) == (not damage)
 
 
 @pytest.mark.parametrize(("earlier", "has_lost_data"), [("", False), ("6 d starts 2; 7 d stops; ", True)])

@@ -57,6 +57,11 @@ def add_the_old_cluster(case: Case) -> None:
         if joins and not any(it.restored for it in history.all("started", joins.peer, case.start_us, joins.at_us)):
             case.mark("joins", joins)
     case.end_us = history.end_us
+    # Without its WAL, a node begins in term 0, but it keeps its database. etcd 3.4 doesn't log the revision.
+    new = case.marks["new_leader"]
+    opened = history.last("database-opened", new.node, case.start_us, new.at_us)
+    case.mark("high_revision", opened if opened and int(opened.logged.revision) > 1 else None)
+    case.lost_data.has_unknown_database = history.is_etcd and not (opened or case.lost_data.has_new_directory)
 
 
 def find_lost_commits(case: Case) -> bool:

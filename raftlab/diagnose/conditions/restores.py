@@ -121,7 +121,14 @@ def find_node_with_old_data(case: Case) -> bool:
         if not (start and start.restored and history.first("line", old, end_us=case.start_us)):
             continue
         # An empty or restored node starts in term 0 or 1.
-        starts = history.all("started", old, before.at_us, sign.at_us)
-        if old not in case.nodes and starts and all((it.term or 0) > 1 for it in starts):
+        own = history.last_with_leader(old, case.start_us - 1) or before
+        starts = history.all("started", old, max(before.at_us, own.at_us), sign.at_us)
+        if old in case.nodes or not all((it.term or 0) > 1 for it in starts):
+            continue
+        if starts:
             return case.mark("start_with_old_data", starts[-1]) and case.mark("old_meets_restored", sign)
+        role = history.last_with_leader(old, EVER)
+        if role and role.at_us > case.start_us:  # Otherwise the file can end before the node's own restore.
+            case.lost_data.not_restarted = old
+            return case.mark("old_meets_restored", sign)
     return False

@@ -102,7 +102,9 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     # If the leader has no log file, searching nodes are the only news about it.
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
-    restored = {it.node for it in history.all("started") if it.restored}
+    starts = (it for it in history.all("started") if it.restored)
+    # If etcd makes a new database from the WAL, this database lacks the keys of the snapshot.
+    restored = {it.node for it in starts if not history.first("damaged-files", it.node, it.at_us)}
     all_lost = nodes if not (down or is_split) and _all_have_lost_their_leader(history, nodes) else []
     return Ending(
         leader="" if is_split else name,

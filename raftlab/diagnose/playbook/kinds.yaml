@@ -110,15 +110,24 @@ empty-majority:
   when: [find_empty_majority]
   add: [add_the_old_cluster]
   headline:
+    - "{?high_revision}{nodes} started without <nodes:its WAL|their WALs> and formed a new cluster."
     - "{nodes} started with a different data directory than before, and formed a new, empty cluster.{?has_new_directory}"
     - "{nodes} probably lost their data and formed a new, empty cluster.{?without_file}"
     - "{nodes} started without <nodes:its|their> data and formed a new, empty cluster."
-  effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}.", "From {time} on, the cluster lacked the old keys."]
+  effect:
+    - "{high_revision} still had a database with keys. etcd skips a new entry if its database has already applied this index. So writes can time out."
+    - "{?has_unknown_database}From {time} on, the cluster probably lacked the old keys. Perhaps these keys are still on {other_voters}."
+    - "{?has_unknown_database}From {time} on, the cluster probably lacked the old keys."
+    - "From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}."
+    - "From {time} on, the cluster lacked the old keys."
   steps:
+    high_revision: "{high_revision} starts with revision {high_revision.revision}."
     last_start:
+      - "{?high_revision}{empty_nodes} <empty_nodes:starts|start> with an empty log."
       - "{?is_etcd}{empty_nodes} <empty_nodes:starts|start> without data. The log line shows term 0 or 1, which is typical of an empty etcd node."
       - "{empty_nodes} <empty_nodes:starts|start> without data."
     new_leader:
+      - "{?high_revision}{new_leader} leads the new cluster in term {new_leader.term}."
       - "{new_leader} leads the empty cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
       - "{new_leader} leads the empty cluster in term {new_leader.term}. Term numbers restart in a new cluster."
     joins: &mixes "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
@@ -854,7 +863,9 @@ not-restored:
   sign: started
   about: cluster
   when: [find_restored_nodes, find_node_with_old_data]
-  headline: "{nodes} started from a restored snapshot, but {start_with_old_data} joined the cluster with its old data."
+  headline:
+    - "{nodes} started from a restored snapshot, but {start_with_old_data} joined the cluster with its old data."
+    - "{nodes} started from a restored snapshot, but {not_restarted} kept running with its old data."
   effect: "The cluster ID was still the same, so etcd accepted the node with the old data. Perhaps clients got different values from different nodes."
   steps:
     start_with_old_data: "{start_with_old_data} restarts with its old data."
