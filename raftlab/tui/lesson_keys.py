@@ -103,6 +103,16 @@ def why_refused(screen: LearnScreen, key: str | None) -> str:
 def label_of(screen: LearnScreen, action: str) -> str | None:
     """Return the label of a key in the last line, "" for the default label, or None to hide the key."""
     play = screen.play
+    if action == "open_menu('more')":
+        words = play.allowed.intersection(_MORE_COMMANDS)
+        if words == {"read"}:
+            return tr("read a value")
+        labels = [it.label for it in ACTIONS.values() if it.word in words]
+        if words == {"members"}:
+            return tr_as("key", "voters")
+        if words == {"snapshot"} and is_crowded(screen):
+            return tr_as("key", "snapshot")
+        return labels[0] if len(labels) == 1 and not is_crowded(screen) else ""
     if action == "ask_for('set')":
         return set_label(play.step.parameters)
     if action == "do('solve')":

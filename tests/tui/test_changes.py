@@ -67,7 +67,7 @@ def test_the_error_for_a_range_says_what_to_change() -> None:
     [
         ("[timer, link, set]", "e election  l one link  o parameters  space"),
         ("[set]\n    parameters: [election-timeout]", "o set the election timeout"),
-        ("[transfer]", "m more"),
+        ("[transfer]", "m hand over"),
     ],
 )
 async def test_the_foot_of_a_task_names_its_commands(allow: str, foot: str) -> None:

@@ -264,6 +264,14 @@ async def test_a_lesson_offers_what_its_step_allows() -> None:
         assert isinstance(app.screen, LearnScreen), "this step allows nothing that stands there"
 
 
+async def test_the_footer_names_reading_if_there_are_two_ways_to_read() -> None:
+    lesson = play(at="crash-one")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(type(lesson), "allowed", frozenset({"read"}))
+        async with showing(lambda: LearnScreen(lesson)) as (app, _):
+            assert "m read a value" in words_on(app)
+
+
 async def test_a_lesson_that_is_about_more_offers_only_that(monkeypatch: pytest.MonkeyPatch) -> None:
     lesson = play(at="crash-one")
     monkeypatch.setattr(type(lesson), "allowed", frozenset({"read", "snapshot"}))

@@ -144,11 +144,11 @@ async def test_a_small_screen_shows_the_cities() -> None:
 
 async def test_a_small_terminal_shows_the_keys_that_the_task_names() -> None:
     async with showing(lambda: screen_at("snapshots", 4), (80, 24)) as (app, pilot):
-        assert "p write  m more" in words_in(app, "KeyLine")
+        assert "p write  m snapshot" in words_in(app, "KeyLine")
 
         await pilot.press("c", "3", "n")
 
-        assert "space play  c crash  r restart  p write  m more" in words_in(app, "KeyLine")
+        assert "space play  c crash  r restart  p write  m snapshot" in words_in(app, "KeyLine")
 
 
 async def test_the_list_of_nodes_has_room_for_why_a_crashed_node_takes_no_snapshot() -> None:
