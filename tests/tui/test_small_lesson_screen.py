@@ -278,7 +278,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("log-replication", 11, "s n", "its old log t1 t1 t1 t1 × t1 × t1"),
         ("single-server-changes", 5, "s enter enter enter", "n1 counts n1 n2 n3 n4"),
         ("joint-consensus", 11, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
-        ("snapshots", 5, "", "· deleted"),
+        ("snapshots", 5, "", "· gone"),
         ("joint-consensus", 10, "s n", "(n4)"),
         ("reads", 7, "", "n3 can't win"),
         ("raft-and-paxos", 8, "", "3 of 5 promised ballot 4"),

@@ -232,7 +232,9 @@ def _snapshot(painting: Painting, row: Row, y: int, palette: Palette) -> None:
     term = row.snapshot_term
     width, text = count * places.entry_width - 1, snapshot_text(row.snapshot)
     if row.has_longer_snapshot:
-        word = tr("deleted")
+        # "deleted" would seem to be about the next entry.
+        words = tr("{entries} gone", entries=text), tr_as("entries", "gone")
+        word = next((it for it in words if cells(it) <= width), "")
         painting.canvas.text(places.log_x + (width - cells(word)) // 2, y, word, palette.muted)
         return
     if row.shows_snapshot_term:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.events import MessageSent
+from raftlab.core.messages import AppendEntriesReply
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.core.scenario import StoryLine
 from raftlab.language import sentences, tr
@@ -92,6 +93,8 @@ def _caption(play: LessonPlay, lane: Lane, reason: str, waiting: MessageSent | N
     if waiting:
         say = tr("{sender}'s message is on its way to {node}.", sender=waiting.node, node=waiting.to)
         why = check_and_entry(waiting)
+        if isinstance(waiting.message, AppendEntriesReply) and waiting.message.success:
+            say = tr("{sender}'s confirmation is on its way to {node}.", sender=waiting.node, node=waiting.to)
     elif not play.lesson.has_simple_commits and _has_only_given_logs(lane):
         why = tr("All entries are dashed, because this picture doesn't show earlier commits.")
     if play.step.goal is None and (beats := play.beats_of(lane)):  # Nothing moves, so the first beat is the caption.
