@@ -27,9 +27,10 @@ def command(directory: Path, last: int) -> None:
     """
     from raftlab.importers.etcd.wal.writes import read_writes
 
-    found = (sorted(filter(Path.is_file, directory.glob(it))) for it in ("member/wal/*.wal", "wal/*.wal", "*.wal"))
-    segments = next(filter(None, found), None)
-    if not segments:
+    for pattern in ("member/wal/*.wal", "wal/*.wal", "*.wal"):
+        if segments := sorted(it for it in directory.glob(pattern) if it.is_file()):
+            break
+    else:
         raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))
     writes, notes = read_writes(segments)
     if len(writes) > last:

@@ -71,11 +71,16 @@ class Evidence:
         # The steps at these positions only say that a fatal error was logged again.
         self.repeats = {it.last.position for it in outcomes if it.last is not it.first and it.last.logged.fatal}
 
+    def is_etcd_before(self, minor: int) -> bool | None:
+        """Return whether etcd's version is lower than 3.`minor`. Return None if this is unknown, or differs by node."""
+        answers = {bool(re.match(rf"3\.[0-{minor - 1}]\.", it)) for it in self.timeline.header.etcd_versions}
+        return answers.pop() if len(answers) == 1 else None
+
     def _is_before_3_4(self) -> bool:
         """Return whether the files come from an etcd before 3.4. Without a logged version, the time stamps decide."""
         history = self.history
-        if versions := self.timeline.header.etcd_versions:
-            return all(re.match(r"3\.[0-3]\.", it) for it in versions)
+        if self.timeline.header.etcd_versions:
+            return bool(self.is_etcd_before(4))
         sign = history.last("follower") or history.last("election") or history.last("follows")
         origin = self.timeline.origin(sign.position) if sign and history.is_etcd else None
         return bool(origin and _OLD_RAFT_STAMP.fullmatch(origin.stamp))

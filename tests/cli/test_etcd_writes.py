@@ -38,6 +38,7 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
         (octets(5, octets(1, b"\0") + octets(2, b"\0")), "etcdctl del --from-key -- ''"),
         (octets(5, octets(1, b"a") + octets(2, b"b\0")), NO_COMMAND),
         (octets(4, PUT + number(5, 1)), NO_COMMAND),
+        (octets(4, b"\xff"), NO_COMMAND),
         (octets(4, PUT + number(6, 1)), f"{LEASE}\n# etcdctl put -- k v"),
         (octets(4, PUT) + octets(100, octets(2, b"root")), "etcdctl put -- k v"),
         (octets(6, octets(2, octets(2, PUT))), f"{BRANCH}\n# then: etcdctl put -- k v"),
@@ -120,6 +121,15 @@ def test_a_write_that_etcd_can_have_refused_is_a_comment(sign: bytes, tmp_path: 
 
     assert lines[-1] == "# etcdctl del -- secret"
     assert all(it.startswith("#") for it in lines)
+
+
+def test_a_request_of_the_v2_store_or_with_a_bad_header_hides_no_later_write(tmp_path: Path) -> None:
+    wal = Writer()
+    old_store, bad_header = octets(2, b"PUT") + octets(4, b"3.5.0"), octets(4, PUT) + octets(100, b"\xff")
+    for index, data in enumerate((old_store, bad_header, octets(4, PUT)), 1):
+        wal.entry(index, 1, data)
+
+    assert _commands(wal, tmp_path) == ["etcdctl put -- k v"]
 
 
 def test_an_alarm_gets_a_note_and_a_new_user_changes_nothing(tmp_path: Path) -> None:

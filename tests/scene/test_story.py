@@ -428,7 +428,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "joint-votes",
             "n2 asks the others for their votes.",
-            "We let its timer run out early. n2 needs votes from 2 of 3 new and 2 of 3 old voters.",
+            "We let its timer run out early. n2 needs votes from 2 of 3 old and 2 of 3 new voters.",
         ),
         (
             "joint-votes",
@@ -661,7 +661,7 @@ def test_a_follower_names_a_crashed_leader_in_only_one_beat() -> None:
 @pytest.mark.parametrize(
     ("fault", "caption"),
     [
-        ("crash: n3", "n2 has votes from only 1 of 2 new and 1 of 3 old voters. It needs a majority of each list."),
+        ("crash: n3", "n2 has votes from only 1 of 3 old and 1 of 2 new voters. It needs a majority of each list."),
         ("heal: ", "n2 has votes from 2 of 3 old voters and 2 of 2 new voters. Both are majorities."),
         ("heal: ", "n1 starts to change the voters to n2 and n3."),
     ],

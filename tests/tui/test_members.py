@@ -100,7 +100,7 @@ def test_both_halves_of_a_joint_configuration_are_shown_and_what_they_need() -> 
     facts = node_facts(state("votes").nodes["n1"])
 
     assert facts["configuration"] == "new voters n1, n2, n4; old voters n1, n2, n3"
-    assert facts["majority"] == "2 of 3 new and 2 of 3 old"
+    assert facts["majority"] == "2 of 3 old and 2 of 3 new"
     assert "majority" not in node_facts(state("left").nodes["n1"])
 
 

@@ -102,11 +102,6 @@ def with_endpoints(known: Evidence, finding: Finding) -> Finding:
     actions = [
         replace(it, command=_NO_ENDPOINTS.sub(r"\g<0> --endpoints=RUNNING_NODE", it.command)) for it in finding.do_first
     ]
-    # `etcdutl` exists since etcd 3.5. Before that, `etcdctl` had the same commands.
-    is_old = {bool(re.match(r"3\.[0-4]\.", it)) for it in known.timeline.header.etcd_versions}
-    if is_old == {True}:
-        actions = [_without_etcdutl(it) for it in actions]
-    first_etcdutl = next((it for it in actions if "etcdutl" in it.command + it.reason and is_old != {False}), None)
     first_placeholder = next((it for it in actions if "RUNNING_NODE" in it.command), None)
     first_command = next((it for it in actions if "etcdctl" in it.command), None)
     first_mention = next((it for it in actions if "etcdctl" in it.text + it.command + it.reason), None)
@@ -115,11 +110,19 @@ def with_endpoints(known: Evidence, finding: Finding) -> Finding:
         needs_tls_note = action is first_command and not known.timeline.header.plain_clients
         note = sentences(known.old_etcd if action is first_mention else "", TLS_NOTE if needs_tls_note else "")
         reason = sentences(RUNNING_NODE if action is first_placeholder else "", action.reason)
-        return replace(action, note=note, reason=sentences(reason, _OLD_TOOL if action is first_etcdutl else ""))
+        return replace(action, note=note, reason=reason)
 
     return replace(finding, do_first=tuple(map(explained, actions)))
 
 
-def _without_etcdutl(action: Action) -> Action:
-    command, reason = (it.replace("etcdutl", "etcdctl") for it in (action.command, action.reason))
-    return replace(action, command=command, reason=reason)
+def with_right_tool(known: Evidence, finding: Finding) -> Finding:
+    """Replace `etcdutl` with `etcdctl` if etcd is older than 3.5. If its version is unknown, add one note instead."""
+    is_old, actions = known.is_etcd_before(5), list(finding.do_first)
+    for place, it in enumerate(actions):
+        if is_old:
+            command, reason = (text.replace("etcdutl", "etcdctl") for text in (it.command, it.reason))
+            actions[place] = replace(it, command=command, reason=reason)
+        elif is_old is None and "etcdutl" in it.command + it.reason:
+            actions[place] = replace(it, reason=sentences(it.reason, _OLD_TOOL))
+            break
+    return replace(finding, do_first=tuple(actions))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from raftlab.diagnose.advice.choice import fitting, with_own_commands
-from raftlab.diagnose.advice.commands import filled, with_endpoints
+from raftlab.diagnose.advice.commands import filled, with_endpoints, with_right_tool
 from raftlab.diagnose.advice.membership import (
     with_other_voters_first,
     with_removals,
@@ -28,7 +28,8 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     others = [without_second_repair(it, main) for it in findings[1:]]
     main = _with_leader_check(known, _with_earlier_error(known, main, others))
     main = _with_old_keys(known, _with_rebuild(known, main))
-    findings = tuple(with_endpoints(known, it) for it in (main, *others))  # The later passes add no commands.
+    # The later passes add no commands.
+    findings = tuple(with_right_tool(known, with_endpoints(known, it)) for it in (main, *others))
     ordered = (with_other_voters_first(known, it, findings) for it in findings)
     return tuple(with_safe_stops(known, it, findings) for it in ordered)
 

@@ -130,17 +130,16 @@ def tell(
     beats = heaviest(possible, max(most + 1, sum(it.weight >= WRITTEN for it in possible)))
 
     if header.is_live_etcd:
-        beats = with_stops_and_returns(possible, with_whole_elections(possible, beats))
-        story = _story_of(beats, observed, timeline, start, lines)
-        explain_terms(timeline, story.beats)
-        return story
-    if is_complete or is_lecture:
+        beats = with_whole_elections(possible, beats)
+    elif is_complete or is_lecture:
         beats = with_whole_elections(possible, [it for it in possible if it in beats or it.is_about("entry.more")])
     elif len(longer := with_rivals_starts(possible, beats)) <= most + 1:
         beats = longer
-    if is_lecture and not has_majority(observed.cluster):
+    if is_lecture and not header.is_live_etcd and not has_majority(observed.cluster):
         beats = without_repeated_elections(beats)
     story = _story_of(with_stops_and_returns(possible, beats), observed, timeline, start, lines)
+    if header.is_live_etcd:
+        explain_terms(timeline, story.beats)
     shows_one_variant = header.scenario == RANDOM_RUN and len(observed.cluster.off) == 1 and not start
     if shows_one_variant and damage_in(timeline, observed.end):
         add_timing_mistake(story.beats, *observed.cluster.off)

@@ -163,7 +163,7 @@ def _makes_sense(beat: Beat, kept: list[Beat]) -> bool:
 
 
 def with_stops_and_returns(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
-    """Return `kept`, and the faults without which a crashed node would vote, or a running node would restart.
+    """Add each missing crash or restart to `kept`, so that the viewer knows which nodes run.
 
     These faults get extra room. With a higher weight, they would push out the elections and the broken rules.
     """

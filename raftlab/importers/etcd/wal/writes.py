@@ -13,10 +13,12 @@ from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages,
 from raftlab.importers.etcd.wal.requests import describe
 from raftlab.language import shown, tr
 
-_RANGE, _PUT, _DELETE, _TRANSACTION, _REVOKE = 3, 4, 5, 6, 9
+_V2, _RANGE, _PUT, _DELETE, _TRANSACTION, _REVOKE, _ALARM = 2, 3, 4, 5, 6, 9, 10
 """These are field numbers in etcd's InternalRaftRequest. Inside a transaction, each number is lower by 2."""
 _HEADER, _AUTH_ENABLE = 100, 1000
 """The header names the request's user. The request `auth enable` makes etcd check the users' rights."""
+_LEASE, _KEEPS_VALUE, _KEEPS_LEASE = 3, 5, 6
+"""These are field numbers in a PutRequest."""
 _LONGEST_ARGUMENT: Final = 4096
 _NO_COMMAND: Final = tr("raftlab has no command for this write.")
 
@@ -31,8 +33,12 @@ class Write(NamedTuple):
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
         request = message(self.data)
-        commands = [*_commands(request)]
-        if doubts := [*self._doubts(request, has_commands=bool(commands))]:
+        try:
+            commands = [*_commands(request)]
+            doubts = [*self._doubts(request, has_commands=bool(commands))]
+        except (ValueError, RecursionError):
+            commands, doubts = [], [_NO_COMMAND]
+        if doubts:
             commands = [f"# {it}" for it in (*doubts, *commands)]
         return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
 
@@ -68,13 +74,13 @@ def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
                 before, index, data = index, integer(entry, 3), octets(entry, 4)
                 if before and index > before + 1:
                     notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
-                has_users = has_users or (not integer(entry, 1) and _shows_users(data))
+                request = _readable_request(entry)
+                has_users = has_users or bool(_user(request)) or _AUTH_ENABLE in request
                 while writes and writes[-1].entry >= index:
                     writes.pop()
-                text = describe(integer(entry, 1), data).text
-                if text.startswith("alarm"):  # not translated
+                if _ALARM in request:
                     notes.append(tr("this WAL has a request about alarms. During an alarm, etcd can refuse writes"))
-                if text.startswith(("put ", "del ", "txn ", "lease revoke")):  # not translated
+                if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
                     writes.append(Write(index, data))
     except (Trouble, ValueError) as error:
         notes.append(shown((error if isinstance(error, Trouble) else frames.damage(str(error))).text))
@@ -87,20 +93,21 @@ def _user(request: Fields) -> bytes:
     return octets(message(octets(request, _HEADER)), 2)
 
 
-def _shows_users(data: bytes) -> bool:
-    """Return whether this request comes from a user who has logged in, or turns on the check of rights."""
+def _readable_request(entry: Fields) -> Fields:
+    """Return the entry's request. Return {} for a membership change, a request of the v2 store, or damaged data."""
     try:
-        request = message(data)
-        return bool(_user(request)) or _AUTH_ENABLE in request
+        request = message(octets(entry, 4))
+        _user(request)  # The header must be readable, too.
     except ValueError:
-        return False
+        return {}
+    return {} if integer(entry, 1) or _V2 in request else request
 
 
 def _commands(request: Fields) -> Iterator[str]:
     """Yield the commands for a request. In a transaction, each line begins with its branch."""
     for put in messages(request, _PUT):
         key, value = _word(octets(put, 1)), octets(put, 2)
-        if key and not integer(put, 5):  # With field 5, the key keeps its value.
+        if key and not integer(put, _KEEPS_VALUE):
             if _is_plain(value) and len(value) <= _LONGEST_ARGUMENT:
                 yield f"etcdctl put -- {key} {shlex.quote(value.decode())}"  # not translated
             else:
@@ -127,7 +134,7 @@ def _commands(request: Fields) -> Iterator[str]:
 
 def _has_lease(put: Fields) -> bool:
     """Return whether a put gives its key a lease, or keeps the key's lease."""
-    return bool(integer(put, 3) or integer(put, 6))
+    return bool(integer(put, _LEASE) or integer(put, _KEEPS_LEASE))
 
 
 def _is_plain(data: bytes) -> bool:
