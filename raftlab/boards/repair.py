@@ -107,10 +107,14 @@ class Repair(Board, frozen=True):
                 answer = tr("The follower refuses: entry {index} doesn't match.", index=index - 1)
             return [replace(after, answer=answer, refused=(*self.refused, index - 1))]
         if log[:index] == self.leader[:index]:
-            answer = tr("The follower already has this entry. Its answer is just “yes”.")
+            answer = tr("The follower already has this entry. It answers “yes, up to entry {index}”.", index=index)
         elif len(log) < index:
-            answer, log = tr("The follower stores your entry. Its answer is just “yes”."), self.leader[:index]
+            answer = tr("The follower stores your entry. It answers “yes, up to entry {index}”.", index=index)
+            log = self.leader[:index]
         else:
-            answer = tr("The follower deletes its wrong entries, and stores yours. Its answer is just “yes”.")
+            answer = tr(
+                "The follower deletes its wrong entries, and stores yours. It answers “yes, up to entry {index}”.",
+                index=index,
+            )
             log = self.leader[:index]
         return [replace(after, answer=answer, follower=log, confirmed=max(self.confirmed, index))]

@@ -74,9 +74,9 @@ def state_word(state: Look | Role | Status) -> str:
 
 
 def to_the_leader(cluster: Cluster) -> str:
-    """Return the label for a request to the leader. If there is a leader, the label names the one that gets it."""
+    """Return the label for a request to the leader. The label names this leader, or says that none runs."""
     leaders = cluster.leaders()
-    return tr("to the leader {name}", name=leaders[0].name) if leaders else tr("to the leader")
+    return tr("to the leader {name}", name=leaders[0].name) if leaders else tr("to the leader (no leader runs)")
 
 
 def word_for(cluster: Cluster, node: Node) -> str:

@@ -1110,14 +1110,14 @@ def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_l
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
-    show = at("commit", 9)
+    show = at("commit", 8)
 
     assert show.play.session.state().nodes["n2"].log.last_index == 2
     assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("commit", 10).players[0].scene().flying] == [("n2", "n1")]
+    assert [(it.flight.source, it.flight.target) for it in at("commit", 9).players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
@@ -1161,7 +1161,7 @@ def test_the_label_of_a_request_names_the_only_leader() -> None:
 
 @pytest.mark.parametrize(
     ("name", "step", "result"),
-    [("commit", 8, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
+    [("commit", 7, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
 )
 def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> None:
     show = at(name, step)
@@ -1174,7 +1174,7 @@ def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> No
 
 @pytest.mark.parametrize(
     ("name", "step", "label"),
-    [("disks", 10, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 8, "")],
+    [("disks", 10, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 7, "")],
 )
 def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str) -> None:
     show = at(name, step)
@@ -1579,7 +1579,7 @@ def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
 
 
 def test_a_slow_answer_stays_in_the_picture_while_it_is_on_its_way() -> None:
-    (lesson := at("commit", 9)).solve()
+    (lesson := at("commit", 8)).solve()
     lesson.finish()
 
     assert "yes (term 1)" in small_picture(lesson.players[0].scene())
@@ -1597,7 +1597,7 @@ def test_a_vote_request_to_the_leader_has_an_arrow_too() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "step", "label"), [("commit", 7, "2 of 5 confirmed"), ("vote-rule", 6, "3 of 5 votes")]
+    ("name", "step", "label"), [("commit", 6, "2 of 5 confirmed"), ("vote-rule", 6, "3 of 5 votes")]
 )
 def test_a_step_that_counts_nodes_ends_with_a_majority_bar(name: str, step: int, label: str) -> None:
     assert all(label in it for it in texts_in(replace(last_scenes(name, step)[0], reason="")))
@@ -1693,3 +1693,25 @@ def test_after_the_first_of_two_commands_the_table_agrees_with_the_picture() -> 
     show.finish()
 
     assert "later moment" not in str(show.tables())
+
+
+def test_a_request_to_the_leader_says_so_if_there_is_no_leader() -> None:
+    show = at("why-logs", 5)
+    show.play.do(Crash("n1"))
+
+    assert to_the_leader(show.play.session.state()) == "to the leader (no leader runs)"
+
+
+def test_the_lost_log_ends_with_the_two_entries_and_without_a_bar() -> None:
+    scene = last_scenes("disks", 11)[0]
+
+    assert (scene.sentence, scene.after.bars) == ("Two different entries are committed at index 2.", ())
+
+
+def test_each_yes_of_the_hidden_follower_names_its_entry() -> None:
+    show = at("log-replication", 11)
+    show.solve()
+
+    assert [it.answer.partition("“")[2] for it in show.play.boards[-3:]] == [
+        f"yes, up to entry {index}”." for index in (5, 6, 7)
+    ]

@@ -856,6 +856,7 @@ def test_after_a_lost_election_the_winner_first_asks_for_votes() -> None:
     show.answer(show.play.step.answer)
 
     assert told(show)[1:3] == ["n2 and n3 do not vote for n4.", "n2 asks the others for their votes."]
+    assert show.players[0].show.beats[1].reason == "They have `x=2`, but n4 doesn't. So n4's log is behind."
 
 
 def test_the_bars_show_that_a_lease_ends_before_a_node_can_vote() -> None:
