@@ -181,11 +181,13 @@ def test_a_failed_check_of_a_read_is_followed_by_a_successful_one() -> None:
     assert reads == ["read.ask", "read.proof", "read.no", "read.ask", "read.proof", "read.answer"]
 
 
-def test_figure_7_highlights_each_entry_that_the_leader_goes_back_to() -> None:
+def test_figure_7_shows_which_node_refuses_which_entry() -> None:
     story = show("figure-7")
     acts = (story.act(number) for number, it in enumerate(story.beats) if it.kind == "message")
 
-    assert [it.end.lit for it in acts if it.flights[0].source == "e"] == [9, 8, 7, 6]
+    assert [(it.end.lit, it.end.refused) for it in acts if it.flights[0].source == "e"] == [
+        (index, ("e",)) for index in (9, 8, 7, 6)
+    ]
 
 
 def test_a_node_that_has_stepped_down_does_not_try_to_prove_that_it_leads() -> None:

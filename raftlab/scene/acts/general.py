@@ -77,6 +77,8 @@ def show_message(director: Director, beat: Beat) -> Act:
         return Act(start, end, tuple(replace(flight, target=it, stays=True, back=False) for it in targets))
     if isinstance(arrival.message, m.PreVote):  # The receiver stores no vote, so only the arrow shows this request.
         flight = replace(flight, text=PRE_ASK, stays=True)
+    if isinstance(arrival.message, m.AppendEntriesReply) and not arrival.message.success:
+        end = replace(end, refused=(arrival.sender,))  # No log changes, so only this label shows the refusal.
     has_committed = UNKNOWN not in (old_commit, new_commit) and old_commit != new_commit
     if isinstance(arrival.message, m.AppendEntriesReply) and has_committed:
         start, end = (_with_confirmations(director, it, flight.target, new_commit) for it in (start, end))
