@@ -1711,3 +1711,10 @@ def test_the_shortest_random_timer_is_different_in_each_election() -> None:
     rows = (row for step in range(len(show.beats)) for row in show.act(step).end.rows)
 
     assert len({it.time_left for it in rows if it.runs_out_next}) == 3
+
+
+def test_the_scenario_stale_read_shows_a_stale_read_without_its_rule() -> None:
+    part = scenario_part("stale-read").without
+
+    assert part is not None
+    assert "n1 answers with the old value `x=1`." in [it.sentence for it in part.begin().show.beats]
