@@ -211,9 +211,7 @@ def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box
             yield (Box(tr("no such key"), "muted"),)
             continue
         note = ""
-        if table.kind == "revisions":
-            note = tr("revision {mod_revision}", mod_revision=found.mod_revision)
-        elif found.lease:
+        if found.lease:
             note = tr("lease {lease}: {left}", lease=found.lease, left=_time_left(cluster, found.lease))
         yield Box(f"= {found.value}", "strong"), Box(note)
 
@@ -314,7 +312,6 @@ KINDS: Final = {
     "commits": (tr("The commit index of each node"), _commits),
     "remembers": (tr("The term, the vote and the log of {nodes}"), _remembers),
     "keys": (tr("Some keys in the store"), _keys),
-    "revisions": (tr("Some keys in the store"), _keys),
     "sessions": (tr("The last request that each node has applied"), _sessions),
     "voters": (tr("The list of voters on {nodes}"), _voters),
     "hears": (tr("The working links of {nodes}"), _hears),

@@ -53,7 +53,6 @@ def words(show: LessonShow) -> str:
         ("disks: [n1, n2]", "{disk: {node: n2, fsync: 20ms}}", "disks n1: 0 ms n2: 20 ms"),
         ("round-trips: [n1, n2 in Rome]", "{wait: 1ms}", "round trips n1: leader n2: 20 ms"),
         ("keys: [x]", "{propose: lease grant L 2s}, {propose: x=1 @L}", "x = 1 lease L: 1.8 s left"),
-        ("revisions: [x]", "{propose: x=1}", "x = 1 revision 2"),
         (
             "keys: [x]",
             "{propose: lease grant L 100ms}, {propose: x=1 @L}, {wait: 60ms}, {crash: n2}, {crash: n3}",

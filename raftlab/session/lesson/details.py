@@ -72,7 +72,7 @@ def add_details(
     steps_so_far = lesson.steps[: lesson.steps.index(step) + 1]
     if any(it.kind == "sessions" for other in steps_so_far for it in other.tables):
         show.add_detail(with_request_numbers)
-    if any(it.kind in ("keys", "revisions") for other in lesson.steps for it in other.tables):
+    if any(it.kind == "keys" for other in lesson.steps for it in other.tables):
         show.add_detail(with_short_commands)
         explain_results(show.timeline, show.beats)
     if any(it.kind == "commits" for it in step.tables) and not hides_commits:
