@@ -17,6 +17,8 @@ from raftlab.core.errors import CommandError, LessonError
 from raftlab.documents import Document
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.shapes import Text
 from raftlab.scene.sheet import SheetShow
 
 THREE = "nodes: 3, wants: {n1: tea, n2: milk, n3: cola}"
@@ -157,3 +159,17 @@ def test_a_proposer_takes_the_value_with_the_highest_ballot_among_the_promises()
     nodes = tuple(Node(f"n{number}", "own", it[0], (Accepted(*it),)) for number, it in enumerate(accepted, 1))
 
     assert Paxos(nodes).cut("n1", "n5").prepare("n1").round_of("n1").value == "milk"
+
+
+def test_the_large_picture_has_the_headings_of_paxos() -> None:
+    scene = SheetShow([played("prepare n1, accept n1").sheet()]).scene(0, 60_000)
+
+    words = {it.text for it in Drawing(DARK).painting(scene.after).shapes() if isinstance(it, Text)}
+
+    assert words & {"entry", "promised", "accepted"} == {"promised", "accepted"}
+
+
+def test_each_refusal_says_how_many_ballots_have_failed() -> None:
+    board = played("prepare n1, prepare n3, accept n1, prepare n1, accept n3")
+
+    assert board.sheet().reason.endswith("Refused ballots so far: 2.")

@@ -11,7 +11,7 @@ from raftlab.boards.board import Board, Key
 from raftlab.boards.paxos import pictures
 from raftlab.boards.paxos.rules import Accepted, Node, Paxos
 from raftlab.core.errors import CommandError
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -105,6 +105,8 @@ class PaxosBoard(Board, frozen=True):
                 after = after.with_round(name, None)
             elif after.refusing(name):
                 after, refused = after.with_round(name, None), refused + 1
+                count = tr("Refused ballots so far: {count}.", count=refused)
+                beats[-1] = replace(beats[-1], reason=sentences(beats[-1].reason, count))
         else:
             beats = pictures.changed(before, after, word, names)
         return [replace(self, paxos=after, refused=refused, beat=beat) for beat in beats]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
-from raftlab.language import listed, tr
+from raftlab.language import listed, tr, tr_as
 from raftlab.scene.colours import term_line
 from raftlab.scene.drawing.deleted import draw_deleted, has_deleted_below
 from raftlab.scene.drawing.layout import ENTRY_GAP, Layout
@@ -28,6 +28,12 @@ def draw_columns(layout: Layout) -> list[Shape]:
     picture, places, theme, found = layout.picture, layout.places, layout.theme, list[Shape]()
     if not any(row.log for row in picture.rows):
         return found
+    if picture.has_ballots:  # Paxos has no log, so its box has no index.
+        x, y = places.log_x, places.top - 14
+        return [
+            Text("promised", 1, x - 24, y, tr_as("heading", "promised"), 34, theme.muted, "end"),
+            Text("accepted", 1, x, y, tr_as("heading", "accepted"), 34, theme.muted),
+        ]
     found += _title(layout)
     last = picture.last_index
     for place, index in enumerate(it for it in layout.columns if it <= last):
