@@ -93,7 +93,7 @@ async def test_after_a_wrong_answer_the_question_and_all_options_stay() -> None:
 
 
 async def test_a_long_summary_gets_the_whole_screen() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 12), SMALL) as (app, _):
+    async with showing(lambda: screen_at("etcd-from-zero", 13), SMALL) as (app, _):
         assert not {"↑", "↓"} & set(words_in(app, "#text"))
 
 
@@ -285,7 +285,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
         ("etcd-from-zero", 2, "e n 7 enter", "ETCD_NAME=n7"),
         ("etcd-from-zero", 2, "e right 7 enter", "ETCD_NAME=n17"),
-        ("etcd-from-zero", 11, "s n", "t1 +n4 t1 x=1"),
+        ("etcd-from-zero", 12, "s n", "t1 +n4 t1 x=1"),
         ("log-replication", 10, "s n", "node entry 1 2 3 4"),
         ("snapshots", 3, "", "node …entry 3 4"),
         ("why-logs", 5, "c 1 p enter n", "n2 leads now. Send your value again."),
