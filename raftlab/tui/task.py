@@ -54,7 +54,7 @@ def _reply(controls: LessonControls, is_tight: bool) -> list[Line]:
 def _last_words(play: LessonPlay) -> str:
     """Return the text at the end of a lesson. It names the next lesson, if there is one."""
     if play.lesson.exam:
-        return tr("**The exam is done.** `e` writes a report for your teacher, and `enter` closes the exam.")
+        return tr("**The exam is done.** `e` writes a report for your teacher. `enter` ends the exam.")
     with suppress(LessonError):  # If the next lesson is broken, the learner sees the error on opening it.
         if following := lesson_after(play.lesson.name):
             return tr(
