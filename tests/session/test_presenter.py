@@ -1253,3 +1253,24 @@ def test_page_up_brings_back_the_changes_that_the_last_key_has_undone(key: str) 
     assert (it.view(), it.player.actions) == before
     press(it, key, "pagedown", "pageup", "pageup")
     assert not it.player.has_acted
+
+
+def what_if(name: str, sentence: str, keys: str) -> tuple[Presenter, list[Scene]]:
+    """Press keys at the step with this sentence. Return the presenter, and the result of each step that follows."""
+    it = presenter(name)
+    it.player.go(next(at for at, beat in enumerate(it.player.whole_show().beats) if sentence in beat.sentence))
+    for key in keys.split():
+        press(it, key)
+    show = it.player.show
+    return it, [show.scene(at, show.result_ms(at)) for at in range(len(show.beats))]
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence", "keys"), [("joint-consensus", "n3, n5 and n2 confirm", "1 c"), ("bridge-partition", "", "")]
+)
+def test_a_node_whose_vote_is_counted_has_the_term_of_the_candidate(name: str, sentence: str, keys: str) -> None:
+    pictures = [it.after for it in what_if(name, sentence, keys)[1] if it.after.refused]
+    terms = [(row.term, bar.term) for it in pictures for bar in it.bars for row in it.rows if row.name in bar.counted]
+
+    assert terms
+    assert all(own == asked for own, asked in terms)

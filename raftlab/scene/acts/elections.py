@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import tr, tr_as
@@ -70,8 +69,7 @@ def show_refuse_vote(director: Director, beat: Answers) -> Act:
     bars = majority_bars(cluster, node, beat.voters or yes, term, "votes")
     picture = director.show(position, about=(node, *who, *beat.voters), bars=bars)
     picture = with_roles(_in_term(picture, beat.voters, term), {node: "candidate"})
-    refusal = director.timeline.event(beat.position)
-    if isinstance(refusal, e.VoteRefused) and refusal.reason == "lease" and not refusal.pre:  # No answer is sent.
+    if beat.refusal_reason in ("lease", "leads", "restarted"):  # No answer is sent.
         return Act(picture, with_changed_rows(picture, who, lambda row: replace(row, group=tr("ignores the request"))))
     flights = tuple(Flight("no", name, node, NO, term, back=True) for name in who)
     return Act(picture, director.with_reasons(replace(picture, refused=tuple(who)), node), flights)

@@ -110,6 +110,9 @@ def _add_refusals(walk: Walk, election: Election, no: list[Refusal]) -> None:
             and not any(position < it < election.last_vote for it in walk.fault_positions)
         ):
             beat.voters = election.yes
+            # The picture counts these votes, so it must show a moment at which the voters have given them.
+            votes = (it.cause or 0 for it in election.sent_votes if it.node in election.yes)
+            beat.position = max([position, *votes])
         election.note(walk, beat)
 
 
