@@ -31,6 +31,7 @@ from raftlab.scene.story.explanations.lost_terms import (
     with_open_election,
 )
 from raftlab.scene.story.explanations.surprises import explain_slow_entries, explain_surprises, with_late_entries
+from raftlab.scene.story.reads import with_failed_read
 from raftlab.scene.words import is_person
 from raftlab.session.live_questions import ask_if_due, open_questions
 
@@ -108,6 +109,8 @@ class ActionEffects(Struct, frozen=True):
             beats = with_late_entries(timeline, beats)
         if request := self._missing_request(beats[0]):
             beats = [request, *beats]
+        if not is_lecture and any(it.is_about("read.") for it in self.seen):  # A lecture explains its own readers.
+            beats = with_failed_read(timeline, beats, self.position)
         return Show(story.with_beats(beats) if len(beats) > len(story.beats) else story, is_lecture=is_lecture)
 
     def _missing_request(self, first: Beat) -> Beat | None:

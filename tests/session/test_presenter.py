@@ -1274,3 +1274,25 @@ def test_a_node_whose_vote_is_counted_has_the_term_of_the_candidate(name: str, s
 
     assert terms
     assert all(own == asked for own, asked in terms)
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence", "keys", "words"),
+    [
+        ("stale-read", "A client asks n1", "2 c", "n1 can't answer the read. n1 can't prove that it is still"),
+        ("stale-read", "A client asks n1", "1 c", "n1 can't answer the read. n1 isn't running now."),
+        ("stale-read", "A client asks n1", "x", "n1 refuses the read."),
+        ("snapshot-install", "sends n3 a snapshot", "1 c", "n1 isn't running, but its snapshot was already on its way"),
+        ("figure-7", "no entry 9 either", "1 c", "Node f deletes 8 entries."),
+    ],
+)
+def test_a_what_if_says_what_becomes_of_a_read_a_snapshot_and_deleted_entries(
+    name: str, sentence: str, keys: str, words: str
+) -> None:
+    assert sum(words in f"{it.sentence} {it.reason}" for it in what_if(name, sentence, keys)[1]) == 1
+
+
+def test_an_old_leader_steps_down_before_it_refuses_a_waiting_read() -> None:
+    beats = what_if("stale-read", "A client asks n1", "x")[0].player.show.beats
+
+    assert [it.kind for it in beats[1:3]] == ["down.term", "read.no"]

@@ -109,7 +109,7 @@ def tell(
             the crashes and restarts that other beats need can add more.
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
-        is_complete: If true, the story tells whole elections and every commit, even beyond `most`.
+        is_complete: If true, the story tells whole elections, every commit and every deletion, even beyond `most`.
         is_lecture: This implies `is_complete`. But if no majority runs at the end, repeated elections share one beat.
         has_short_commits: If true, one beat shows how a leader sends an entry, gets confirmations and commits it.
     """
@@ -135,7 +135,8 @@ def tell(
         explain_terms(timeline, story.beats)
         return story
     if is_complete or is_lecture:
-        beats = with_whole_elections(possible, [it for it in possible if it in beats or it.is_about("entry.more")])
+        kept = [it for it in possible if it in beats or it.is_about("entry.more", "log.drop")]
+        beats = with_whole_elections(possible, kept)
     elif len(longer := with_rivals_starts(possible, beats)) <= most + 1:
         beats = longer
     if is_lecture and not has_majority(observed.cluster):

@@ -16,7 +16,9 @@ from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
+    from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Handlers, Walk
+    from raftlab.trace import Timeline
 
 
 class _Newest(NamedTuple):
@@ -196,6 +198,33 @@ class Reads:
     def _note_no_value(self, position: int, name: str, key: str, draft: Draft) -> Read:
         beat = Read("read.no", *self.walk.at(position), node=name, key=key, words=tr("gets no value"), draft=draft)
         return self.walk.note(beat)
+
+
+def with_failed_read(timeline: Timeline, beats: list[Beat], action: int) -> list[Beat]:
+    """Return the beats after a user's action, and one more if a read that waits at `action` gets no value."""
+    answers = map(timeline.event, timeline.postings("ReadAnswered"))
+    answered = {(it.client, it.sequence) for it in answers if isinstance(it, e.ReadAnswered)}
+    nodes = timeline.state(action).nodes
+    waiting = ((name, it) for name in nodes for it in nodes[name].reads.values() if it.origin is None)
+    failing = [(name, it) for name, it in waiting if (it.client, it.sequence) not in answered]
+    if not failing or len(beats) < 2:
+        return beats
+    name, read = failing[0]
+    position, text = beats[0].position, tr("{name} can't answer the read.", name=name)
+    for at in timeline.postings("ClientAnswered"):
+        end = timeline.event(at)
+        assert isinstance(end, e.ClientAnswered)
+        if at > action and (end.node, end.client, end.sequence) == (name, read.client, read.sequence):
+            if end.outcome == "refused":  # A leader steps down only with the next event.
+                position, text = min(at + 1, len(timeline) - 1), tr("{name} refuses the read.", name=name)
+            break
+    because = _why_it_fails(timeline.state(position), name, "refused")
+    beat = Read(
+        "read.no", position, timeline.time_of(position), text, because, node=name, key=read.key, client=read.client,
+        words=tr("gets no value"),
+    )  # fmt: skip
+    place = sum(it.position <= position for it in beats[:-1])
+    return [*beats[:place], beat, *beats[place:]]
 
 
 def _why_it_fails(cluster: Cluster, name: str, outcome: str) -> str:

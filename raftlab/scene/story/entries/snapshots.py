@@ -53,7 +53,11 @@ class Snapshots:
 
     def install(self, event: e.SnapshotInstalled) -> None:
         """Add a beat when a follower installs a snapshot."""
-        name, index = str(event.node), event.index
+        timeline, name, index = self.walk.timeline, str(event.node), event.index
         because = "" if index == 1 else tr("The snapshot has the result of entries 1 to {index}.", index=index)
+        arrival = timeline.event(timeline.step_start(self.walk.position))
+        is_simulation = timeline.header.is_simulation  # Log files can't prove that the sender has stopped before.
+        if is_simulation and isinstance(arrival, e.MessageReceived) and not runs(self.walk.cluster, arrival.sender):
+            because = tr("{node} isn't running, but its snapshot was already on its way.", node=arrival.sender)
         draft = Draft(tr("{node} installs the snapshot.", node=name), because)
         self.walk.note(EntryBeat("snap.have", *self.walk.now, node=name, index=index, draft=draft))
