@@ -948,13 +948,13 @@ def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) ->
     assert not given(it)
 
 
-def test_the_first_action_in_a_scenario_says_that_it_replaces_the_prepared_steps() -> None:
+def test_a_changed_scenario_says_what_if_until_home_returns_to_the_story() -> None:
     it = scenario_at("symmetric-partition", 3)
-    press(it, "5", "c")
-    assert (it.view().message, it.view().keys) == ("", (("u", "return to the prepared steps"),))
+    press(it, "5", "c", "4", "c", "pagedown")
+    assert it.view().heading.startswith("What if?")
 
-    press(it, "4", "c")
-    assert "prepared" not in it.view().message
+    press(it, "home")
+    assert (it.view().heading, it.player.beat, given(it)) == ("", 2, [])
 
 
 @pytest.mark.parametrize("key", ["home", "pageup"])
@@ -1296,3 +1296,9 @@ def test_an_old_leader_steps_down_before_it_refuses_a_waiting_read() -> None:
     beats = what_if("stale-read", "A client asks n1", "x")[0].player.show.beats
 
     assert [it.kind for it in beats[1:3]] == ["down.term", "read.no"]
+
+
+@pytest.mark.parametrize("key", ["?", "c"])
+@pytest.mark.parametrize(("name", "has_letters"), [("figure-7", True), ("healthy-cluster", False)])
+def test_if_the_nodes_have_no_numbers_the_help_says_how_to_count(name: str, has_letters: bool, key: str) -> None:
+    assert ("1 is the top row." in what_if(name, "", key)[0].view().message) == has_letters

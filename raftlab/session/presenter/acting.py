@@ -58,7 +58,6 @@ class TeacherAction:
         if isinstance(command, Partition) and len(command.groups) == len(sides(player.state())) > 1:
             reply.message = tr("The network is already cut there.")
             return
-        has_prepared_steps = not (player.has_acted or player.at_end or player.show.is_lecture)
         try:
             self._presenter.act(player, command)
         except CommandError as error:
@@ -66,7 +65,6 @@ class TeacherAction:
             return
         if self.skipped:  # After two quick keys, the students haven't read that beat.
             reply.message = tr("Just before that: {quotation}", quotation=self.skipped)
-        reply.has_left_steps = has_prepared_steps and player.has_acted
 
 
 class ChosenNode(Layer):

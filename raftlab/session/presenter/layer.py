@@ -41,12 +41,10 @@ class Reply(Struct):
         message: This text appears in the bottom line.
         shows_help: The bottom line lists all keys.
         undone: The key has taken back all of the teacher's actions in this part. PageUp returns to this bookmark.
-        has_left_steps: The key's action has replaced prepared steps that were still to come.
         longer_numbers: A second digit opens these parts. After "1" in the list of parts, "0" opens part 10.
     """
 
     message: str = ""
     shows_help: bool = False
     undone: Bookmark | None = None
-    has_left_steps: bool = False
     longer_numbers: dict[str, Part] = {}

@@ -50,6 +50,11 @@ class Offers:
             numbered = {str(number): name for number, name in enumerate(names, 1)}
         return numbered.get(key)
 
+    def how_to_count(self) -> str:
+        """If a node's number isn't in its name, return a sentence that says which node has the number 1."""
+        name = self.node_for("1")
+        return tr("1 is the top row.") if name and name.lstrip(ascii_letters) != "1" else ""
+
     def is_network_cut(self) -> bool:
         cluster = self.player.state()
         return any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2))

@@ -34,11 +34,6 @@ _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the netwo
 class Story(Layer):
     """Shows the cluster and its caption. This layer never closes."""
 
-    @property
-    def _is_what_if(self) -> bool:
-        """Return whether the teacher has changed a part of a lecture."""
-        return bool(self.presenter.player.has_acted and self.presenter.part.lecture)
-
     # -- keys -----------------------------------------------------------------------------------------------------
 
     def press(self, key: str) -> None:
@@ -48,7 +43,7 @@ class Story(Layer):
         elif key in BACK:
             if not (player.back_in_question() or player.back()):
                 presenter.leave_backwards()
-        elif key == "home" and self._is_what_if:
+        elif key == "home" and player.has_acted:
             presenter.reply.undone = player.leave_actions()
         elif key == "home":
             player.go(0)
@@ -135,7 +130,7 @@ class Story(Layer):
         elif key == "w":
             action.write()
         else:
-            reply.message = _NODE_FIRST
+            reply.message = sentences(_NODE_FIRST, presenter.offers.how_to_count())
 
     def _why_no_action(self) -> str:
         presenter, player = self.presenter, self.presenter.player
@@ -194,7 +189,7 @@ class Story(Layer):
             return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
         undo = (UNDO,) if player.lane.can_fork else ()
         hints = (presenter.offers.digits_hint(), *COMMAND_HINTS.values(), *undo, *hints)
-        return LectureScreen(self.scene(), keys=hints, message=_HELP)
+        return LectureScreen(self.scene(), keys=hints, message=sentences(_HELP, presenter.offers.how_to_count()))
 
     def _first_view(self, scene: Scene) -> LectureScreen:
         """Return the first picture of a part in a lecture."""
@@ -211,7 +206,7 @@ class Story(Layer):
 
     def _beat_view(self, scene: Scene) -> LectureScreen:
         offers, reply, rule = self.presenter.offers, self.presenter.reply, self.presenter.part.rule
-        hints: tuple[Key, ...] = (("u", tr("return to the prepared steps")),) if reply.has_left_steps else ()
+        hints: tuple[Key, ...] = ()
         if offers.needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
             if not has_dashed_entry(scene):
@@ -224,9 +219,10 @@ class Story(Layer):
             hints = offers.hints_without_majority()
         elif offers.has_shown_effects() and not offers.next_question():
             hints = tuple(dict.fromkeys((*hints, *offers.next_action_hints())))
-        if self._is_what_if and self.presenter.part.is_live:  # A question or the rule follows, and gets an empty mark.
+        is_what_if = self.presenter.player.has_acted
+        if is_what_if and self.presenter.part.is_live:  # A question or the rule follows, and gets an empty mark.
             scene = replace(scene, terms=(*scene.terms, 0))
-        heading = tr("What if? (The Home key returns to the story.)") if self._is_what_if else ""
+        heading = tr("What if? (The Home key returns to the story.)") if is_what_if else ""
         is_rule = bool(rule) and scene.sentence == rule
         return LectureScreen(scene, heading=heading, keys=hints, message=reply.message, is_rule=is_rule)
 
