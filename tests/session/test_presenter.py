@@ -948,13 +948,13 @@ def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) ->
     assert not given(it)
 
 
-def test_the_first_action_in_a_scenario_says_that_it_replaces_the_prepared_steps() -> None:
+def test_a_changed_scenario_says_what_if_until_home_returns_to_the_story() -> None:
     it = scenario_at("symmetric-partition", 3)
-    press(it, "5", "c")
-    assert (it.view().message, it.view().keys) == ("", (("u", "return to the prepared steps"),))
+    press(it, "5", "c", "4", "c", "pagedown")
+    assert it.view().heading.startswith("What if?")
 
-    press(it, "4", "c")
-    assert "prepared" not in it.view().message
+    press(it, "home")
+    assert (it.view().heading, it.player.beat, given(it)) == ("", 2, [])
 
 
 @pytest.mark.parametrize("key", ["home", "pageup"])
@@ -1253,3 +1253,52 @@ def test_page_up_brings_back_the_changes_that_the_last_key_has_undone(key: str) 
     assert (it.view(), it.player.actions) == before
     press(it, key, "pagedown", "pageup", "pageup")
     assert not it.player.has_acted
+
+
+def what_if(name: str, sentence: str, keys: str) -> tuple[Presenter, list[Scene]]:
+    """Press keys at the step with this sentence. Return the presenter, and the result of each step that follows."""
+    it = presenter(name)
+    it.player.go(next(at for at, beat in enumerate(it.player.whole_show().beats) if sentence in beat.sentence))
+    for key in keys.split():
+        press(it, key)
+    show = it.player.show
+    return it, [show.scene(at, show.result_ms(at)) for at in range(len(show.beats))]
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence", "keys"), [("joint-consensus", "n3, n5 and n2 confirm", "1 c"), ("bridge-partition", "", "")]
+)
+def test_a_node_whose_vote_is_counted_has_the_term_of_the_candidate(name: str, sentence: str, keys: str) -> None:
+    pictures = [it.after for it in what_if(name, sentence, keys)[1] if it.after.refused]
+    terms = [(row.term, bar.term) for it in pictures for bar in it.bars for row in it.rows if row.name in bar.counted]
+
+    assert terms
+    assert all(own == asked for own, asked in terms)
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence", "keys", "words"),
+    [
+        ("stale-read", "A client asks n1", "2 c", "n1 can't answer the read. n1 can't prove that it is still"),
+        ("stale-read", "A client asks n1", "1 c", "n1 can't answer the read. n1 isn't running now."),
+        ("stale-read", "A client asks n1", "x", "n1 refuses the read."),
+        ("snapshot-install", "sends n3 a snapshot", "1 c", "n1 isn't running, but its snapshot was already on its way"),
+        ("figure-7", "no entry 9 either", "1 c", "Node f deletes 8 entries."),
+    ],
+)
+def test_a_what_if_says_what_becomes_of_a_read_a_snapshot_and_deleted_entries(
+    name: str, sentence: str, keys: str, words: str
+) -> None:
+    assert sum(words in f"{it.sentence} {it.reason}" for it in what_if(name, sentence, keys)[1]) == 1
+
+
+def test_an_old_leader_steps_down_before_it_refuses_a_waiting_read() -> None:
+    beats = what_if("stale-read", "A client asks n1", "x")[0].player.show.beats
+
+    assert [it.kind for it in beats[1:3]] == ["down.term", "read.no"]
+
+
+@pytest.mark.parametrize("key", ["?", "c"])
+@pytest.mark.parametrize(("name", "has_letters"), [("figure-7", True), ("healthy-cluster", False)])
+def test_if_the_nodes_have_no_numbers_the_help_says_how_to_count(name: str, has_letters: bool, key: str) -> None:
+    assert ("1 is the top row." in what_if(name, "", key)[0].view().message) == has_letters
