@@ -128,7 +128,7 @@ rules:
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     asides:
       5: n2's log is **behind** n3's log, because it lacks the last entry.
-      7: A **heartbeat** is a leader's message without entries. So far, no log changes.
+      7: A **heartbeat** is a leader's message without entries. So far, no log has changed.
       11: The run ends before any confirmation reaches n2. So `x=2` stays dashed.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:

@@ -89,7 +89,7 @@ class AllRuns(SearchedRuns):
         name = self.model.broken(path[-1]) if path else None
         timeline, sentences = self._found(path, name) if name else (None, list(caveats.not_found(self)))
         if self.reach is None:
-            text = tr("This search has no clocks, so it can't show what `{variant}` breaks.")
+            text = tr("The harm of `{variant}` depends on time. This search ignores time, so it can't show this harm.")
             sentences += [text.format(variant=variant) for variant in self.off if needs_clocks(variant)]
         if self.guarantee:
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))

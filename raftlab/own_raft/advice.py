@@ -73,10 +73,10 @@ def _kept_conflict(facts: Facts) -> str:
         if conflict({leader: logs[leader], node: logs[node]}):
             return tr(
                 "At the end, {node} is in the term of leader {leader}, but their logs still conflict. Check that a "
-                "follower compares `prevLogTerm` in each AppendEntries, even in a heartbeat. Also check that it "
-                "deletes conflicting entries, and that the leader lowers `nextIndex` after a refusal. A new leader "
-                "must set each `matchIndex` to 0. But perhaps the leader just can't reach {node}, or the test has "
-                "ended too early.",
+                "follower compares `prevLogTerm` in each AppendEntries, even in a heartbeat. Check that the follower "
+                "deletes conflicting entries. Also check that the leader lowers `nextIndex` after a refusal. A new "
+                "leader must set each `matchIndex` to 0. But perhaps the leader just can't reach {node}, or the test "
+                "has ended too early.",
                 node=node,
                 leader=leader,
             )

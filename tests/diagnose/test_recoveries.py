@@ -62,10 +62,10 @@ def test_a_restore_uses_a_tool_that_this_etcd_has(tmp_path: Path, version: str, 
     [
         (
             "nowals-35",
-            "without their WALs .* n3 still had a database with keys.* restore `new-keys.db`",
+            "without their WALs .* n3 still had a database with keys.* `new-keys.db` has them too",
             "empty cluster|lack its",
         ),
-        ("nowals-34", "probably lacked the old keys.* restore `new-keys.db`", "their WALs"),
+        ("nowals-34", "probably lacked the old keys.* `new-keys.db` has them too", "their WALs"),
         ("restorerunning-35", "but n3 kept running with its old data.* the same hash", "restarts with"),
     ],
 )

@@ -343,10 +343,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save new-keys.db
     - &database-is-kept
-      text: "{?high_revision}Check whether {new_leader} still has the old keys. If so, restore `new-keys.db`, not an older backup."
+      text: "{?high_revision}Check whether {new_leader} still has the old keys. If so, `new-keys.db` has them too. Then use this file for the restore below, not an older backup."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY --consistency=s
       reason: If only the WALs are lost, the databases still have the old keys. OLD_KEY is one of the last keys that clients created before the trouble.
-    - {<<: *database-is-kept, text: "{?has_unknown_database}Check whether {new_leader} still has the old keys. If so, restore `new-keys.db`, not an older backup."}
+    - {<<: *database-is-kept, text: "{?has_unknown_database}Check whether {new_leader} still has the old keys. If so, `new-keys.db` has them too. Then use this file for the restore below, not an older backup."}
     - text: "{?!high_revision}Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore."
     - text: "{?high_revision}Look for the old WALs. Perhaps `--wal-dir` is wrong, or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore."
     - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.

@@ -45,7 +45,9 @@ class Write(NamedTuple):
     def _doubts(self, request: Fields, *, has_commands: bool) -> Iterator[str]:
         """Yield the reasons why a command can do something else than this write did."""
         if self.needs_rights and (user := _user(request)):
-            yield tr("Perhaps etcd has refused this write. Its user is {user}.", user=_word(user))
+            yield tr(
+                "The user {user} sent this write. If this user had no permission, etcd refused it.", user=_word(user)
+            )
         elif self.needs_rights:
             yield tr("Perhaps etcd has refused this write, because it has no user.")
         if _TRANSACTION in request:
