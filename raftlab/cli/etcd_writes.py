@@ -23,7 +23,8 @@ def command(directory: Path, last: int) -> None:
     WAL can also have writes that etcd never confirmed, or that it refused. So read the commands before you run them.
 
     The commands have the whole values. Commands for a transaction or for a key with a lease are comments. If the WAL
-    shows that the cluster has users, each write of another user than root is a comment, too.
+    shows that the cluster has users, each write of another user than root is a comment, too. If entries follow a
+    damaged record, all commands are comments.
     """
     from raftlab.importers.etcd.wal.writes import read_writes
 

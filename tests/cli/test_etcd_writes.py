@@ -13,6 +13,7 @@ NO_COMMAND = "# raftlab has no command for this write."
 
 LEASE = "# This key had a lease. With this command, the key would never expire."
 BRANCH = "# etcd has run either the lines with `then` or those with `else`. The WAL doesn't say which."
+DAMAGE = "# This WAL is damaged. So perhaps etcd has never applied this write."
 
 
 def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
@@ -39,6 +40,10 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
         (octets(5, octets(1, b"a") + octets(2, b"b\0")), NO_COMMAND),
         (octets(4, PUT + number(5, 1)), NO_COMMAND),
         (octets(4, b"\xff"), NO_COMMAND),
+        (octets(4, octets(1, b"\0") + octets(2, b"v")), NO_COMMAND),
+        (octets(5, octets(2, b"zz")), NO_COMMAND),
+        (octets(3, octets(1, b"a")) + octets(5, octets(1, b"b")), NO_COMMAND),
+        (octets(6, octets(2, octets(1, PUT)) + octets(2, octets(2, PUT))), f"{BRANCH}\n# then: etcdctl put -- k v"),
         (octets(4, PUT + number(6, 1)), f"{LEASE}\n# etcdctl put -- k v"),
         (octets(4, PUT) + octets(100, octets(2, b"root")), "etcdctl put -- k v"),
         (octets(6, octets(2, octets(2, PUT))), f"{BRANCH}\n# then: etcdctl put -- k v"),
@@ -80,20 +85,53 @@ def test_a_cut_last_record_gets_a_note(tmp_path: Path) -> None:
     assert _commands(wal, tmp_path) == ["etcdctl put -- whole v", "note: raftlab skips a damaged record after entry 1"]
 
 
-def test_the_last_writes_are_read_after_a_damaged_record_and_without_replaced_entries(tmp_path: Path) -> None:
+def test_replaced_entries_and_membership_changes_are_no_writes(tmp_path: Path) -> None:
     wal = Writer()
-    for index, key in enumerate((b"first", b"second", b"broken", b"last", b"replaced"), 1):
+    for index, key in enumerate((b"first", b"second", b"last", b"replaced"), 7):
         wal.put(index, 1, key)
-    wal.entry(5, 2)
-    wal.segments[0] = wal.segments[0].replace(b"broken", b"XXXXXX")
+    wal.record(2, number(1, 1) + number(2, 2) + number(3, 10) + octets(4, octets(4, PUT)))
 
     assert _commands(wal, tmp_path, "--last", "2") == [
         "etcdctl put -- second v",
         "etcdctl put -- last v",
-        "note: raftlab skips a damaged record after entry 2",
-        "note: raftlab finds no entry between 2 and 4",
         "note: raftlab shows the last 2 of 3 writes. For more, use --last",
     ]
+
+
+@pytest.mark.parametrize("is_checksum_right", [False, True])
+def test_the_writes_around_a_damaged_record_are_comments(is_checksum_right: bool, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"first")
+    wal.record(2, b"\xffbroken")
+    wal.put(3, 1, b"last")
+    if not is_checksum_right:
+        wal.segments[0] = wal.segments[0].replace(b"broken", b"XXXXXX")
+
+    assert _commands(wal, tmp_path)[:-1] == [
+        *(DAMAGE, "# etcdctl put -- first v", DAMAGE, "# etcdctl put -- last v"),
+        "note: raftlab skips a damaged record after entry 1",
+        "note: raftlab finds no entry between 1 and 3",
+    ]
+
+
+def test_a_value_that_looks_like_a_record_neither_runs_nor_hides_a_write(tmp_path: Path) -> None:
+    forged, wal = Writer(), Writer()
+    forged.entry(1, 1, octets(5, octets(1, b"\0") + octets(2, b"\0")))
+    wal.put(1, 1, b"real")
+    wal.entry(2, 1, octets(4, octets(1, b"broken") + octets(2, forged.segments[0])))
+    wal.segments[0] = wal.segments[0].replace(b"broken", b"XXXXXX")
+
+    lines = _commands(wal, tmp_path)
+
+    assert "# etcdctl put -- real v" in lines
+    assert all(it.startswith(("#", "note:")) for it in lines)
+
+
+def test_endless_false_records_end_the_reading(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.segments[0] += bytes.fromhex("ffffff030000000008021001 1a08") * 150
+
+    assert "note: raftlab stops after 100 damaged records" in _commands(wal, tmp_path)
 
 
 @pytest.mark.parametrize("damage", [b"\xff" * 6, bytes(8), b"\x18"])
@@ -105,8 +143,8 @@ def test_a_damaged_length_does_not_hide_the_last_write(damage: bytes, tmp_path: 
         wal.put(index, 1, key)
     wal.segments[0] = wal.segments[0][:header] + damage + wal.segments[0][header + len(damage) :]
 
-    assert _commands(wal, tmp_path, "--last", "1")[:2] == [
-        "etcdctl put -- last v",
+    assert _commands(wal, tmp_path, "--last", "1")[1:3] == [
+        "# etcdctl put -- last v",
         "note: raftlab skips a damaged record after entry 1",
     ]
 

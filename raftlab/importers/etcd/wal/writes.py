@@ -11,30 +11,37 @@ from typing import Final, NamedTuple
 from raftlab.importers.etcd.wal.frames import DAMAGED, ENTRY, Frames, Trouble
 from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages, octets
 from raftlab.importers.etcd.wal.requests import describe
+from raftlab.importers.etcd.wal.requests import shown as printable
 from raftlab.language import shown, tr
 
 _V2, _RANGE, _PUT, _DELETE, _TRANSACTION, _REVOKE, _ALARM = 2, 3, 4, 5, 6, 9, 10
 """These are field numbers in etcd's InternalRaftRequest. Inside a transaction, each number is lower by 2."""
-_HEADER, _AUTH_ENABLE = 100, 1000
+_ID, _HEADER, _AUTH_ENABLE = 1, 100, 1000
 """The header names the request's user. The request `auth enable` makes etcd check the users' rights."""
 _LEASE, _KEEPS_VALUE, _KEEPS_LEASE = 3, 5, 6
 """These are field numbers in a PutRequest."""
 _LONGEST_ARGUMENT: Final = 4096
+_MOST_DAMAGED: Final = 100
+"""Each damaged record can make raftlab read the rest of its file again."""
 _NO_COMMAND: Final = tr("raftlab has no command for this write.")
 
 
 class Write(NamedTuple):
-    """An entry that can change keys. `data` is its request. With `needs_rights`, etcd has perhaps refused it."""
+    """An entry that can change keys. `data` is its request. With `needs_rights`, etcd has perhaps refused it.
+
+    With `is_near_damage`, the WAL has entries after a damaged record. This record can have replaced any earlier write.
+    """
 
     entry: int
     data: bytes
     needs_rights: bool = False
+    is_near_damage: bool = False
 
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
         request = message(self.data)
         try:
-            commands = [*_commands(request)]
+            commands = [*_commands(request)] if len(request.keys() - {_ID, _HEADER}) == 1 else []
             doubts = [*self._doubts(request, has_commands=bool(commands))]
         except (ValueError, RecursionError):
             commands, doubts = [], [_NO_COMMAND]
@@ -44,9 +51,12 @@ class Write(NamedTuple):
 
     def _doubts(self, request: Fields, *, has_commands: bool) -> Iterator[str]:
         """Yield the reasons why a command can do something else than this write did."""
+        if self.is_near_damage:
+            yield tr("This WAL is damaged. So perhaps etcd has never applied this write.")
         if self.needs_rights and (user := _user(request)):
             yield tr(
-                "The user {user} sent this write. If this user had no permission, etcd refused it.", user=_word(user)
+                "The user {user} sent this write. If this user had no permission, etcd refused it.",
+                user=printable(user),
             )
         elif self.needs_rights:
             yield tr("Perhaps etcd has refused this write, because it has no user.")
@@ -63,32 +73,52 @@ class Write(NamedTuple):
 def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
     """Return the writes in a WAL, without those that a leader has replaced. Also return a note for each damage."""
     writes: list[Write] = []
-    notes, index, has_users = [], 0, False
-    frames = Frames(segments, skips_damage=True)
+    notes: list[str] = []
+    has_users = has_gap = False
+    for index, request, data, is_after_damage in _entries(segments, notes):
+        has_users = has_users or bool(_user(request)) or _AUTH_ENABLE in request
+        # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
+        has_gap = has_gap or is_after_damage
+        while writes and writes[-1].entry >= index and not has_gap:
+            writes.pop()
+        if _ALARM in request:
+            notes.append(tr("this WAL has a request about alarms. During an alarm, etcd can refuse writes"))
+        if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
+            writes.append(Write(index, data))
+    # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
+    writes = [Write(it.entry, it.data, has_users and _user(message(it.data)) != b"root", has_gap) for it in writes]
+    return writes, list(dict.fromkeys(notes))
+
+
+def _entries(segments: Sequence[Path], notes: list[str]) -> Iterator[tuple[int, Fields, bytes, bool]]:
+    """Yield each entry's index, request and data, and whether damage comes before it. Add each problem to `notes`."""
+    index = damaged = 0
     try:
-        for record in frames.records():
+        for record in Frames(segments, skips_damage=True).records():
             if isinstance(record, Trouble):
                 notes.append(shown(record.text))
-            elif record.kind == DAMAGED:
-                notes.append(tr("raftlab skips a damaged record after entry {index}", index=index))
-            elif record.kind == ENTRY:
-                entry = message(record.data)
-                before, index, data = index, integer(entry, 3), octets(entry, 4)
+            elif record.kind == ENTRY and (entry := _readable_entry(record.data)):
+                before, index = index, integer(entry, 3)
                 if before and index > before + 1:
                     notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
-                request = _readable_request(entry)
-                has_users = has_users or bool(_user(request)) or _AUTH_ENABLE in request
-                while writes and writes[-1].entry >= index:
-                    writes.pop()
-                if _ALARM in request:
-                    notes.append(tr("this WAL has a request about alarms. During an alarm, etcd can refuse writes"))
-                if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
-                    writes.append(Write(index, data))
-    except (Trouble, ValueError) as error:
-        notes.append(shown((error if isinstance(error, Trouble) else frames.damage(str(error))).text))
-    if has_users:  # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
-        writes = [it._replace(needs_rights=_user(message(it.data)) != b"root") for it in writes]
-    return writes, list(dict.fromkeys(notes))
+                yield index, _readable_request(entry), octets(entry, 4), damaged > 0
+            elif record.kind in (ENTRY, DAMAGED):
+                notes.append(tr("raftlab skips a damaged record after entry {index}", index=index))
+                if (damaged := damaged + 1) == _MOST_DAMAGED:
+                    notes.append(tr("raftlab stops after {count} damaged records", count=damaged))
+                    return
+    except Trouble as error:
+        notes.append(shown(error.text))
+
+
+def _readable_entry(data: bytes) -> Fields:
+    """Return the fields of an entry. Return {} if its index or its data is damaged."""
+    try:
+        entry = message(data)
+        integer(entry, 3), octets(entry, 4), integer(entry, 1)
+    except ValueError:
+        return {}
+    return entry
 
 
 def _user(request: Fields) -> bytes:
@@ -123,7 +153,7 @@ def _commands(request: Fields) -> Iterator[str]:
             yield f"etcdctl del --from-key -- {_word(first)}"  # not translated
         elif end == first + b"\0" and _word(first):  # This range has only one key.
             yield f"etcdctl del -- {_word(first)}"  # not translated
-        elif keys and all(keys):
+        elif first and all(keys):
             yield f"etcdctl del -- {' '.join(keys)}"  # not translated
     for transaction in messages(request, _TRANSACTION):
         for branch, field in (("then", 2), ("else", 3)):
