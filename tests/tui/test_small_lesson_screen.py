@@ -382,7 +382,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("log-replication", 5, "2 enter", ["The right move is to check entry 3."]),
         ("log-replication", 11, "", ["If you send entry 7, your message checks entry 6."]),
         ("joint-consensus", 12, "", [CROWN]),
-        ("reads", 4, "2 enter n", ["Bob has the answer"]),
+        ("reads", 4, "2 enter n", ["Bob gets x="]),
     ],
 )
 async def test_the_screen_keeps_what_the_learner_needs(lesson: str, step: int, keys: str, texts: list[str]) -> None:

@@ -9,6 +9,7 @@ from raftlab.core.origin import RANDOM_RUN
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.story.beat import Beat, Draft
+from raftlab.scene.story.invariants import broken_words
 from raftlab.scene.story.status import no_majority, rival_leaders, status, why_it_leads, why_logs_differ
 from raftlab.scene.words import first_sentence_and_rest
 
@@ -63,7 +64,7 @@ def _damage_draft(timeline: Timeline, observed: Observed, damage: int, *, is_lec
     if is_lecture and observed.cluster.off and broken.invariant in _EARLIER:
         return Draft(_EARLIER[broken.invariant], tr("Raft must never let this happen. But a rule is off in this run."))
     texts = (it.draft.sentence for it in observed.beats if it.is_about("broken") and it.position == damage)
-    what = next(texts, tr("{sentence}.", sentence=shown(broken.text)))
+    what = next(texts, broken_words(broken))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
         return Draft(verdict)

@@ -16,6 +16,15 @@ if TYPE_CHECKING:
     from raftlab.scene.story.walk import Handlers, Walk
 
 
+def broken_words(event: e.InvariantBroken) -> str:
+    """Return a sentence that says what is broken. It names no revisions or request numbers: the picture shows none."""
+    if event.invariant == "Linearizable Read":
+        return tr("{node} answers a read with old data.", node=event.node)
+    if event.invariant == "At Most Once":
+        return tr("{node} applies the same request twice.", node=event.node)
+    return tr("{sentence}.", sentence=shown(event.text))
+
+
 class Invariants:
     """Creates a beat for each broken invariant."""
 
@@ -30,11 +39,7 @@ class Invariants:
     def _draft(self, event: e.InvariantBroken) -> Draft:
         """Say what is broken. If a disabled rule or a lease can explain it, say so in the reason."""
         cluster, is_old_read = self.walk.cluster, event.invariant == "Linearizable Read"
-        text = tr("{sentence}.", sentence=shown(event.text))
-        if is_old_read:  # The checker's text names revisions, but the picture shows none.
-            text = tr("{node} answers a read with old data.", node=event.node)
-        elif event.invariant == "At Most Once":  # The picture shows no request numbers.
-            text = tr("{node} applies the same request twice.", node=event.node)
+        text = broken_words(event)
         off, variants = set(cluster.off), [it for rule in RULES for it in rule.variants if it.id in cluster.off]
         if off == {"no-pre-vote"}:
             return Draft(text, tr("PreVote, an extension of Raft, is off in this run."))

@@ -171,12 +171,13 @@ class Reads:
         """Add the beat for an answer. If this situation already has the same answer, remove the read's question."""
         walk, label = self.walk, f"{key}={value}"
         text = tr("{node} answers the client: `{key}={value}`.", node=name, key=key, value=value)
+        words = tr("gets {key}={value}", key=key, value=value)
         if value is None:
             text = tr("{node} answers the client: `{key}` doesn't exist.", node=name, key=key)
-            label = tr("no {key}", key=key)
+            label, words = tr("no {key}", key=key), tr("has the answer")
         beat = Read(
             "read.answer", *walk.now, node=name, key=key, is_key_missing=value is None, client=client,
-            words=tr("has the answer"), label=label, draft=Draft(text, because),
+            words=words, label=label, draft=Draft(text, because),
         )  # fmt: skip
         is_new = walk.note_once_per_situation(beat, name, key, value)
         if not is_new and (questions := [it for it in walk.noted("read.ask", Read) if it.key == key]):
