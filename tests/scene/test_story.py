@@ -675,6 +675,12 @@ def test_a_joint_election_counts_the_votes_of_both_lists(fault: str, caption: st
     assert any(caption in f"{it.sentence} {it.reason}" for it in told.beats)
 
 
+def test_a_joint_commit_counts_voters() -> None:
+    told = told_with("", "300ms, members: {voters: [n2, n3], mode: joint, leave: explicit}", "600ms, propose: x=9")
+
+    assert any("new voters have confirmed entry" in it.reason for it in told.beats)
+
+
 def test_a_leader_counts_for_a_joint_list_only_after_its_disk_has_saved_it() -> None:
     script = ("500ms, crash: n3", "900ms, stall: {node: n1, for: 800ms}", "1s, members: [n3, n4, n5]")
     half, whole = (beat for beat in told_with("catch-up-rounds: 0", *script).beats if beat.kind == "conf.yes")

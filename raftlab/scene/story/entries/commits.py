@@ -285,7 +285,7 @@ def _majority(commit: Commit) -> str:
 
 def confirmed_copies(commit: Commit) -> str:
     """Say how many nodes have confirmed the entry."""
-    if commit.config.learners:
+    if commit.config.learners or commit.config.outgoing:
         return tr("{share} voters have confirmed entry {index}.", share=commit.share, index=commit.index)
     return tr("{share} nodes have confirmed entry {index}.", share=commit.share, index=commit.index)
 
