@@ -17,7 +17,7 @@ from raftlab.session.questions import AnswerCheck, Choice, Field, Option, Writin
 from raftlab.view.looks import GLYPHS, Look, look_of, state_word, word_for
 
 Question = Choice | Field | Writing | Cut | Membership | AnswerCheck
-NOT_STORED = tr("There was no leader, so no node could store the value. Send it again when there is a leader.")
+NOT_STORED = tr("There was no leader, so no node could store the value.")
 
 
 class Display(Protocol):

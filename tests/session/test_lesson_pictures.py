@@ -999,7 +999,7 @@ def test_a_command_for_the_leader_gets_a_reply_if_there_is_no_leader() -> None:
     controls.play.session.do(Crash(leader.name))
     controls.give(Propose("x=2"))
 
-    assert controls.remark == "There was no leader, so no node got `x=2`. Send it again when there is a leader."
+    assert controls.remark == "There was no leader, so no node got `x=2`."
 
 
 def test_an_entry_that_changes_only_the_learners_says_so() -> None:

@@ -315,10 +315,7 @@ def test_a_value_without_a_leader_closes_the_dialog_and_promises_no_election():
     learner.use("Crash n1")
     learner.press("p")
     learner.write("x=1")
-    assert (
-        learner.now["error"]
-        == "There was no leader, so no node could store the value. Send it again when there is a leader."
-    )
+    assert learner.now["error"] == "There was no leader, so no node could store the value."
     assert learner.buttons()["space"].text == "Pause"
     assert sum(it.attributes.get("data-keys") == "space" for it in learner.view.walk()) == 1
 

@@ -30,7 +30,7 @@ _REFUSALS = {
     "transferring": tr("{node} refuses `{text}`, because {node} is transferring its leadership. Send it again later."),
     "nobody": tr("{node} isn't running, so the client gets no answer."),
 }
-_NO_LEADER = tr("There was no leader, so no node got `{text}`. Send it again when there is a leader.")
+_NO_LEADER = tr("There was no leader, so no node got `{text}`.")
 _EARLY_CHANGE = tr("The leader refused your change. Send it again when the previous change is committed.")
 
 
