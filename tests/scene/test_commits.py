@@ -98,3 +98,11 @@ def test_a_learner_that_cannot_answer_is_not_why_an_entry_waits() -> None:
     (waiting,) = (it for it in show("tests/data/stories/deaf-to-learner.yaml").beats if it.kind == "entry.wait")
 
     assert waiting.reason.startswith("1 of 3 voters is not a majority")
+
+
+def test_nobody_waits_for_a_joint_entry_that_is_already_committed() -> None:
+    lane = Lane.begin(replace(open_scenario("joint-consensus"), off=("config-from-commit",)), 2_200_000)
+    kinds = [it.kind for it in tell(lane.timeline, "members").beats]
+
+    assert "conf.both" in kinds
+    assert "conf.yes" not in kinds

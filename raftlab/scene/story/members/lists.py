@@ -80,8 +80,8 @@ class Members:
         """Add the beat for a configuration that has both the old and the new voters. A new situation begins."""
         walk, name = self.walk, str(event.node)
         old, new = event.config.outgoing, event.config.voters
-        if walk.cluster.parameters.config_on == "apply":
-            # In etcd, this entry is already committed, and that needed only a majority of the old voters.
+        if walk.cluster.parameters.config_on == "apply" or "config-from-commit" in walk.cluster.off:
+            # This entry is already committed, as in etcd. That needed only a majority of the old voters.
             kind, self._joint = "conf.both", None
             text = tr("{node} now also uses the new voters: {who}.")
             rule = tr(
