@@ -1088,6 +1088,13 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     assert it.player.show.beats[0].reason.endswith("All committed entries stay filled, because they are safe.")
 
 
+def test_a_caption_about_an_empty_entry_begins_with_a_capital_letter() -> None:
+    it = scenario_at("read-index", 5)
+    press(it, "1", "c")
+
+    assert it.player.show.beats[0].reason == "Entry 1 stays filled: it is committed, so it is safe."
+
+
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:
     it = scenario_at("figure-8", 13)
     press(it, "w")

@@ -17,6 +17,7 @@ from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import Commit, ElectionResult
 from raftlab.scene.story.explanations.lost_terms import won_terms
 from raftlab.scene.words import entry_name, list_or_count
+from raftlab.view.describe.phrases import capital
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -171,7 +172,7 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
         if entry.index > 1:
             text = tr("All committed entries stay filled, because they are safe.")
         fault.wording.simple_reason = fault.reason
-        fault.reason = sentences(problem, text.format(what=entry_name(entry)))
+        fault.reason = sentences(problem, capital(text.format(what=entry_name(entry))))
 
 
 def _old_confirmations(cluster: Cluster, commit: Commit) -> str:
