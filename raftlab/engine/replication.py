@@ -18,6 +18,7 @@ from raftlab.core.events import AppendRefused, CommitAdvanced, EntriesAppended, 
 from raftlab.core.messages import AppendEntries, AppendEntriesReply
 from raftlab.core.model import LEADER, Entry, Log, Progress
 from raftlab.engine.progress import set_progress
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.engine.step import Step
@@ -51,7 +52,9 @@ def entries_message(step: Step, prev_log_index: int, entries: tuple[Entry, ...])
     """Return an AppendEntries with the entries that follow `prev_log_index` (Figure 2)."""
     node = step.node
     prev_log_term = node.log.term_at(prev_log_index)
-    assert prev_log_term is not None, f"{node.name} doesn't have entry {prev_log_index}, which a follower needs"
+    assert prev_log_term is not None, stored(
+        "{node} doesn't have entry {index}, which a follower needs", node=node.name, index=prev_log_index
+    )
     clock_us = step.rules.time_stamp(step)
     return AppendEntries(node.current_term, prev_log_index, prev_log_term, entries, node.commit_index, clock_us)
 

@@ -50,7 +50,7 @@ class Experiment:
         self.seed, self.off = number_in(options, "seed", it.seed), options.get("off", "")
         if self.off and self.off not in VARIANTS:
             raise RaftlabError(_DAMAGED)
-        with _limits(is_modified=bool(self.off)):
+        with _event_limit():
             lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))
             lane.run_limited(it.end_us or WITHOUT_END_US, MOST_EVENTS)
         if it.beats_without and self.setup() == {"off": it.without}:
@@ -114,7 +114,7 @@ def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
         raise CommandError(tr("One run can have at most {most} actions. Start again.", most=MOST_ACTIONS))
     if command is not None and not (_is_offered(command) and _is_small(astuple(command))):
         raise CommandError(tr("This page can't simulate this command. Try a smaller value."))
-    with _limits(is_modified=bool(player.lane.timeline.header.modified)):
+    with _event_limit():
         player.act(command, MOST_EVENTS)
 
 
@@ -129,17 +129,13 @@ def moment_options(player: Player) -> dict[str, str]:
 
 
 @contextmanager
-def _limits(*, is_modified: bool) -> Iterator[None]:
-    """Raise CommandError if the run gets too many events, or if a broken rule makes the simulator fail."""
+def _event_limit() -> Iterator[None]:
+    """Raise CommandError if the run gets too many events."""
     try:
         yield
     except ScenarioError:
         text = tr("This page can simulate at most {most:,} events. Try another action, or start again.")
         raise CommandError(text.format(most=MOST_EVENTS)) from None
-    except AssertionError:
-        if not is_modified:
-            raise
-        raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
 
 
 def number_in(options: Mapping[str, str], name: str, default: int) -> int:

@@ -10,11 +10,12 @@ queue as it is. The item moves to the later time only when it reaches the front 
 
 from __future__ import annotations
 
+from contextlib import contextmanager
 from heapq import heappop, heappush
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core.chance import Chance
-from raftlab.core.errors import ScenarioError
+from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.events import (
     ClusterCreated,
     CommandGiven,
@@ -31,15 +32,16 @@ from raftlab.core.events import (
     TimerSet,
 )
 from raftlab.core.model import CRASHED, PAUSED, REMOVED, UP, Cluster
+from raftlab.core.times import format_us
 from raftlab.engine import Rules, Step, receive, timer_fired
-from raftlab.language import tr
+from raftlab.language import shown, tr
 from raftlab.sim import clients, commands, disk
 from raftlab.sim.command_checks import can_duplicate, check, resolve
 from raftlab.sim.event_limit import EventLimit
 from raftlab.sim.network import Network
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
     from raftlab.core.commands import AnyCommand
     from raftlab.core.invariants import Checker
@@ -140,7 +142,8 @@ class Simulation:
             cluster = empty_cluster(first)
         simulation = cls(cluster, sink, checker=checker, rules=rules, skip=len(done), scripted=scripted)
         if first is not None:
-            simulation._repeat_step(first)
+            with _explaining_failure(cluster):
+                simulation._repeat_step(first)
         return simulation
 
     def _create(self, created: ClusterCreated) -> None:
@@ -240,13 +243,14 @@ class Simulation:
     def run(self, until_us: int) -> None:
         """Handle all messages, timers and commands that are due up to and including `until_us`."""
         queue, cluster, limit = self._queue, self.cluster, self._limit
-        while True:  # Python 3.11 optimizes a running loop only in this form.
-            if not queue or queue[0][0] > until_us:
-                return
-            if limit is not None and cluster.position > limit.next_check:
-                limit.check(cluster)
-            due_us, position, handle, subject = heappop(queue)
-            handle(self, due_us, position, subject)
+        with _explaining_failure(cluster):
+            while True:  # Python 3.11 optimizes a running loop only in this form.
+                if not queue or queue[0][0] > until_us:
+                    return
+                if limit is not None and cluster.position > limit.next_check:
+                    limit.check(cluster)
+                due_us, position, handle, subject = heappop(queue)
+                handle(self, due_us, position, subject)
 
     def run_limited(self, until_us: int, most_in_total: int = 0) -> None:
         """Do the same as `run`, but raise ScenarioError if the run gets more than `most_in_total` events.
@@ -254,12 +258,13 @@ class Simulation:
         The events before this call count, too. If `most_in_total` is 0, use MOST_EVENTS.
         """
         most = most_in_total or MOST_EVENTS
-        while self._queue and self._queue[0][0] <= until_us:
-            self.take_next()
-            if self.cluster.position > most:
-                raise ScenarioError(
-                    tr("this scenario has more than {most:,} events. Choose a shorter time for 'until'", most=most)
-                )
+        with _explaining_failure(self.cluster):
+            while self._queue and self._queue[0][0] <= until_us:
+                self.take_next()
+                if self.cluster.position > most:
+                    raise ScenarioError(
+                        tr("this scenario has more than {most:,} events. Choose a shorter time for 'until'", most=most)
+                    )
 
     def run_events(self, count: int) -> None:
         """Continue for `count` events, and then to the end of the step."""
@@ -276,7 +281,8 @@ class Simulation:
         self.run(at_us)
         command = resolve(self.cluster, command)
         check(self.cluster, command, at_us)
-        commands.carry_out(self, command, max(at_us, self.cluster.now_us), scripted=False)
+        with _explaining_failure(self.cluster):
+            commands.carry_out(self, command, max(at_us, self.cluster.now_us), scripted=False)
 
     def take_next(self) -> None:
         """Handle the earliest item in the queue. An outdated item, such as a cancelled timer, has no effect."""
@@ -401,3 +407,18 @@ def empty_cluster(created: ClusterCreated) -> Cluster:
     cluster = Cluster.empty()
     cluster.seed, cluster.off = created.seed, created.off
     return cluster
+
+
+@contextmanager
+def _explaining_failure(cluster: Cluster) -> Iterator[None]:
+    """Raise CommandError if a broken rule leads to a state from which the engine can't continue."""
+    try:
+        yield
+    except AssertionError as error:
+        if not cluster.off:
+            raise  # With all rules on, this is our own mistake.
+        text = tr(
+            "A rule is off, so a node reaches an impossible state at {time}: {quotation}. "
+            "raftlab can simulate only the time before that."
+        )
+        raise CommandError(text.format(time=format_us(cluster.now_us), quotation=shown(str(error)))) from error

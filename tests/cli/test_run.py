@@ -9,6 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.content import data_path
 from raftlab.core import rulebook
 from raftlab.engine import variants
 
@@ -105,3 +106,18 @@ def test_a_tiny_time_without_a_unit_gets_a_hint(until: str, warns: bool) -> None
     result = CliRunner().invoke(main, ["run", "split-vote", "--until", until])
 
     assert (result.exit_code, "For seconds, write" in result.stderr) == (0, warns)
+
+
+@pytest.mark.parametrize("command", [("run",), ("export", "-o", "run.json")])
+def test_an_impossible_state_ends_a_run_with_a_message(
+    command: tuple[str, ...], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    scenario = data_path("lessons", "scenarios", "figure-7.yaml").read_text()
+    monkeypatch.chdir(tmp_path)
+    Path("broken.yaml").write_text(f"{scenario}off: [acknowledge-past-message]\n")
+
+    result = CliRunner().invoke(main, [*command, "broken.yaml"])
+
+    assert result.exit_code == 2
+    assert "a node reaches an impossible state at " in result.output
+    assert "g doesn't have entry 12" in result.output

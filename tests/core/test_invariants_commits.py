@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from raftlab.core.events import (
     BecameFollower,
     ClusterCreated,
@@ -225,6 +227,16 @@ def test_joint_quorum_of_logs() -> None:
     told = [*led, *stored("n1", "n2", "n3", "n4", "n5"), acknowledges("n4", 1), acknowledges("n5", 1)]
     assert broken(*told, commits("n1", 1)) == ["Joint Quorum"]
     assert broken(*told, acknowledges("n2", 1), commits("n1", 1)) == []
+
+
+@pytest.mark.parametrize(
+    ("others", "lacking"), [(("n4", "n5"), "old voters (n1, n2 and n3)"), (("n2", "n3"), "new voters (n3, n4 and n5)")]
+)
+def test_joint_quorum_names_the_list_without_a_majority(others: tuple[str, str], lacking: str) -> None:
+    joint = configures("n1", "n3", "n4", "n5", outgoing=("n1", "n2", "n3"))
+    (found,) = check(leads("n1", 1), joint, stored("n1", *others), commits("n1", 1))
+
+    assert f"The entry also needs a majority of the {lacking}." in found.text
 
 
 def test_monotonic_commit() -> None:

@@ -15,6 +15,7 @@ import pytest
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.core.errors import CommandError
 from raftlab.core.events import Event, InvariantBroken, MessageReceived
 from raftlab.core.invariants import Checker
 from raftlab.engine.variants import VARIANTS
@@ -79,7 +80,7 @@ def played(path: Path, variant: str | None) -> tuple[int, str]:
     )
     try:
         simulation.run(scenario.end_us or 0)
-    except AssertionError:
+    except CommandError:
         return len(events), "an assertion fails"
     broken = [f"{it.invariant} at {at}" for at, it in enumerate(events) if isinstance(it, InvariantBroken)]
     return len(events), ", ".join(broken) or "nothing breaks"

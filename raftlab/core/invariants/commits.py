@@ -25,6 +25,21 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.broken import Report
     from raftlab.core.invariants.mirror import Mirror, Mirrors
 
+_NO_MAJORITY = (
+    stored(
+        "{name} commits entry {index} in term {term}. The entry needs a majority of the voters ({voters}). {finding}"
+    ),
+)
+_NO_JOINT_MAJORITY = (  # These texts have the order of `voter_groups`.
+    stored(
+        "{name} commits entry {index} in term {term}. The entry also needs a majority of the new voters "
+        "({voters}). {finding}"
+    ),
+    stored(
+        "{name} commits entry {index} in term {term}. The entry also needs a majority of the old voters "
+        "({voters}). {finding}"
+    ),
+)
 _SAVED = (
     stored("None of these voters has saved the entry on disk"),
     stored("Of these voters, only {nodes} has saved the entry on disk"),
@@ -161,8 +176,10 @@ class Commits:
         branch, match, voter_groups = mirror.branch, mirror.match, mirror.voter_groups
         if voter_groups is None:
             return
-        name = "Quorum Commit" if len(voter_groups) == 1 else "Joint Quorum"
-        for group in voter_groups:
+        name, texts = (
+            ("Quorum Commit", _NO_MAJORITY) if len(voter_groups) == 1 else ("Joint Quorum", _NO_JOINT_MAJORITY)
+        )
+        for group, text in zip(voter_groups, texts, strict=True):
             saved = [voter for voter in group if self._nodes[voter].has_on_disk(index, branch)]
             confirmed = [voter for voter in group if match.get(voter, 0) >= index]
             if mirror.name in saved:
@@ -173,17 +190,9 @@ class Commits:
                 finding = _naming(confirmed, _CONFIRMED)
             else:
                 continue
+            voters = listed_in_english(group)
             self._report(
-                name,
-                stored(
-                    "{name} commits entry {index} in term {term}. The entry needs a majority of the voters "
-                    "({voters}). {finding}",
-                    name=mirror.name,
-                    index=index,
-                    term=mirror.term,
-                    voters=listed_in_english(group),
-                    finding=finding,
-                ),
+                name, text.format(name=mirror.name, index=index, term=mirror.term, voters=voters, finding=finding)
             )
             return
 

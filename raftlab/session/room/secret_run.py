@@ -133,7 +133,7 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
     try:
         lane.do(command, at_us)
         lane.run_limited(at_us + _ACTION_US - 1, _MOST_EVENTS)
-    except (AssertionError, ScenarioError):
+    except ScenarioError:
         if not lane.state().off:
             raise  # With all rules on, this is our own mistake.
         raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
