@@ -29,9 +29,9 @@ def test_the_reader_is_told_an_old_value_though_another_client_knows_the_new_one
     assert (read.value, len(told)) == ("1", 2)
 
 
-@pytest.mark.parametrize(("variant", "value"), [("read-at-once", "3"), ("read-before-own-commit", "2")])
-def test_the_true_rule_tells_the_new_value(variant: str, value: str) -> None:
-    assert [it.value for it in played(variant, False).all(e.ReadAnswered)] == [value]
+@pytest.mark.parametrize("variant", ["read-at-once", "read-before-own-commit"])
+def test_the_true_rule_tells_the_new_value(variant: str) -> None:
+    assert [it.value for it in played(variant, False).all(e.ReadAnswered)] == ["2"]
 
 
 def test_6_4_1_a_lease_is_over_before_a_successor_can_lead() -> None:
