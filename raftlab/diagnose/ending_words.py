@@ -119,7 +119,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
     if ending.enough and known.has_alarm():
         return tr("An alarm seems to be on. During an alarm, nobody can write.")
     if known.lacks_old_data():
-        has_databases = any(it.kind == "empty-majority" and it.has("high_revision") for it in known.outcomes)
+        has_databases = any(it.kind in kinds_with("loses-data") and it.has("high_revision") for it in known.outcomes)
         return "" if has_databases else tr("The cluster still seems to lack its old data.")
     if gone := _left_behind(known):
         return fill(_WRITES_ALONE, {"leader": ending.leader, "gone": gone})

@@ -295,7 +295,7 @@ class Evidence:
     def can_have_two_versions(self) -> bool:
         """Return whether two databases or backups can each have keys that the other one lacks."""
         has_lost_data = self.empty_votes() or any(it.kind in kinds_with("loses-data") for it in self.outcomes)
-        return bool(has_lost_data) or self.history.can_be_two_clusters(EVER)
+        return bool(has_lost_data) or len(self.history.lone_leaders()) > 1 or self.history.can_be_two_clusters(EVER)
 
     def lacks_old_data(self) -> bool:
         """Return whether a leader lacks committed data, and the files show no attempt to repair this."""

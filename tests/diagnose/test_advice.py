@@ -658,3 +658,14 @@ def test_code_in_backticks_stays_on_one_line() -> None:
     finding = replace(found.findings[0], effect="To continue the process, run `kill -CONT` with its process ID.")
 
     assert "`kill -CONT`" in as_text(replace(found, findings=(finding,)), 36)
+
+
+@pytest.mark.parametrize(("before", "is_advised"), [("", True), ("19 b pre-asks 2; ", False)])
+def test_only_a_node_without_pre_vote_must_turn_it_on(tmp_path: Path, before: str, is_advised: bool) -> None:
+    write_logs(f"healthy; {before}20 b asks 3; 21 a sees-term b 3; 24 c leads 4; 24 ab follows c 4", tmp_path / "logs")
+
+    (finding,) = diagnosed(tmp_path / "logs").findings
+
+    assert finding.kind == "returning-node"
+    assert any("PreVote" in it.text for it in finding.do_first) == is_advised
+    assert "Find out why b started elections" in finding.do_first[-1].text

@@ -11,6 +11,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.outcome import empty_vote
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import SAME_TROUBLE, SECOND, SLACK, START_TIME
 
@@ -94,6 +95,27 @@ def _starts_with_more_commits(history: ClusterHistory, election: Sign) -> list[S
         if start and start.commit > election.log_end:
             found.append(start)
     return found
+
+
+def find_kept_databases(case: Case) -> bool:
+    """Find nodes that have lost only their WALs, and then follow a leader that an empty log has helped to elect."""
+    history = case.history
+    votes = (vote for it in case.signs if (vote := empty_vote(history, it)))
+    kept = [(it, opened) for it in case.signs if (opened := _kept_database(history, it))]
+    if not (kept and case.mark("empty_vote", next(votes, None))):
+        return False
+    case.nodes = sorted({it.node for it, _ in kept})
+    case.marks["first"], case.marks["high_revision"] = kept[0]
+    return True
+
+
+def _kept_database(history: ClusterHistory, wipe: Sign) -> Sign | None:
+    """Return the event in which this process opens a database with keys, before a leader can send it a snapshot."""
+    follows = history.first("follows", wipe.node, wipe.at_us)
+    if not follows or history.first("started", wipe.node, wipe.at_us + 1, follows.at_us):
+        return None
+    opened = history.first("database-opened", wipe.node, wipe.at_us, follows.at_us)
+    return opened if opened and int(opened.logged.revision) > 1 else None
 
 
 def find_second_win_of_a_term(case: Case) -> bool:

@@ -50,7 +50,7 @@ Trait = Literal[
     "can-return",  # The cluster can have a leader again, and still have this trouble.
     "data-can-differ",  # Only the user can tell which node has the right data.
     "forces-out",  # Nodes lose their place without a planned removal. So it is news if they are down.
-    "loses-data",  # A node has become the leader without data that was committed.
+    "loses-data",  # A node has become the leader, although it can lack data that was committed.
     "refused-by-all",  # Every other voter refuses the node, even if only some files show this.
     "refused-node",  # The cluster can lose its majority by refusing this node, and no other finding reports this loss.
     "refuses-clients",  # Our test of writes can succeed while the clients' requests fail.

@@ -379,9 +379,36 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *other-keys
     - *same-hashes
     - *watchers
+  kept-database:
+    - {text: "Stop the clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
+    - text: Write one test key, and compare the hashes of the nodes. If they are the same, and the cluster has your newest keys, skip the restore.
+      wipes: true
+      command: &test-hashes |-
+        etcdctl put raftlab-test 1
+        etcdctl endpoint hashkv --cluster
+      reason: Compare the hashes even if the write times out. A node that skips new entries can have the right hash until the next write.
+    - &one-version
+      - &save-each {text: Save a snapshot of each node. Use a different file for each node., purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
+      - text: Raft can't merge the versions of the data. List the keys of each node, and choose the node whose keys your clients need most.
+        wipes: true
+        command: etcdctl --endpoints=CLIENT_URL get "" --prefix --keys-only --consistency=s
+        reason: To see the values too, leave out `--keys-only`. A higher revision doesn't prove that a node has all keys.
+      - text: Stop all nodes. Restore each node from the snapshot of the chosen node.
+        wipes: true
+        purpose: new-cluster
+        command: *restore
+        risk: "Risk: you lose the changes that only the other nodes have."
+      - *last-writes
+      - *other-keys
+      - *same-hashes
+      - *watchers
   empty-voter:
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
       reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. The old data of any voter except {peer} can have these keys. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
+    - text: If all nodes are running, stop the clients for a moment. Write one test key, and check that the nodes have the same hash.
+      wipes: true
+      command: *test-hashes
+      reason: If a node has lost only its WAL, it keeps its database, and can skip new entries. If the hashes stay different, keep the clients stopped, and copy each data directory. Then restore all nodes from one snapshot.
     - &compare-keys
       text: Before you delete any old data, compare its keys and values with those of the cluster. If the cluster lacks a key, write it again with `etcdctl put`.
       wipes: true
@@ -558,7 +585,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
     - *repair
   corrupt-alarm:
-    - {text: Save a snapshot of each node. Use a different file for each node., purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
+    - *save-each
     - text: Find the node whose hash differs from the other hashes at the same revision.
       command: etcdctl endpoint hashkv --cluster --rev=REVISION -w json
       reason: REVISION is the lowest `revision` in the output of `etcdctl endpoint status --cluster -w json`. Without `--rev`, a healthy node that is behind can have a different hash, too. Compare only hashes that have the same `compact_revision`. The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
@@ -608,13 +635,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &keep-all
       text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
-    - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this snapshot on each node.
-      wipes: true
-      purpose: new-cluster
-      command: *restore
-      risk: "Risk: you lose the changes that only the other nodes have."
-    - *last-writes
-    - *watchers
+    - *one-version
   restored-differently:
     - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and add it again with an empty directory.
       wipes: true
@@ -655,8 +676,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
-    - text: "If the other nodes are a healthy majority, don't restore a snapshot. Remove {node}, and add it again with an empty directory."
+    - text: "If the other nodes are a healthy majority, don't restore a snapshot. Stop {node}, remove it from their cluster, and add it again."
       wipes: true
+      purpose: add-node
+      risk: "Risk: until {node} runs again, another failure can stop the cluster."
+      command: |-
+        etcdctl member list -w table
+        etcdctl member remove ID &&
+        etcdctl member add {name} --peer-urls={peer_url}
+      reason: *start-again
     - text: If the whole cluster is lost, stop all nodes. Restore the same snapshot on each node.
       is_fallback: true
       wipes: true
@@ -1028,7 +1056,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?exits}On each running node, find the client that has the most connections. One client can use up the open files of several nodes."
       outlasts_restart: true
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
-  restored: [*watchers]
+  restored:
+    - <<: *same-hashes
+      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, copy each data directory. Then restore all nodes from one file.
+    - *watchers
   revision-back: [*watchers]
   slow-disk:
     - &fsync
@@ -1072,7 +1103,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   defragmentation: [{text: "If the defragmentation is still running, let it finish. Defragment only one node at a time. Defragment the leader last."}]
   returning-node:
     - &pre-vote
-      text: Turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart.
+      text: "{?!has_pre_vote}Turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."
       command: --pre-vote=true
       reason: This flag exists in etcd 3.4 and newer. With PreVote, a slow or cut-off node can't disturb a working leader.
       risk: >-
@@ -1081,13 +1112,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?cause_unknown}{?!was_cut_off}Find out why {node} started elections."
       reason: &why-alone "Check the network between {node} and the other nodes. Also check whether {node}'s CPU or disk was too busy."
     - {text: "{?cause_unknown}{?was_cut_off}Find out why {node} lost contact.", reason: *why-alone}
+    - {text: "{?!cause_unknown}{?has_pre_vote}Find out why {node} started elections.", reason: *why-alone}
   log-behind:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
       reason: &only-copy "Don't delete any data. Perhaps some entries are on only one node."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *only-copy}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
-    - {<<: *pre-vote, text: "{?raised_nodes}Plan a time to turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."}
+    - {<<: *pre-vote, text: "{?raised_nodes}{?!has_pre_vote}Plan a time to turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."}
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.

@@ -149,6 +149,19 @@ lost-commits:
     vote_request: "{vote_request} asks for votes. Its log ends at entry {vote_request.log_end}."
     start_with_old_data: "{start_with_old_data} starts with data from term {start_with_old_data.term}. Its commit index is {start_with_old_data.commit}."
     joins: *mixes
+kept-database:
+  traits: [data-can-differ, loses-data]
+  until: unknown
+  sign: wiped
+  about: cluster
+  when: [find_kept_databases]
+  unless: [empty-majority, lost-commits]
+  headline: "{nodes} started with an empty log, but kept <nodes:its database|their databases>."
+  effect: "At {empty_vote.time}, a node with an empty log voted for {empty_vote.peer}. So this leader can lack confirmed writes. etcd skips a new entry if its database has already applied this index. So the nodes can have different data, even if all look healthy."
+  steps:
+    high_revision: "{high_revision} starts with revision {high_revision.revision}."
+    first: "{first} starts with an empty log."
+    empty_vote: "{empty_vote} votes for {empty_vote.peer}, with an empty log."
 unexpected-commit:
   until: works-again
   sign: entries-missing

@@ -11,7 +11,7 @@ from raftlab.diagnose.evidence import Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.outcome import undoing
 from raftlab.diagnose.playbook import kinds_with
-from raftlab.diagnose.windows import REPORT_DELAY, SECOND, SLACK
+from raftlab.diagnose.windows import EVER, REPORT_DELAY, SECOND, SLACK
 from raftlab.language import tr, tr_count
 
 
@@ -215,6 +215,14 @@ class CaseFacts:
     def never_a_leader(self) -> bool:
         """No node ever leads."""
         return self._history.never_has_a_leader()
+
+    @property
+    def has_pre_vote(self) -> bool:
+        """The node's process has started a PreVote round. So PreVote is already on."""
+        history, case = self._history, self._case
+        start = history.last("started", case.node, end_us=case.start_us)
+        elections = history.all("election", case.node, start.at_us if start else -EVER, case.end_us)
+        return any(not it.real for it in elections)
 
     @property
     def cause_unknown(self) -> bool:

@@ -440,3 +440,6 @@ slowpair-35:  # The link between n1 and n2 has a delay of 6 s.
 - n2 started elections although the cluster had a leader. n2's higher term made the leader step down.
 slowpairprevote-35:
 - n2 could not hear leader n1, but its own messages reached n1.
+keptdb-35:
+- n2 and n3 started with an empty log, but kept their databases.
+- n1 and n2 were down, so the cluster of 3 nodes lost its majority. Later, n3 stopped too.
