@@ -1058,7 +1058,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
     - <<: *same-hashes
-      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, copy each data directory. Then restore all nodes from one file.
+      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database.
     - *watchers
   revision-back: [*watchers]
   slow-disk:
