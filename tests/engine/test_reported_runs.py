@@ -24,6 +24,7 @@ def run(name: str) -> Run:
     return Run(open_scenario(str(FOLDER / f"{name}.yaml")))
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("name", sorted(path.stem for path in FOLDER.glob("*.yaml")))
 def test_no_invariant_is_broken(name: str) -> None:
     assert run(name).all(e.InvariantBroken) == []

@@ -12,6 +12,7 @@ from tests.engine.variants import BY_ID, breaks_what_it_says, is_labelled, lives
 STANDS_STILL = sorted({*LIVENESS} - {"no-pre-vote", "listen-to-anybody"})
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("variant", LIVENESS)
 def test_it_costs_life_and_nothing_else(variant: str) -> None:
     assert BY_ID[variant].breaks == ("Liveness",)
@@ -21,6 +22,7 @@ def test_it_costs_life_and_nothing_else(variant: str) -> None:
     assert is_labelled(variant)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("variant", LIVENESS)
 def test_it_does_so_with_any_seed(variant: str) -> None:
     for seed in (2, 3, 4):

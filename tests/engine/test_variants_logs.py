@@ -40,11 +40,13 @@ def test_the_true_rule_breaks_nothing_there_and_goes_on(variant: str) -> None:
     assert agrees(played(variant, False))
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("variant", VARIANTS)
 def test_the_script_and_not_the_seed_shows_it(variant: str) -> None:
     assert all(breaks_what_it_says(variant, seed) for seed in (100, 101, 102))
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("variant", VARIANTS)
 def test_a_run_without_the_rule_says_so(variant: str, tmp_path: Path) -> None:
     trace = tmp_path / "modified.trace"

@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
     from raftlab.tutor.steps import LessonStep
 
+_MOST_PARAGRAPHS: Final = 10
 _BOLD_WORDS: Final = 5
 """If a bold text has this many words, its sentence becomes the heading of a slide."""
 _GOES_ON: Final = ("So ", "But ", "And ")  # not translated
@@ -44,8 +45,10 @@ _GOES_ON: Final = ("So ", "But ", "And ")  # not translated
 def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     """Solve the current step with the lesson's own solution. Return the step's slides, and its task if it has one."""
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
-    is_summary = step is play.lesson.steps[-1] and step.kind == "read" and not play.goal_text
-    page, title = Slide(Sheet()) if is_summary else _page(show), plain(words.goal)
+    # A summary or a long recipe leaves no room for a picture.
+    is_long = step is play.lesson.steps[-1] or len(paragraphs(words.text)) > _MOST_PARAGRAPHS
+    is_only_text = is_long and step.kind == "read" and not play.goal_text
+    page, title = Slide(Sheet()) if is_only_text else _page(show), plain(words.goal)
     slides = _text_slides(page, words.text, title=play.words.title) or [_with_caption(page, play.words.title)]
     if step is play.lesson.steps[0]:
         slides.insert(0, _with_caption(page, play.words.title, plain(play.words.summary)))
