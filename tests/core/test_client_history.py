@@ -175,6 +175,7 @@ def outcomes(history: ClientHistory) -> set[CheckOutcome]:
 COUNTING = Workload(40_000, "add z 1", 0, "w2", None, 200_000)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("seed", range(12))
 def test_a_true_cluster_is_linearizable_whatever_happens_to_it(seed: int) -> None:
     scenario = faulted(seed)

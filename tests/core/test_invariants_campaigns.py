@@ -14,6 +14,7 @@ from tests.runs import faulted
 _END_US = 12_000_000
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("first", range(0, 60, 10))
 def test_random_campaigns_are_clean(first: int, full: bool) -> None:
     for seed in range(first, first + (10 if full else 3)):

@@ -412,6 +412,7 @@ def test_nothing_wrong_is_proved_from_nearby_about_a_sequential_store(
         assert only(*history).outcome is LINEARIZABLE
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("name", [name for name in STORES if "kinds" not in STORES[name]])
 def test_an_old_value_read_after_a_newer_one_was_acknowledged_is_found(name: str) -> None:
     for seed in range(3):

@@ -60,6 +60,7 @@ def test_each_variant_has_limits_or_a_setting_for_random_runs() -> None:
     assert sorted([*LIMITS, *SETTINGS]) == sorted(VARIANT_IDS)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("variant", "steps"),
     [
@@ -81,6 +82,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
     smaller_limits_are_clean(variant)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("variant", "guarantee", "sentence"),
     [
@@ -156,6 +158,7 @@ def test_a_wrong_match_index_is_marked_before_its_commit() -> None:
     )
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("words", ["n4 says no: it still hears from a leader.", "starts no election", "0 of 30"])
 def test_the_story_without_check_quorum_gives_each_fact_once(words: str) -> None:
     timeline = breaks("no-check-quorum").timeline
@@ -347,6 +350,7 @@ def test_the_story_of_a_random_run_names_the_wrong_rule(variant: str, rule: str)
     assert any(beat.reason.startswith(f"A rule is off, so this happens: {rule}") for beat in tell(found).beats)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("variant", SETTINGS)
 def test_a_random_run_marks_its_mistake_and_says_each_thing_once(variant: str) -> None:
     result = default_result(variant)
@@ -402,6 +406,7 @@ def test_a_random_run_keeps_only_the_faults_that_it_needs() -> None:
     assert (result.property, result.complete, created.script) == ("Liveness", False, ())
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("seed", range(12))
 def test_the_simulation_and_the_checker_agree_with_the_model(seed: int) -> None:
     walk(seed)
@@ -580,7 +585,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach n2.currentTerm>1", 2, "Did you mean `term`?"),
         ("--reach n2.trem>1", 2, "Did you mean `term`?"),
         ("--off same-timeout --limit terms=1", 0, "no clocks"),
-        ("--off vote-twice --off same-timeout", 1, "can't show what `same-timeout` breaks"),
+        ("--off vote-twice --off same-timeout", 1, "The harm of `same-timeout` depends on time"),
         ("--off vote-twice --property liveness", 2, "has no clocks, so it can't check Liveness"),
         ("--reach len(leaders)==2", 0, "The run has 2 steps."),
         ("--reach len(leaders)>=2", 0, "different terms"),

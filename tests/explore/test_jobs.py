@@ -130,6 +130,7 @@ def test_a_slow_worker_changes_nothing(question: Question) -> None:
         assert finished(search) == finished(question.search())
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("good_tasks", [0, 1, 30])
 def test_a_search_finishes_without_a_hanging_worker(good_tasks: int) -> None:
     question, tasks = Question(limits=Limits(commands=1)), count()
@@ -303,6 +304,7 @@ def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str
     assert text in result.output
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("words", "code", "text"),
     [
@@ -381,6 +383,7 @@ def test_a_worker_that_cannot_send_its_answer_ends() -> None:
         assert isinstance(worker.submit(break_the_sending).exception(timeout=30), BrokenExecutor)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("question", [QUESTIONS[it] for it in (0, 2, 4, 6, 7)])
 def test_the_main_process_adds_the_steps_that_a_worker_skips(question: Question) -> None:
     search = question.search()

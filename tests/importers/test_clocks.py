@@ -237,6 +237,7 @@ def test_contradicting_times_give_no_offsets_but_a_warning_even_with_json(tmp_pa
     assert diagnosis(files).startswith("raftlab can't trust the times")
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("back_s", [20, 3600])
 @pytest.mark.parametrize(
     "names",

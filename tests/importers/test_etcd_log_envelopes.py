@@ -133,6 +133,7 @@ def test_envelopes_and_nodes_mixed_in_one_file(recording: Path, tmp_path: Path) 
     assert each_nodes(read([path])) == each_nodes(bare(recording))
 
 
+@pytest.mark.sample
 @RECORDINGS
 @pytest.mark.parametrize("how", ["crlf", "utf-8-sig", "utf-16", "utf-16-be"])
 def test_other_ends_of_lines_and_encodings(recording: Path, how: str, tmp_path: Path) -> None:

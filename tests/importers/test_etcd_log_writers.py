@@ -105,6 +105,7 @@ def test_a_process_that_never_came_to_raft_is_that_of_its_host(tmp_path: Path) -
     assert [event.node for event in of(imported, NodeCrashed)] == [A]
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("cut", [0.3, 0.55, 0.9])
 @pytest.mark.parametrize("name", ["{}.log.1", "{}.log.1.gz", "{}-2026-11-23T19-50-32.603.log"])
 def test_a_rotated_log_is_one_story_whatever_the_order_of_its_files(cut: float, name: str, tmp_path: Path) -> None:
@@ -277,6 +278,7 @@ def test_an_orderer_that_dies(tmp_path: Path) -> None:
 # --- invariants ------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("recording", RECORDINGS, ids=lambda path: path.name)
 def test_no_recording_breaks_an_invariant(recording: Path) -> None:
     assert broken(read(logs(recording))) == []

@@ -20,6 +20,7 @@ from tests.importers.recordings import SHARED
 START = "log-level none\n----\nok\n\nadd-nodes 2 voters=(1,2) index=2\n----\nok\n\n"
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("path", [*FILES, *sorted(SHARED.glob("third-party/etcd-raft/*.txt"))], ids=lambda it: it.stem)
 def test_the_trace_is_the_run_of_the_script(path: Path) -> None:
     run = run_script(path.read_text(), str(path))

@@ -218,6 +218,7 @@ def moved_by(seconds: float, source: Path, target: Path) -> Path:
     return target
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("whose", "seconds"), [("n1.log", 7200.0), ("n3.log", -4000.0), ("msgs.jsonl", 3600.0), ("status.jsonl", -300.0)]
 )

@@ -97,6 +97,7 @@ def test_the_line_of_a_broken_link_begins_at_the_leader() -> None:
     assert (line.points[1], line.points[-1]) == (drawing.y["n1"], drawing.y["n4"])
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(("one", "other"), list(combinations(["n1", "n2", "n3", "n4", "n5"], 2)))
 def test_after_the_repair_of_a_link_partition_lines_separate_only_the_real_sides(one: str, other: str) -> None:
     show = at("partial-partitions", 9)
@@ -1225,6 +1226,7 @@ def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_follow
     assert show.players[0].scene().after.broken == (("n1", "n3"),)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (8, "Bob"), (9, "Bob")])
 def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> None:
     shown = " ".join(captions_of("reads", step))

@@ -351,6 +351,7 @@ def test_the_live_question_waits_for_a_commit_that_the_third_crash_cannot_stop()
     assert [beat.kind for beat in it.player.show.beats[:3]] == ["fault", "entry.commit", "ask"]
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("keys", ["1c..2c.3c", "2c3c.4c", "2c3c4c", "2c3c..4c", "2c3c.1c"])
 def test_the_live_question_shows_no_earlier_sale_and_no_ticket_follows_it(keys: str) -> None:
     it = at_first("crash-any-node", "custom")
@@ -495,6 +496,7 @@ def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, 
     assert reason in scene_of(it).reason
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("name", ["3-ann-buys", "4-promise", "5-crash-any-node", "6-two-leaders"])
 def test_at_each_step_the_first_caption_after_w_is_about_your_entry(name: str) -> None:
     for step in steps(name):
@@ -909,6 +911,7 @@ def test_a_caption_says_why_a_buyer_must_ask_again(scene: int, step: int, keys: 
     assert f"{buyer.node} {cause} {buyer.name} must ask again." in reason
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("keys", "uncollected"),
     [("1c..w4/..w", []), ("1c..w4/..w..", ["Kim"]), ("1c..w4/..w...x.", ["Kim"]), ("4c....", [])],
@@ -967,6 +970,7 @@ def test_after_any_action_in_the_live_scene_the_keys_appear_before_the_rule(keys
     assert it.view().is_rule
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("keys", "message"),
     [

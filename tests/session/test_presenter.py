@@ -395,6 +395,7 @@ def test_what_the_hall_sees_after_each_key(talk: str) -> None:
     assert played(keys) == talk.strip()
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("before", "keys", "commands"),
     [
@@ -594,6 +595,7 @@ def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one_and_the
     assert it.view().scene.sentence == "n2 crashes."
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("keys", "is_asked"),
     [("2c3c", False), ("2c3c4c", True), ("2c3c4z5c", False), ("2c3/4c5c", False), ("2c3/4c5cx", True)],

@@ -102,6 +102,7 @@ def test_a_search_works_in_slices_and_stops_at_its_limit(monkeypatch: pytest.Mon
     assert "stopped early" in room.panel().news
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", suspects())
 def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
     room, experiments = game_with(secret), content().experiments
@@ -193,6 +194,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
     assert content().symptoms[room.game.run.broken] in room.panel().news
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("secret", "key", "guess", "answer"),
     [
@@ -358,6 +360,7 @@ def at_the_end(variant: str, guess: str) -> Room:
     return room
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("variant", "guess", "verdict"),
     [
@@ -698,6 +701,7 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
     assert all(it in seen for it in experiment.moves if it.startswith(("cut", "crash", "heal")))
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", suspects())
 async def test_a_small_terminal_shows_the_whole_harm_and_then_why_the_rule_exists(secret: str) -> None:
     number = [it.finds for it in content().experiments].index(secret)
@@ -781,6 +785,7 @@ def test_experiment_6_begins_with_a_picture_for_each_term(secret: str) -> None:
     assert [it.log.last_term for it in second.nodes.values()] == [0, 0, 1]
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", suspects())
 def test_experiment_6_needs_two_elections_and_shows_only_its_own_mistake(secret: str) -> None:
     run = after_experiment(secret, "6").game.run
@@ -893,6 +898,7 @@ def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: 
     assert content().rules[variant].with_rule in room.panel().news
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", suspects())
 def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> None:
     room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
@@ -969,6 +975,7 @@ def test_the_story_of_a_false_confirmation_says_that_the_log_of_the_leader_is_em
     assert "n1 confirms entry 1, although n2's log is empty." in story
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("secret", "key", "keys", "offered"),
     [
@@ -1328,6 +1335,7 @@ def test_an_own_experiment_has_no_known_end_and_so_no_bar() -> None:
     assert not any(it.attributes.get("class") == "beat-marks" for it in reader.view.walk())
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(("number", "right"), list(enumerate("222211", 1)))
 @pytest.mark.parametrize("key", "12")
 def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: str, key: str) -> None:
@@ -1353,6 +1361,7 @@ async def test_a_small_terminal_indents_the_questions_of_all_experiments_equally
             await pilot.press("down")
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", suspects())
 async def test_a_small_terminal_needs_no_scrolling_after_a_win(secret: str) -> None:
     room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
@@ -1845,6 +1854,7 @@ def key_of(secret: str) -> str:
     return str([it.finds for it in content().experiments].index(secret) + 1)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", suspects())
 def test_a_player_who_only_presses_enter_sees_each_reason(secret: str) -> None:
     screens = screens_of_a_newcomer(secret, key_of(secret))
@@ -1870,6 +1880,7 @@ def test_each_experiment_explains_a_word_on_the_first_screen_that_has_it(key: st
         assert meaning in next((words for _, _, words in screens if re.search(word, words)), meaning)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", [it.finds for it in content().experiments if it.damage_notes])
 def test_the_damage_goes_on_from_the_problem_and_explains_each_picture(secret: str) -> None:
     room = after_experiment(secret, key_of(secret))
@@ -2065,6 +2076,7 @@ def test_a_shortened_experiment_ends_with_the_same_committed_log_on_all_nodes(ke
     assert {it.state for row in rows for it in row.log} <= {"committed", "untold"}
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("secret", [it.finds for it in content().experiments if it.damage_notes])
 def test_the_damage_keeps_the_order_of_the_rows(secret: str) -> None:
     room = after_experiment(secret, key_of(secret))

@@ -52,6 +52,7 @@ def test_the_tour_explains_each_word_at_its_picture_and_the_game_does_not_repeat
     assert "**term**" not in room.panel().note
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("secret", "key", "label"),
     [

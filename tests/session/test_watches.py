@@ -31,6 +31,7 @@ def test_a_value_is_words_numbers_or_nobody() -> None:
     assert value_text(UNKNOWN) == "not known"
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("text", EXPRESSIONS)
 def test_changes_are_those_that_a_look_at_every_state_finds(text: str) -> None:
     timeline, expression = recorded(), Expression(text)

@@ -23,6 +23,7 @@ def _always(*args: Any) -> bool:
     return True
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("rule", "function", "problem"),
     [

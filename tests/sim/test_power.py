@@ -12,6 +12,7 @@ from raftlab.sim.random_campaign import RandomCampaign
 from raftlab.sim.subjects import Disks, FigureEight, Leases, Leaving, Members, Reads, Snapshots
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("variant", "seed", "problem", "drawn"),
     [

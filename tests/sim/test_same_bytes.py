@@ -49,6 +49,7 @@ def _runs(python: Path) -> bool:
     return subprocess.run([python, "-c", ""], capture_output=True).returncode == 0
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("hash_seed", ["0", "1", "4711"])
 def test_whatever_the_hash_seed(hash_seed: str) -> None:
     assert digest(sys.executable, hash_seed) == digest(sys.executable, "random")

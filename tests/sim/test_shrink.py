@@ -349,6 +349,7 @@ def found_by(seed: int, rules: Rules, budget: int = 300) -> Shrunk:
     return found
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("rule", "function", "invariant", "seed"),
     [

@@ -11,6 +11,7 @@ from raftlab.tui.home import HomeScreen
 from tests.tui.screens import showing
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("colours", ["truecolor", "256", "standard"])
 async def test_skipping_the_styling_of_textual_changes_no_cell(colours: str, monkeypatch: pytest.MonkeyPatch) -> None:
     def cells(lines: list[Strip]) -> list[tuple[str, str]]:

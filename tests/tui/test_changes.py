@@ -111,6 +111,7 @@ def test_a_node_that_forgets_its_vote_is_not_said_to_read_it() -> None:
     assert "but not its vote" in show.players[0].show.beats[0].reason
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("text", ["１０００－２０００ｍｓ", "1000-2000毫秒", "１秒～２秒", "1000000µs-2s"])
 async def test_a_time_can_be_typed_on_a_chinese_keyboard(text: str) -> None:
     async with showing(watching) as (app, pilot):

@@ -209,6 +209,7 @@ async def test_the_window_turns_breakpoints_off_and_deletes_them() -> None:
         assert screen_of(app).session.position == hits(BecameLeader)[0]
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("dialog", ["B", "V", "A"])
 async def test_an_empty_list_only_lets_you_add(dialog: str) -> None:
     async with showing(debugger) as (app, pilot):
@@ -317,6 +318,7 @@ async def test_breakpoints_are_kept_when_the_run_goes_on_differently() -> None:
         assert screen.session.position == 40
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("size", [SMALL, (108, 30), (240, 70)])
 async def test_windows_and_prompts_fit_every_size(size: tuple[int, int]) -> None:
     async with showing(debugger, size) as (app, pilot):

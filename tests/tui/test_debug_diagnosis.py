@@ -135,6 +135,7 @@ async def test_a_leader_that_ended_without_a_line_is_down() -> None:
         assert app.screen.view.cluster.nodes["n1"].status is CRASHED  # type: ignore[attr-defined]
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("front", ["diagnosis", "why", "node"])
 @pytest.mark.parametrize(("outage", "warns"), [("swap-34", True), ("addkill-34", False)])
 async def test_the_debugger_warns_if_a_process_has_the_id_of_another_node(outage: str, warns: bool, front: str) -> None:

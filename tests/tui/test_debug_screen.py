@@ -206,6 +206,7 @@ async def test_a_predicate_is_run_until_it_holds() -> None:
         assert max(node.commit_index for node in app.screen.session.state().nodes.values()) == 3
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("text", ["nonsense", "node=='nonsense'", "kind=='nonsense'"])
 async def test_a_predicate_with_a_mistake_is_refused_where_it_was_typed(text: str) -> None:
     async with showing(debugger) as (app, pilot):
@@ -326,6 +327,7 @@ async def test_a_window_made_too_small_says_so_and_recovers() -> None:
         assert isinstance(app.screen, DebugScreen)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("size", [(80, 24), (107, 29), (108, 30), (240, 70)])
 async def test_it_fits_every_size(size: tuple[int, int]) -> None:
     async with showing(debugger, size) as (app, pilot):

@@ -240,6 +240,7 @@ def test_the_logs_are_not_the_same_while_a_disk_is_writing() -> None:
     assert show.players[0].scene().sentence == "n1 leads. n3 is still writing entries to its disk."
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(("ends_by_itself", "key"), [(False, "enter"), (True, "enter"), (True, "n")])
 async def test_tapping_stops_at_the_result(monkeypatch: pytest.MonkeyPatch, ends_by_itself: bool, key: str) -> None:
     now_s = 0.0
@@ -263,6 +264,7 @@ async def test_tapping_stops_at_the_result(monkeypatch: pytest.MonkeyPatch, ends
         assert screen.play.index == 1
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("size", [(140, 45), (124, 45), SMALL])
 async def test_the_help_of_a_lesson_cuts_no_line(size: tuple[int, int]) -> None:
     async with showing(lambda: screen_at("figure-7", 4), size) as (app, pilot):

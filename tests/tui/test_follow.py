@@ -314,6 +314,7 @@ async def test_the_title_warns_if_a_rotation_can_hide_lines(tmp_path: Path) -> N
         assert "lines can be missing" in words_on(app)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("is_new_file_late", [False, True])
 @pytest.mark.parametrize("endings", [(".2", ".1"), (".2", ".3"), (".b", ".c")])
 def test_missed_files_invent_no_event_if_the_file_before_them_is_gone(

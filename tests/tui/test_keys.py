@@ -21,6 +21,7 @@ from tests.tui.test_home_screen import a_trace
 from tests.tutor.small import play
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("keys", "shown"),
     [

@@ -99,6 +99,7 @@ async def test_a_game_continues_after_raftlab_has_ended() -> None:
     assert room_with_saved_game("").game.saved() == first.game.saved() != ""
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("keys", "words"),
     [

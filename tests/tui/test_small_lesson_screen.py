@@ -56,6 +56,7 @@ async def test_an_answered_question_stays_with_the_chosen_option() -> None:
         assert rows[at - 1] == "2  ✓ Alice and Bob"
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step", "keys", "top"),
     [
@@ -123,6 +124,7 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
         assert "x repair" in words_in(app, "#keys")
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step"),
     [
@@ -236,6 +238,7 @@ async def test_a_closed_dialog_leaves_the_animation_as_it_was(keys: str, moves: 
         assert screen.show.paused is not moves
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step", "key"),
     [("split-votes", 5, "o"), ("tuning", 6, "m"), ("uses", 9, "p"), ("partition-recovery", 4, "slash")],
@@ -271,6 +274,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         assert "✓" not in words_on(app)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step", "keys", "expected"),
     [
@@ -336,6 +340,7 @@ async def test_your_right_answer_gets_a_tick() -> None:
         assert "✓ No. They must match" in words_on(app)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step", "keys", "words", "count"),
     [
@@ -366,6 +371,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
     assert {"n2": "yes", "n3": "no", "n4": "no", "n5": "no"} in answers
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("lesson", "step", "keys", "texts"),
     [

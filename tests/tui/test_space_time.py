@@ -192,6 +192,7 @@ def test_many_missing_lanes_are_a_span() -> None:
     assert not_shown(["n6", "n7", "n8", "n9"]) == "n6 … n9 not shown: use a wider window"
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("size", [(12, 3), (40, 10), (80, 24), (240, 60)])
 async def test_nine_nodes_in_every_size(size: tuple[int, int]) -> None:
     names = tuple(f"n{number}" for number in range(1, 10))

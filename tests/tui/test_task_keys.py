@@ -216,6 +216,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
         assert screen.play.credit == 0
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("name", "number", "keys", "words"),
     [

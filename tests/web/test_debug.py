@@ -206,6 +206,7 @@ def test_without_the_crash_nothing_goes_wrong():
     assert texts(reader, "h1") == real
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("options", ["step=11", "seed=7&step=3", "do=W1syLG51bGxdXQ&step=1"])
 def test_what_if_opens_the_moment_that_the_reader_watches(options):
     watcher = Reader(f"#/watch/figure-8?{options}")
@@ -406,6 +407,7 @@ def test_no_node_lacks_its_vote_while_a_new_cluster_lists_its_voters():
     assert not any(row.is_learner for position in range(21) for row in moments.scene(position, "").after.rows)
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("outage", "time", "words"),
     [
@@ -1502,6 +1504,7 @@ def test_the_page_opens_in_the_group_that_the_picture_shows_and_names_this_group
     assert "The picture shows only one Raft group: queue 'q02' in vhost '/'." in reader.view.text
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("name", "words"),
     [

@@ -102,6 +102,7 @@ def test_with_reduced_motion_the_cluster_waits_for_play_and_later_pauses_by_itse
     assert not reader.now["moving"]
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize("label", ["Start the first lesson", "25 lessons", "scenarios", "Debug"])
 def test_each_link_opens_a_page(label):
     link = next(it for it in Reader("").view.walk() if it.tag == "a" and label in it.text)

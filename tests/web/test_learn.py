@@ -438,6 +438,7 @@ def test_enter_says_how_to_go_on_in_a_second_try():
     assert "Press n for the next step." in learner.host.page.view().text
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("name", "step"),
     [
@@ -455,6 +456,7 @@ def test_after_going_back_the_picture_shows_no_other_message_than_the_text(name,
     assert not learner.host.page._show.players[0].scene().flying
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("step", "keys", "title"),
     [

@@ -35,6 +35,7 @@ def test_the_list_has_all_scenarios_and_typed_words_find_one():
     assert [it for it in values(reader, "href") if "watch/" in it] == ["#/watch/figure-7"]
 
 
+@pytest.mark.sample
 @pytest.mark.parametrize(
     ("clicks", "command"),
     [
