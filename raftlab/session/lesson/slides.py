@@ -36,6 +36,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import LessonStep
 
 _MOST_PARAGRAPHS: Final = 10
+"""A slide has room for a picture below this many paragraphs or lines of code."""
 _BOLD_WORDS: Final = 5
 """If a bold text has this many words, its sentence becomes the heading of a slide."""
 _GOES_ON: Final = ("So ", "But ", "And ")  # not translated

@@ -29,7 +29,7 @@ _NO_COMMAND: Final = tr("raftlab has no command for this write.")
 class Write(NamedTuple):
     """An entry that can change keys. `data` is its request. With `needs_rights`, etcd has perhaps refused it.
 
-    With `is_near_damage`, the WAL has entries after a damaged record. This record can have replaced any earlier write.
+    With `is_near_damage`, the WAL has entries after a damaged record. That record has perhaps replaced this write.
     """
 
     entry: int
@@ -74,19 +74,20 @@ def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
     """Return the writes in a WAL, without those that a leader has replaced. Also return a note for each damage."""
     writes: list[Write] = []
     notes: list[str] = []
-    has_users = has_gap = False
+    has_users = is_after_damage = False
     for index, request, data, is_after_damage in _entries(segments, notes):
         has_users = has_users or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
-        has_gap = has_gap or is_after_damage
-        while writes and writes[-1].entry >= index and not has_gap:
+        while writes and writes[-1].entry >= index and not is_after_damage:
             writes.pop()
         if _ALARM in request:
             notes.append(tr("this WAL has a request about alarms. During an alarm, etcd can refuse writes"))
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
             writes.append(Write(index, data))
     # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
-    writes = [Write(it.entry, it.data, has_users and _user(message(it.data)) != b"root", has_gap) for it in writes]
+    if has_users:
+        writes = [it._replace(needs_rights=_user(message(it.data)) != b"root") for it in writes]
+    writes = [it._replace(is_near_damage=is_after_damage) for it in writes]
     return writes, list(dict.fromkeys(notes))
 
 
@@ -115,7 +116,7 @@ def _readable_entry(data: bytes) -> Fields:
     """Return the fields of an entry. Return {} if its index or its data is damaged."""
     try:
         entry = message(data)
-        integer(entry, 3), octets(entry, 4), integer(entry, 1)
+        integer(entry, 1), integer(entry, 3), octets(entry, 4)  # Each call raises an error if its field is damaged.
     except ValueError:
         return {}
     return entry
