@@ -10,8 +10,6 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.content import data_path
-from raftlab.core import rulebook
-from raftlab.engine import variants
 
 
 def run(*arguments: str, code: int = 0) -> str:
@@ -20,26 +18,18 @@ def run(*arguments: str, code: int = 0) -> str:
     return result.stdout if code == 0 else result.output
 
 
-@pytest.fixture
-def two_variants(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(rulebook, "VARIANT_IDS", ("one-way", "other-way"))
-    monkeypatch.setattr(variants, "VARIANTS", {"one-way": {}, "other-way": {}})
-
-
-@pytest.mark.usefixtures("two_variants")
 def test_off_adds_to_the_variants_of_the_scenario(tmp_path: Path) -> None:
     path = tmp_path / "broken.yaml"
-    path.write_text("nodes: 3\nuntil: 1s\noff: [one-way]\n")
+    path.write_text("nodes: 3\nuntil: 1s\noff: [vote-twice]\n")
 
-    assert json.loads(run(str(path), "--format", "json"))["modified"] == ["one-way"]
-    both = run(str(path), "--off", "other-way", "--off", "one-way", "--format", "json")
-    assert json.loads(both)["modified"] == ["one-way", "other-way"]
+    assert json.loads(run(str(path), "--format", "json"))["modified"] == ["vote-twice"]
+    both = run(str(path), "--off", "match-on-rejection", "--off", "vote-twice", "--format", "json")
+    assert json.loads(both)["modified"] == ["vote-twice", "match-on-rejection"]
 
 
-@pytest.mark.usefixtures("two_variants")
 def test_a_variant_that_is_nearly_right_is_named() -> None:
-    assert "'one-wey' isn't a known way to break a rule. Did you mean 'one-way'?" in run(
-        "pre-vote", "--off", "one-wey", code=2
+    assert "'vote-twise' isn't a known way to break a rule. Did you mean 'vote-twice'?" in run(
+        "pre-vote", "--off", "vote-twise", code=2
     )  # fmt: skip
 
 
