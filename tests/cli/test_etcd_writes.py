@@ -187,3 +187,37 @@ def test_a_directory_without_a_wal_is_refused(tmp_path: Path) -> None:
 
     assert result.exit_code == 2
     assert "there is no WAL" in result.output
+
+
+@pytest.mark.parametrize(("index", "term", "is_doubtful"), [(2, 1, False), (9, 1, False), (2, 2, True), (9, 2, True)])
+def test_a_write_that_a_snapshot_can_have_replaced_is_a_comment(
+    index: int, term: int, is_doubtful: bool, tmp_path: Path
+) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"committed")
+    wal.put(2, 1, b"waiting")
+    wal.state(1, 0, 1)
+    wal.snapshot(index, term)
+    wal.put(index + 1, term, b"later")
+
+    keys = [it.split()[3] for it in _commands(wal, tmp_path) if it.startswith("etcdctl")]
+
+    assert keys == (["committed", "later"] if is_doubtful else ["committed", "waiting", "later"])
+
+
+def test_a_snapshot_of_the_own_log_replaces_no_write(tmp_path: Path) -> None:
+    wal = Writer()
+    for term in (1, 2, 3):
+        wal.put(term, term, b"k")
+    wal.snapshot(2, 2)
+
+    assert _commands(wal, tmp_path) == ["etcdctl put -- k v"] * 3
+
+
+def test_an_unreadable_file_hides_no_later_file(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.cut(1, 1, 0, 0)
+    wal.put(1, 1, b"later")
+    wal.segments[0] = b"\x1f\x8b" + wal.segments[0]
+
+    assert _commands(wal, tmp_path)[:2] == [DAMAGE, "# etcdctl put -- later v"]

@@ -88,7 +88,11 @@ class Frames:
                     yield from self._searched(file) if self._skips_damage else self._segment(file)
             except (OSError, EOFError, zlib.error, ValueError) as error:
                 text = stored("{name} can't be read to its end: {error}", name=path.name, error=error)
-                raise Trouble(stored("the file can't be read to its end"), text) from None
+                trouble = Trouble(stored("the file can't be read to its end"), text)
+                if not self._skips_damage:
+                    raise trouble from None
+                self._crc = None
+                yield from (trouble, Record(self._number, DAMAGED, b""))
             if progress is not None:
                 progress(len(self._segments) - self.unread, len(self._segments))
 

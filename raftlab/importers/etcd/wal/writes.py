@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from raftlab.importers.etcd.wal.frames import DAMAGED, ENTRY, Frames, Trouble
+from raftlab.importers.etcd.wal.frames import DAMAGED, ENTRY, HARD_STATE, SNAPSHOT, Frames, Record, Trouble
 from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages, octets
 from raftlab.importers.etcd.wal.requests import describe
 from raftlab.importers.etcd.wal.requests import shown as printable
@@ -30,12 +30,14 @@ class Write(NamedTuple):
     """An entry that can change keys. `data` is its request. With `needs_rights`, etcd has perhaps refused it.
 
     With `is_near_damage`, the WAL has entries after a damaged record. That record has perhaps replaced this write.
+    With `is_replaced`, a snapshot from the leader has replaced the entry before this node committed it.
     """
 
     entry: int
     data: bytes
     needs_rights: bool = False
     is_near_damage: bool = False
+    is_replaced: bool = False
 
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
@@ -53,6 +55,8 @@ class Write(NamedTuple):
         """Yield the reasons why a command can do something else than this write did."""
         if self.is_near_damage:
             yield tr("This WAL is damaged. So perhaps etcd has never applied this write.")
+        if self.is_replaced:
+            yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
         if self.needs_rights and (user := _user(request)):
             yield tr(
                 "The user {user} sent this write. If this user had no permission, etcd refused it.",
@@ -72,54 +76,71 @@ class Write(NamedTuple):
 
 def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
     """Return the writes in a WAL, without those that a leader has replaced. Also return a note for each damage."""
-    writes: list[Write] = []
-    notes: list[str] = []
-    has_users = is_after_damage = False
-    for index, request, data, is_after_damage in _entries(segments, notes):
-        has_users = has_users or bool(_user(request)) or _AUTH_ENABLE in request
-        # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
-        while writes and writes[-1].entry >= index and not is_after_damage:
-            writes.pop()
-        if _ALARM in request:
-            notes.append(tr("this WAL has a request about alarms. During an alarm, etcd can refuse writes"))
-        if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
-            writes.append(Write(index, data))
+    log = _Log()
+    for record in Frames(segments, skips_damage=True).records():
+        log.read(record)
+        if log.damaged == _MOST_DAMAGED:
+            log.notes.append(tr("raftlab stops after {count} damaged records", count=log.damaged))
+            break
+    writes = [it._replace(is_near_damage=log.has_entry_after_damage) for it in log.writes]
     # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
-    if has_users:
+    if log.has_users:
         writes = [it._replace(needs_rights=_user(message(it.data)) != b"root") for it in writes]
-    writes = [it._replace(is_near_damage=is_after_damage) for it in writes]
-    return writes, list(dict.fromkeys(notes))
+    return writes, list(dict.fromkeys(log.notes))
 
 
-def _entries(segments: Sequence[Path], notes: list[str]) -> Iterator[tuple[int, Fields, bytes, bool]]:
-    """Yield each entry's index, request and data, and whether damage comes before it. Add each problem to `notes`."""
-    index = damaged = 0
-    try:
-        for record in Frames(segments, skips_damage=True).records():
-            if isinstance(record, Trouble):
-                notes.append(shown(record.text))
-            elif record.kind == ENTRY and (entry := _readable_entry(record.data)):
-                before, index = index, integer(entry, 3)
-                if before and index > before + 1:
-                    notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
-                yield index, _readable_request(entry), octets(entry, 4), damaged > 0
-            elif record.kind in (ENTRY, DAMAGED):
-                notes.append(tr("raftlab skips a damaged record after entry {index}", index=index))
-                if (damaged := damaged + 1) == _MOST_DAMAGED:
-                    notes.append(tr("raftlab stops after {count} damaged records", count=damaged))
-                    return
-    except Trouble as error:
-        notes.append(shown(error.text))
+class _Log:
+    """Collects the writes from a WAL's records. `damaged` is the number of damaged records."""
 
+    def __init__(self) -> None:
+        self.writes: list[Write] = []
+        self.notes: list[str] = []
+        self.has_users = self.has_entry_after_damage = False
+        self.damaged = self._last_index = self._commit_index = 0
+        self._terms: dict[int, int] = {}
 
-def _readable_entry(data: bytes) -> Fields:
-    """Return the fields of an entry. Return {} if its index or its data is damaged."""
-    try:
-        entry = message(data)
-        integer(entry, 1), integer(entry, 3), octets(entry, 4)  # Each call raises an error if its field is damaged.
-    except ValueError:
-        return {}
-    return entry
+    def read(self, record: Record | Trouble) -> None:
+        """Take the next record of the WAL."""
+        if isinstance(record, Trouble):
+            self.notes.append(shown(record.text))
+            return
+        try:
+            if record.kind == DAMAGED or (record.kind == ENTRY and not record.data):
+                self._skip()
+            elif record.kind == ENTRY:
+                self._entry(message(record.data))
+            elif record.kind == HARD_STATE:
+                self._commit_index = integer(message(record.data), 3)
+            elif record.kind == SNAPSHOT:
+                self._snapshot(message(record.data))
+        except ValueError:
+            self._skip()
+
+    def _skip(self) -> None:
+        self.damaged += 1
+        self.notes.append(tr("raftlab skips a damaged record after entry {index}", index=self._last_index))
+
+    def _entry(self, entry: Fields) -> None:
+        term, index, data, request = integer(entry, 2), integer(entry, 3), octets(entry, 4), _readable_request(entry)
+        before, self._last_index, self._terms[index] = self._last_index, index, term
+        if before and index > before + 1:
+            self.notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
+        self.has_entry_after_damage = self.damaged > 0
+        self.has_users = self.has_users or bool(_user(request)) or _AUTH_ENABLE in request
+        # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
+        while self.writes and self.writes[-1].entry >= index and not self.damaged:
+            self.writes.pop()
+        if _ALARM in request:
+            self.notes.append(tr("this WAL has a request about alarms. During an alarm, etcd can refuse writes"))
+        if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
+            self.writes.append(Write(index, data))
+
+    def _snapshot(self, snapshot: Fields) -> None:
+        """Mark the uncommitted writes, unless the snapshot's term proves that it continues this log."""
+        index, term = integer(snapshot, 1), integer(snapshot, 2)
+        if index <= self._commit_index or self._terms.get(min(index, self._last_index)) == term:
+            return
+        self.writes = [it._replace(is_replaced=True) if it.entry > self._commit_index else it for it in self.writes]
 
 
 def _user(request: Fields) -> bytes:
