@@ -20,6 +20,7 @@ from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, Director
 from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
+from raftlab.scene.details.links import with_network
 from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture.acts import LectureActs
 from raftlab.scene.lecture.details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
@@ -124,6 +125,8 @@ class BeatActs:
             act = act.changed(lambda it: with_timers(it, self._timeline))
         if number and self._beats[number - 1].look.has_timers and beat.is_about("elect.start", "elect.two"):
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
+        if self._order and not self._lecture and not self.details:  # A lesson draws its links between the rows.
+            act = act.changed(lambda it: with_network(it, self._timeline))
         for detail in self.details:
             act = detail(act, beat, self._timeline)
         if self._lecture and beat.is_about("message"):

@@ -46,6 +46,16 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     return replace(picture, broken=others, one_way=one_way)
 
 
+def with_network(picture: Picture, timeline: Timeline) -> Picture:
+    """Return the picture with a map of the network, if partition lines leave more than two broken links unexplained."""
+    is_cut, side = timeline.state(picture.position).is_cut, picture.sides()
+    links = list(combinations(side, 2))
+    if len(side) > 7 or any(is_cut(a, b) != is_cut(b, a) for a, b in links):  # The map is small, and has no arrows.
+        return picture
+    unexplained = [(a, b) for a, b in links if is_cut(a, b) and side[a] == side[b]]
+    return replace(picture, network=tuple(it for it in links if not is_cut(*it))) if len(unexplained) > 2 else picture
+
+
 def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation of a win, with a label for each vote that the winner hasn't counted."""
     if not beat.is_about("elect.win") or not act.end.arrows():

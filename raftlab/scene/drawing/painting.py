@@ -23,6 +23,7 @@ from raftlab.scene.drawing.diagrams import draw_newer_logs, draw_roles
 from raftlab.scene.drawing.entries import draw_cell, draw_mark, draw_newer, draw_older, draw_snapshot
 from raftlab.scene.drawing.layout import CLIENT_ROOM, Layout
 from raftlab.scene.drawing.logs import draw_columns, draw_commit_index, draw_group, draw_last_terms, draw_remark
+from raftlab.scene.drawing.network import draw_network
 from raftlab.scene.drawing.nodes import (
     draw_beside,
     draw_compared,
@@ -55,7 +56,7 @@ class Painting(Layout):
         picture = self.picture
         if picture.diagram == "newer-log":  # Beside the nodes, the examples would look like their logs.
             return draw_newer_logs(self.theme, self.places.width / 2, self.places.top + 75)
-        found = _frames(self) + draw_columns(self) + _partition_lines(self) + _links(self)
+        found = _frames(self) + draw_columns(self) + _partition_lines(self) + _links(self) + draw_network(self)
         found += draw_rival_requests(self) + draw_arrows(self)
         for row in picture.rows:
             found += _row(self, row)
