@@ -22,9 +22,8 @@ def command(directory: Path, last: int) -> None:
     DIR is a node's data directory, or its folder with the .wal files. raftlab skips records with a wrong checksum. A
     WAL can also have writes that etcd never confirmed, or that it refused. So read the commands before you run them.
 
-    The commands have the whole values. Commands for a transaction or for a key with a lease are comments. If the WAL
-    shows that the cluster has users, each write of another user than root is a comment, too. If entries follow a
-    damaged record, all commands are comments.
+    If a command could do something else than the original write, raftlab prints it as a comment, and says why. For
+    example, this happens for transactions, for keys with a lease, and for a damaged WAL.
     """
     from raftlab.importers.etcd.wal.writes import read_writes
 

@@ -64,10 +64,10 @@ def role_word(role: str) -> str:
     return _ROLES.get(role, role)
 
 
-def table(rows: Sequence[Sequence[str]]) -> list[str]:
+def table(rows: Sequence[Sequence[str]], gap: str = "  ") -> list[str]:
     """Return the lines of a table with left-aligned columns."""
     widths = [max(map(cells, column)) for column in zip(*rows, strict=True)]
-    return ["  ".join(map(padded, row, widths)).rstrip() for row in rows]
+    return [gap.join(map(padded, row, widths)).rstrip() for row in rows]
 
 
 def print_json(document: Any) -> None:

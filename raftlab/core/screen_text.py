@@ -1,7 +1,8 @@
 """Clean text that comes from outside raftlab, so that a screen can show it safely.
 
 A log or a trace can contain control characters. These characters can make a terminal clear the screen, change its title
-or reverse the text. raftlab cleans a text only when it sends the text to a screen.
+or reverse the text. So raftlab cleans each text on its way to a screen.
+`importers.printable` also escapes such characters when raftlab reads a log file.
 """
 
 from __future__ import annotations

@@ -76,6 +76,8 @@ def invalid_syntax(text: str, error: SyntaxError) -> QueryError:
     problem = error.msg
     if problem == "invalid decimal literal":  # not translated
         problem = tr("write numbers without a unit, and put texts in quotes")
+    elif not error.offset:
+        problem = tr("something is missing at the end")
     words = tr("{text!r} is not a valid search: {problem} (column {column})", text=text, problem=problem, column=column)
     return QueryError(words)
 

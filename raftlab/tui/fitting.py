@@ -21,22 +21,7 @@ def fit(text: str, width: int) -> str:
 
 def wrap(text: str, width: int) -> list[str]:
     """Wrap the text into lines of at most `width` cells. Break at spaces where possible."""
-    if width > 0 and cell_len(text) > len(text):  # Chinese has wide letters, and can break without a space.
-        return widths.wrap(text, width, break_on_hyphens=False) or [""]
-    lines: list[str] = []
-    line = ""
-    for word in text.split(" "):
-        longer = f"{line} {word}" if line else word
-        if cell_len(longer) <= width:
-            line = longer
-            continue
-        if line:
-            lines.append(line)
-        while cell_len(word) > width > 0:
-            lines.append(word[:width])
-            word = word[width:]
-        line = word
-    return [*lines, line]
+    return widths.wrap(text, max(1, width), break_on_hyphens=False) or [""]
 
 
 def join(parts: Iterable[str], separator: str = " · ") -> str:

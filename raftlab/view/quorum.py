@@ -1,6 +1,6 @@
-"""Find the voters, the size of a majority and the committed entries. Use the results only for texts and pictures.
+"""Find the voters, the size of a majority and the committed entries.
 
-The engine counts its own majorities. The code here only explains what a picture shows (sections 5.2, 5.3 and 6).
+This code looks at the whole cluster, which no node can do. So the engine and the checker count their own majorities.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from raftlab.cli.output import role_word, say, say_styled, styled
+from raftlab.cli.output import role_word, say, say_styled, styled, table
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
@@ -74,9 +74,7 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
 
 def end_lines(answer: Answer) -> list[str]:
     """Return the lines of the table that shows how far each node got."""
-    rows = (END_HEADING, *answer.end_table) if answer.end_table else ()
-    widths = [max(map(cells, column)) + 3 for column in zip(*rows, strict=True)]
-    return ["".join(map(padded, row, widths)).rstrip() for row in rows]
+    return table((END_HEADING, *answer.end_table), gap="   ") if answer.end_table else []
 
 
 def print_limits(answers: list[Answer], *, has_advice: bool) -> None:
