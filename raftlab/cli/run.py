@@ -76,9 +76,9 @@ def command(
     from raftlab.core.events import CommandGiven, Event
     from raftlab.core.invariants import Checker
     from raftlab.documents.settings import apply_settings
-    from raftlab.session.lane import header_of
     from raftlab.session.opening import open_scenario, scenario_names
     from raftlab.sim import Simulation
+    from raftlab.trace import TraceHeader
     from raftlab.trace.writer import TraceWriter
 
     name = scenarios[0]
@@ -95,7 +95,7 @@ def command(
         hint = tr("A time without a unit is in microseconds. For seconds, write `--until {count}s`.", count=end_us)
         say(hint, err=True)
     scenario = replace(scenario, end_us=end_us)
-    header = header_of(scenario)
+    header = TraceHeader.of(scenario)
     summary, checks, clocks = Summary(), FinalChecks(scenario), LeaseClocks(scenario)
     with TraceWriter(trace, header) if trace else nullcontext() as writer:
 

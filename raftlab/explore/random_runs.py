@@ -19,12 +19,12 @@ from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.origin import RANDOM_RUN
 from raftlab.core.rulebook import RULES
 from raftlab.core.scenario import Scenario
-from raftlab.explore.replay import empty_timeline
 from raftlab.explore.result import Progress, Result
 from raftlab.language import shown, stored, tr
 from raftlab.sim import Simulation
 from raftlab.sim.dice import Dice
 from raftlab.sim.liveness import LIVENESS, LateWrites
+from raftlab.trace import Timeline, TraceHeader
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -203,7 +203,7 @@ class RandomRuns:
 
     def play(self, scenario: Scenario) -> tuple[Timeline, str]:
         """Return the trace of a scenario, and a text that says how it breaks the guarantee (or "")."""
-        timeline = empty_timeline(scenario)
+        timeline = Timeline(TraceHeader.of(scenario))
         return timeline, self._broken(scenario, timeline.append)
 
     def _search(self) -> Iterator[bool]:

@@ -18,7 +18,6 @@ from raftlab.explore.actions import SESSION, Action, Keep, Propose, Receive, Res
 from raftlab.sim import Simulation, clients
 from raftlab.sim.simulation import empty_cluster
 from raftlab.trace import Timeline, TraceHeader
-from raftlab.trace.codec import VERSION
 
 if TYPE_CHECKING:
     from raftlab.core.invariants import Broken
@@ -31,20 +30,6 @@ PAUSE_US: Final = 20_000
 """A replay waits this long before each command. A message needs less time, so the user sees one thing at a time."""
 
 
-def empty_timeline(scenario: Scenario, found: str = "") -> Timeline:
-    """Return an empty timeline for a scenario. `found` is the broken guarantee, or the reached condition."""
-    return Timeline(
-        TraceHeader(
-            VERSION,
-            nodes=scenario.nodes,
-            seed=scenario.seed,
-            scenario=scenario.name,
-            modified=scenario.off,
-            found=found,
-        )
-    )
-
-
 def replay(
     model: ClusterModel, actions: list[Action], guarantee: str = "", *, stops: bool = True
 ) -> tuple[Timeline, list[Broken]]:
@@ -53,7 +38,7 @@ def replay(
     `guarantee` can also be the condition of `--reach`. Such a condition never stops the replay.
     Return the trace, and the broken guarantees that the checker found.
     """
-    timeline, checker = empty_timeline(model.scenario, guarantee), Checker()
+    timeline, checker = Timeline(TraceHeader.of(model.scenario, guarantee)), Checker()
     plan = Plan(model, actions)
     simulation = Planned(plan, replace(model.scenario, end_us=plan.end_us), timeline, checker)
     for at_us, action in plan.actions:

@@ -16,7 +16,6 @@ from raftlab.core.origin import FOUND_RUN
 from raftlab.language import tr
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.checks import MISFITS
-from raftlab.trace.codec import VERSION
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -74,7 +73,7 @@ class Lane:
         from raftlab.core.invariants import Checker
         from raftlab.sim import Simulation
 
-        timeline = Timeline(header_of(scenario))
+        timeline = Timeline(TraceHeader.of(scenario))
         simulation = Simulation.begin(scenario, timeline.append, checker=Checker())
         timeline.follow(simulation.cluster)
         if until_us:
@@ -192,10 +191,3 @@ class Lane:
         """Raise CommandError if raftlab can't simulate this run."""
         if not self.can_fork:
             raise CommandError(tr("raftlab can't simulate this run, so you can't change it"))
-
-
-def header_of(scenario: Scenario) -> TraceHeader:
-    """Return the header for the trace of a scenario."""
-    return TraceHeader(
-        VERSION, nodes=scenario.nodes, seed=scenario.seed, scenario=scenario.name, modified=tuple(scenario.off)
-    )

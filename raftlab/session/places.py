@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from contextlib import suppress
+from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -21,7 +23,7 @@ _FILE_AND_LINE: Final = re.compile(r"(?i)(.*[^\d:]|.*\.[a-z].*): *(\d{1,12}) *è¡
 
 
 def parse_place(text: str, timeline: Timeline) -> int:
-    """Parse an event's number, a time or a line of a recording. Return the position of the last event up to there.
+    """Parse an event's number, a time or a line of a recording. Return the position of the event there.
 
     Raises:
         RaftlabError: the text names no place, the time is ambiguous, or the trace has no times.
@@ -59,9 +61,19 @@ def _position_of_line(file: str, line: int, timeline: Timeline) -> int:
     return max((at for at, it in origins.items() if it.file == named[0] and it.line <= line), default=-1)
 
 
-def position_at(text: str, timeline: Timeline) -> int | None:
-    """Return the position of the last event up to a typed time, or None if `text` is not a valid time here."""
-    if timeline.header.unit != "step":
-        with suppress(ValueError):
-            return timeline.index_at(typed_time_us(text, timeline))
-    return None
+def position_at(text: str, timeline: Timeline, skips: Callable[[int], bool] = lambda position: False) -> int | None:
+    """Return the position of the last event up to a typed time, or None if `text` is not a valid time here.
+
+    A time of day without a fraction, such as "12:00:05", prefers the first event in this second.
+    `skips` says which events the user doesn't see.
+    """
+    if timeline.header.unit == "step":
+        return None
+    try:
+        typed_us = typed_time_us(text, timeline)
+    except ValueError:
+        return None
+    position, second = timeline.index_at(typed_us), range(0)
+    if ":" in text and "." not in text:
+        second = range(timeline.index_at(typed_us - 1) + 1, timeline.index_at(typed_us + 999_999) + 1)
+    return next((it for it in chain(second, range(position, 0, -1)) if not skips(it)), position)

@@ -26,6 +26,8 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from raftlab.core.scenario import Scenario
+
 VERSION = 1
 BLOCK = 512
 """A block has this many events. A timeline keeps a copy of the state before each block."""
@@ -83,6 +85,12 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     hints: tuple[PossibleBug, ...] | None = None
     """A recording of a user's own Raft shows these possible bugs. Older versions didn't save them."""
     doubt: Doubt | None = None
+
+    @classmethod
+    def of(cls, scenario: Scenario, found: str = "") -> TraceHeader:
+        """Return the header for a run of a scenario."""
+        nodes, off = scenario.nodes, tuple(scenario.off)
+        return cls(VERSION, nodes=nodes, seed=scenario.seed, scenario=scenario.name, modified=off, found=found)
 
     @property
     def is_simulation(self) -> bool:

@@ -10,8 +10,8 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.rulebook import RULES, Variant
 from raftlab.session import open_scenario
-from raftlab.session.lane import header_of
 from raftlab.sim.liveness import LateWrites
+from raftlab.trace import TraceHeader
 from tests.runs import record
 
 if TYPE_CHECKING:
@@ -64,7 +64,7 @@ def breaks_what_it_says(variant: str, seed: int | None = None) -> bool:
 
 def is_labelled(variant: str) -> bool:
     """Whether a trace of it says that the rules are modified."""
-    return list(header_of(played(variant, True).scenario).modified) == [variant]
+    return list(TraceHeader.of(played(variant, True).scenario).modified) == [variant]
 
 
 def ends_well(run: Played) -> bool:

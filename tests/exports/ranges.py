@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.session import Opened, open_scenario, open_traces
-from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from tests.runs import record
@@ -22,7 +21,7 @@ def run(name: str, end_us: int | None = None, off: tuple[str, ...] = ()) -> Time
     """A scenario's timeline, as far as `end_us`."""
     scenario = open_scenario(name)
     scenario = replace(scenario, end_us=end_us or scenario.end_us, off=off)
-    timeline = Timeline(header_of(scenario))
+    timeline = Timeline(TraceHeader.of(scenario))
     for event in record(scenario)[0]:
         timeline.append(event)
     return timeline

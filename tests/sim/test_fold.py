@@ -6,9 +6,8 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from raftlab.core.model import Cluster
-from raftlab.session.lane import header_of
 from raftlab.sim import Simulation
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import decode_block, encode_block
 from tests.runs import faulted, record
 
@@ -66,7 +65,7 @@ def resumed(timeline: Timeline, position: int, until_us: int) -> list:
 def test_every_position_goes_on_to_the_very_same_bytes() -> None:
     scenario = faulted(27, 900_000)
     events, _ = record(scenario)
-    timeline = Timeline(header_of(scenario))
+    timeline = Timeline(TraceHeader.of(scenario))
     for event in events:
         timeline.append(event)
     assert len(events) > 400
@@ -80,7 +79,7 @@ def test_every_position_goes_on_to_the_very_same_bytes() -> None:
 def test_any_position_of_any_run_goes_on_to_the_very_same_bytes(seed: int, at: int) -> None:
     scenario = faulted(seed)
     events, _ = record(scenario)
-    timeline = Timeline(header_of(scenario))
+    timeline = Timeline(TraceHeader.of(scenario))
     for event in events:
         timeline.append(event)
     position = at % len(events)

@@ -10,7 +10,6 @@ from raftlab.core import events as e
 from raftlab.core.log import Entry
 from raftlab.core.messages import AppendEntries, AppendEntriesReply, RequestVote
 from raftlab.session import open_scenario
-from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.why import MOST, explain
@@ -24,7 +23,7 @@ def recorded(name: str, end_us: int | None = None, off: tuple[str, ...] = ()) ->
 
     scenario = open_scenario(name)
     scenario = replace(scenario, end_us=end_us or scenario.end_us, off=off)
-    timeline = Timeline(header_of(scenario))
+    timeline = Timeline(TraceHeader.of(scenario))
     for event in record(scenario)[0]:
         timeline.append(event)
     return timeline

@@ -13,8 +13,7 @@ from hypothesis import strategies as st
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import SourceNoted
-from raftlab.session.lane import header_of
-from raftlab.trace import Timeline, TraceLoader
+from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import encode_block, encode_header
 from raftlab.trace.file_store import FileStore
 from raftlab.trace.trace_file import TraceFile
@@ -22,7 +21,7 @@ from tests.runs import faulted, record
 
 SCENARIO = faulted(10, 2_500_000)
 EVENTS, SIMULATION = record(SCENARIO)
-HEADER = encode_header(header_of(SCENARIO))
+HEADER = encode_header(TraceHeader.of(SCENARIO))
 BODY = encode_block(EVENTS)
 
 
@@ -352,7 +351,7 @@ def test_only_the_loaded_bytes_of_a_file_must_stay(tmp_path: Path, now: bytes, o
 def test_a_trace_is_cut_short_only_with_fewer_events_than_its_header_says(
     path: Path, promised: int, is_cut: bool
 ) -> None:
-    path.write_bytes(encode_header(header_of(SCENARIO), promised) + encode_block(EVENTS[:3]))
+    path.write_bytes(encode_header(TraceHeader.of(SCENARIO), promised) + encode_block(EVENTS[:3]))
 
     assert opened(path).cut_short == ("the trace is incomplete: it has only 3 of 4 events" if is_cut else "")
 

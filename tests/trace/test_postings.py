@@ -10,8 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from raftlab.core.events import Event, TimerFired
-from raftlab.session.lane import header_of
-from raftlab.trace import Timeline, TraceLoader
+from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.postings import Postings
 from raftlab.trace.query import Query
 from raftlab.trace.search import QueryMatcher, nearest, sweep
@@ -44,7 +43,7 @@ def lists_in(postings: Postings) -> dict[str, list[int]]:
 @pytest.fixture(scope="module")
 def path(tmp_path_factory: pytest.TempPathFactory) -> Path:
     path = tmp_path_factory.mktemp("postings") / "run.trace"
-    with TraceWriter(path, header_of(SCENARIO)) as writer:
+    with TraceWriter(path, TraceHeader.of(SCENARIO)) as writer:
         for event in EVENTS:
             writer.append(event)
     return path

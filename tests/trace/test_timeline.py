@@ -16,7 +16,6 @@ from raftlab.core.events import BecameLeader, ReadStarted, TermAdvanced
 from raftlab.core.model import Cluster
 from raftlab.core.origin import Origin
 from raftlab.session import Lane, open_scenario
-from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.checks import check_order
 from raftlab.trace.codec import BLOCK
@@ -34,7 +33,7 @@ def path(tmp_path: Path) -> Path:
 
 
 def write(path: Path) -> Path:
-    with TraceWriter(path, header_of(SCENARIO)) as writer:
+    with TraceWriter(path, TraceHeader.of(SCENARIO)) as writer:
         for event in EVENTS:
             writer.append(event)
     return path
@@ -50,7 +49,7 @@ def test_a_file_gives_back_what_was_written(path: Path) -> None:
     assert list(timeline) == EVENTS
     assert timeline.events(500, 600) == EVENTS[500:600]
     assert timeline.state(len(EVENTS) - 1) == SIMULATION.cluster
-    assert timeline.header == header_of(SCENARIO)
+    assert timeline.header == TraceHeader.of(SCENARIO)
 
 
 def test_the_same_run_writes_the_same_bytes(tmp_path: Path) -> None:
@@ -169,7 +168,7 @@ def test_a_bad_line_is_named_and_what_stands_before_it_stays(path: Path, tmp_pat
 
 @pytest.mark.parametrize("at_us", [10**18, -(10**18)])
 def test_a_time_of_a_real_clock_must_be_a_date(at_us: int, tmp_path: Path) -> None:
-    with TraceWriter(tmp_path / "a.trace", replace(header_of(SCENARIO), unit="clock")) as writer:
+    with TraceWriter(tmp_path / "a.trace", replace(TraceHeader.of(SCENARIO), unit="clock")) as writer:
         writer.append(replace(EVENTS[0], at_us=at_us))
 
     with pytest.raises(TraceError, match="event 0 has an impossible time"):
@@ -178,7 +177,7 @@ def test_a_time_of_a_real_clock_must_be_a_date(at_us: int, tmp_path: Path) -> No
 
 @pytest.mark.parametrize("position", [40, 1024, 1025, 1535])
 def test_the_events_before_an_impossible_event_stay(position: int, tmp_path: Path) -> None:
-    with TraceWriter(tmp_path / "a.trace", header_of(SCENARIO)) as writer:
+    with TraceWriter(tmp_path / "a.trace", TraceHeader.of(SCENARIO)) as writer:
         for event in [*EVENTS[:position], replace(EVENTS[position], at_us=0), *EVENTS[position + 1 :]]:
             writer.append(event)
     loader = TraceLoader(tmp_path / "a.trace")
@@ -197,7 +196,7 @@ def test_origins_travel_with_their_events(length: int, tmp_path: Path) -> None:
     # Without some events, the others have new places, so their causes have to go.
     events = [replace(event, cause=None) for event in EVENTS if not isinstance(event, ReadStarted)][:length]
     origins = [None, Origin("n1.log", 7, "12:00"), Origin("n2.log", 9, "")] * (length // 3)
-    with TraceWriter(path, header_of(SCENARIO)) as writer:
+    with TraceWriter(path, TraceHeader.of(SCENARIO)) as writer:
         for event, origin in zip(events, origins, strict=True):
             writer.append(event, origin)
     timeline = opened(path)
@@ -207,7 +206,7 @@ def test_origins_travel_with_their_events(length: int, tmp_path: Path) -> None:
 
 def test_the_follower_that_asks_for_a_read_is_no_place_in_a_log_file(tmp_path: Path) -> None:
     path = tmp_path / "read.trace"
-    with TraceWriter(path, header_of(SCENARIO)) as writer:
+    with TraceWriter(path, TraceHeader.of(SCENARIO)) as writer:
         writer.append(ReadStarted(0, "n1", None, None, "alice/1@n2", "x", "alice", 1, origin="n2"))
 
     assert opened(path).origin(0) is None
@@ -250,7 +249,7 @@ def test_a_run_that_fails_leaves_the_old_trace_as_it_was(name: str, tmp_path: Pa
     old = write(tmp_path / name).read_bytes()
 
     def fail() -> None:
-        with TraceWriter(tmp_path / name, header_of(SCENARIO)) as writer:
+        with TraceWriter(tmp_path / name, TraceHeader.of(SCENARIO)) as writer:
             writer.append(EVENTS[0])
             raise ZeroDivisionError
 
@@ -300,7 +299,7 @@ def test_a_state_belongs_to_the_caller(path: Path) -> None:
 
 
 def test_a_fork_knows_the_times_and_the_origins_of_both_its_parts() -> None:
-    timeline = Timeline(header_of(SCENARIO))
+    timeline = Timeline(TraceHeader.of(SCENARIO))
     for position, event in enumerate(EVENTS[:1100]):
         timeline.append(event, Origin("old.log", position, ""))
 
@@ -320,7 +319,7 @@ def test_a_fork_knows_the_times_and_the_origins_of_both_its_parts() -> None:
 
 @pytest.mark.parametrize("length", [1, 511, 512, 513, 1024])
 def test_a_fork_that_goes_another_way_has_states_of_its_own(length: int) -> None:
-    timeline = Timeline(header_of(SCENARIO))
+    timeline = Timeline(TraceHeader.of(SCENARIO))
     for event in EVENTS[:2100]:
         timeline.append(event)
     fork = timeline.fork(length - 1)
@@ -516,7 +515,7 @@ def test_a_reader_in_another_thread_never_sees_an_event_before_its_keyframe(monk
 
 def test_a_failed_run_closes_its_packed_file(tmp_path: Path) -> None:
     """Otherwise Python 3.13 and newer print a traceback when they collect the file."""
-    with pytest.raises(ZeroDivisionError), TraceWriter(tmp_path / "a.trace.gz", header_of(SCENARIO)) as writer:
+    with pytest.raises(ZeroDivisionError), TraceWriter(tmp_path / "a.trace.gz", TraceHeader.of(SCENARIO)) as writer:
         raise ZeroDivisionError
 
     assert writer._file.closed

@@ -15,8 +15,8 @@ import tempfile
 from pathlib import Path
 from random import Random
 
-from raftlab.session.lane import header_of
 from raftlab.session.opening import open_scenario, scenario_names
+from raftlab.trace import TraceHeader
 from raftlab.trace.writer import TraceWriter
 from raftlab.tutor.library import lesson_names, open_lesson
 from raftlab.tutor.progress import FILE, Progress
@@ -105,7 +105,7 @@ def run(seed: int, number: int, presses: int, gap_s: float) -> str:
             step = chance.choice(open_lesson(arguments[1])[0].steps).id
             Progress(folder / FILE).move_to(arguments[1], step)
             place = f", from the step {step}"
-        with TraceWriter(folder / "run.trace", header_of(open_scenario("leader-crash"))) as writer:
+        with TraceWriter(folder / "run.trace", TraceHeader.of(open_scenario("leader-crash"))) as writer:
             for event in recorded():
                 writer.append(event)
         terminal = Terminal([name, *arguments], *SIZES[0], [RAFTLAB[0], "-c", CHILD])

@@ -13,6 +13,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced
 from raftlab.session import open_traces
 from raftlab.session.debug.view import words_of
+from raftlab.session.places import parse_place
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import TraceWriter
@@ -504,3 +505,20 @@ async def test_the_examples_name_a_node_of_the_run(tmp_path, key, example) -> No
     async with showing(lambda: debugger(open_traces([str(path)]).timeline)) as (app, pilot):
         await pilot.press(key)
         assert example in str(app.screen.query_one("#prompt-hint").render())
+
+
+async def test_the_time_scale_shows_no_leader_while_the_leader_is_paused() -> None:
+    opened = open_traces([str(ETCD[0].parents[2] / "outages" / "hostpause-34")])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
+        await pilot.pause()
+        _, bar, _ = app.screen.query_one(TimeScale).draw().lines()
+
+        assert "─" * 20 in bar.partition("n1")[2]
+
+
+def test_a_time_without_a_fraction_leads_to_the_first_event_in_that_second() -> None:
+    timeline = open_traces([str(ETCD[0].parents[2] / "outages" / "hostpause-34")]).timeline
+
+    position = parse_place("11:16:38", timeline)
+
+    assert timeline.time_of(position - 1) // 1_000_000 % 60 < 38 == timeline.time_of(position) // 1_000_000 % 60

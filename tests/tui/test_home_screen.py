@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.session.lane import header_of
 from raftlab.session.opening import open_scenario
+from raftlab.trace import TraceHeader
 from raftlab.trace.writer import TraceWriter
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.debug import DebugScreen
@@ -24,7 +24,7 @@ from tests.tui.screens import SMALL, recorded, showing, words_in, words_on
 
 def a_trace(folder: Path) -> Path:
     path = folder / "crash.trace"
-    with TraceWriter(path, header_of(open_scenario("leader-crash"))) as writer:
+    with TraceWriter(path, TraceHeader.of(open_scenario("leader-crash"))) as writer:
         for event in recorded():
             writer.append(event)
     return path

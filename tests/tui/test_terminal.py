@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.session.lane import header_of
 from raftlab.session.opening import open_scenario
+from raftlab.trace import TraceHeader
 from raftlab.trace.writer import TraceWriter
 from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress
@@ -23,7 +23,7 @@ from tests.tui.terminal import ALTERNATE, MAIN, Terminal
 @pytest.fixture
 def trace(tmp_path: Path) -> Path:
     path = tmp_path / "crash.trace"
-    with TraceWriter(path, header_of(open_scenario("leader-crash"))) as writer:
+    with TraceWriter(path, TraceHeader.of(open_scenario("leader-crash"))) as writer:
         for event in recorded():
             writer.append(event)
     return path

@@ -13,7 +13,6 @@ from raftlab.core.log import Entry
 from raftlab.core.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raftlab.core.model import Cluster
 from raftlab.session import open_scenario
-from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.view.looks import Look
@@ -42,7 +41,7 @@ def timeline_of(*events: e.Event) -> Timeline:
 @cache
 def run(name: str = BUSY_CRASH) -> Timeline:
     scenario = open_scenario(name)
-    timeline = Timeline(header_of(scenario))
+    timeline = Timeline(TraceHeader.of(scenario))
     for event in record(scenario)[0]:
         timeline.append(event)
     return timeline

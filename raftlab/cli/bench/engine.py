@@ -22,9 +22,8 @@ from raftlab.core.events import Event
 from raftlab.core.invariants import Checker
 from raftlab.core.model import Cluster, Workload
 from raftlab.core.scenario import Scenario
-from raftlab.session.lane import header_of
 from raftlab.sim import Simulation
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.writer import TraceWriter
 
 _SIMULATED_US = 120_000_000
@@ -92,7 +91,7 @@ def _run(scenario: Scenario, sink: Callable[[Event], object], checker: Checker |
 
 def _record(scenario: Scenario, checker: Checker | None) -> tuple[Timeline, Simulation]:
     """Run a scenario, and record its events in a timeline. Return the timeline and the simulation."""
-    timeline = Timeline(header_of(scenario))
+    timeline = Timeline(TraceHeader.of(scenario))
     simulation = Simulation.begin(scenario, timeline.append, checker=checker)
     timeline.follow(simulation.cluster)
     simulation.run(_SIMULATED_US)
@@ -100,7 +99,7 @@ def _record(scenario: Scenario, checker: Checker | None) -> tuple[Timeline, Simu
 
 
 def _file(scenario: Scenario) -> int:
-    with tempfile.TemporaryDirectory() as folder, TraceWriter(Path(folder) / "t", header_of(scenario)) as writer:
+    with tempfile.TemporaryDirectory() as folder, TraceWriter(Path(folder) / "t", TraceHeader.of(scenario)) as writer:
         return _run(scenario, writer.append, Checker())
 
 

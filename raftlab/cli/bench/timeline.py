@@ -14,8 +14,8 @@ from msgspec.structs import replace
 
 from raftlab.cli.bench.engine import busy_scenario
 from raftlab.cli.bench.figure import Figure
-from raftlab.session.lane import header_of
 from raftlab.sim import Simulation
+from raftlab.trace import TraceHeader
 from raftlab.trace.writer import TraceWriter
 
 _MILLION = 1_000_000
@@ -37,7 +37,7 @@ def measure() -> list[Figure]:
 def _write(path: Path, events: int) -> None:
     """Write the trace of a healthy cluster with five nodes, in which a client sends ten commands per second."""
     scenario = replace(busy_scenario(5, 100_000), end_us=None)
-    with TraceWriter(path, header_of(scenario)) as writer:
+    with TraceWriter(path, TraceHeader.of(scenario)) as writer:
         Simulation.begin(scenario, writer.append).run_events(events)
 
 

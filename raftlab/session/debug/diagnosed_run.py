@@ -75,6 +75,12 @@ class DiagnosedRun:
         return () if self.history.simulated else hidden_losses(self.periods, self.timeline)
 
     @cached_property
+    def gaps(self) -> Sequence[Period]:
+        """The periods in which a real cluster has no working leader, with the earliest first."""
+        real = () if self.history.simulated else self.periods
+        return sorted((it for it in real if it.kind == "gap"), key=lambda it: it.from_us)
+
+    @cached_property
     def ends(self) -> Sequence[Period]:
         """The periods in which a real node is down. Their kind says whether the node has crashed."""
         real = () if self.history.simulated else self.periods

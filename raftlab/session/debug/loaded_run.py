@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from itertools import chain
 from math import inf
 from typing import TYPE_CHECKING, Final
 
@@ -20,7 +19,6 @@ from raftlab.session.debug.shown_state import shown_state
 from raftlab.session.debug.source_lines import LONGEST_LINE, line_of
 from raftlab.session.debug.view import corrected_event
 from raftlab.session.places import position_at
-from raftlab.session.time_of_day import typed_time_us
 
 if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
@@ -28,7 +26,6 @@ if TYPE_CHECKING:
     from raftlab.session.debug.scans import DebugScans
     from raftlab.session.debug.view import DebugView
 
-_SECOND_US: Final = 1_000_000
 _TYPED_TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 """Matches a time of day, such as "12:00:05", or a duration, such as "2.5s"."""
 _CAN_HAVE_A_TIME: Final = re.compile(r"\d:\d\d|\d{9}|^\s*\{")
@@ -101,18 +98,8 @@ class LoadedRun:
         return None if found == view.position else found
 
     def position_of_time(self, text: str) -> int | None:
-        """Return the position of the last event up to a typed time, or None if the text isn't a time.
-
-        A time of day without a fraction, such as "12:00:05", prefers the first event in this second.
-        """
-        timeline = self.timeline
-        if not _TYPED_TIME.fullmatch(text) or (position := position_at(text, timeline)) is None:
-            return None
-        second = range(0)
-        if timeline.header.has_real_times and "." not in text:
-            typed_us = typed_time_us(text, timeline)
-            second = range(timeline.index_at(typed_us - 1) + 1, timeline.index_at(typed_us + _SECOND_US - 1) + 1)
-        return next((it for it in chain(second, range(position, 0, -1)) if not self.is_own_note(it)), position)
+        """Return the position of the event at a typed time, or None if the text isn't a time."""
+        return position_at(text, self.timeline, self.is_own_note) if _TYPED_TIME.fullmatch(text) else None
 
     def last_event_of(self, node: str, position: int) -> int | None:
         """Return the position of a node's last event up to `position`, or None."""

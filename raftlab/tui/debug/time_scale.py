@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
@@ -14,10 +15,11 @@ from raftlab.session.clock import round_times, scale_time
 from raftlab.tui.cells import Cells
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from textual import events
 
+    from raftlab.diagnose.periods import Period
     from raftlab.scene.cells import Canvas
     from raftlab.session.debug.view import DebugView
     from raftlab.view.overview import Span
@@ -42,13 +44,14 @@ class TimeScale(Cells):
         super().__init__(id=id)
         self._choose = choose
         self._view: DebugView | None = None
+        self._gaps: Sequence[Period] = ()
         self._legend_width = 0
         self._fault_symbols: dict[int, str] = {}
         self._faults_key: tuple[object, ...] = ()  # `_fault_symbols` is valid while `_faults` computes this key.
 
-    def show(self, view: DebugView) -> None:
-        """Show the whole run, with an arrow at the current event of `view`."""
-        self._view = view
+    def show(self, view: DebugView, gaps: Sequence[Period]) -> None:
+        """Show the whole run, with an arrow at the current event of `view`. No node leads during the `gaps`."""
+        self._view, self._gaps = view, gaps
         self.redraw()
 
     def on_click(self, event: events.Click) -> None:
@@ -79,7 +82,8 @@ class TimeScale(Cells):
         canvas.text(1, 1, "─" * (self._scale_width - 2), palette.faint)
         for span in overview.spans:
             if span.term is not None:
-                self._span(canvas, view, span)
+                for from_us, to_us in self._active_times(view, span):
+                    self._bar(canvas, span, self._x(view, from_us), self._x(view, to_us))
         self._symbols(canvas, view, view.workbench.break_times(), "●", palette.gold)
         self._symbols(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
         # The diagnosis can add a crash. Show it if the node stays down until the end. `_faults` has all other crashes.
@@ -111,12 +115,21 @@ class TimeScale(Cells):
             self._fault_symbols = {self._x(view, mark.at_us): SYMBOLS[mark.kind] for mark in broken_last}
         return self._fault_symbols
 
-    def _span(self, canvas: Canvas, view: DebugView, span: Span) -> None:
-        """Draw a bar for the time in which one node was the leader."""
-        palette, term = self.palette, hue(span.term)
+    def _active_times(self, view: DebugView, span: Span) -> Iterator[tuple[int, int]]:
+        """Yield the parts of a leader's time, without the crashes and pauses that only the diagnosis has found."""
         crashes = (it for it, _ in view.corrections if isinstance(it, NodeCrashed))
         ends = (it.at_us for it in crashes if it.node == span.leader and it.at_us > span.from_us)
-        left, right = self._x(view, span.from_us), self._x(view, min([span.to_us, *ends]))
+        from_us, to_us = span.from_us, min([span.to_us, *ends])
+        first, last = (bisect_left(self._gaps, it, key=lambda gap: gap.from_us) for it in (from_us + 1, to_us))
+        for gap in self._gaps[first:last]:
+            yield from_us, gap.from_us
+            from_us = gap.to_us
+        if from_us < to_us or from_us == span.from_us:
+            yield from_us, to_us
+
+    def _bar(self, canvas: Canvas, span: Span, left: int, right: int) -> None:
+        """Draw a leader's bar between two columns."""
+        palette, term = self.palette, hue(span.term)
         width = max(1, right - left)
         canvas.fill(left, 1, width, 1, palette.fills[term])
         for words in (
