@@ -172,7 +172,8 @@ _IN_ORDER: Final = (
     (_only_leaders_commit, Advice()),
     (elections.equal_timeouts_at_start, Advice()),
     (_stuck_leader, Advice(needs_failure=True)),
-    (elections.stuck_candidates, Advice(needs_failure=True)),
+    (elections.uncounted_votes, Advice(needs_failure=True)),
+    (elections.stuck_candidates_at_end, Advice(needs_failure=True)),
     (elections.silent_nodes, Advice(is_guess=True)),
     (elections.many_winners, Advice(needs_failure=True, is_guess=True)),
 )

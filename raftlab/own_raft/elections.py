@@ -12,13 +12,14 @@ from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, tr
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
     from raftlab.own_raft.facts import Facts
 
 _ALMOST_TOGETHER: Final = 0.05
 """Candidates start almost together if their times differ by less than this part of the time since the last term."""
 _MANY_WINS: Final = 8
+_MANY_MAJORITIES: Final = 4
 _IN_A_ROW: Final = 8
 """With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
 _MANY_REFUSALS: Final = 4
@@ -77,18 +78,34 @@ def refused_votes(facts: Facts) -> str:
     return ""
 
 
-def stuck_candidates(facts: Facts) -> str:
+def uncounted_votes(facts: Facts) -> str:
+    """Return advice if a majority votes for one candidate in many of the terms after the last win."""
+    voters = {(it.term, it.node): {it.node} for it in facts.starts if it.term >= facts.next_term}
+    for event in facts.events:
+        if type(event) is e.VoteGranted and (event.term, event.candidate) in voters:
+            voters[event.term, event.candidate].add(event.node)
+    if (count := sum(len(it) >= _rivals(len(facts.logs)) for it in voters.values())) < _MANY_MAJORITIES:
+        return ""
+    return tr(
+        "In {count} of the last terms, a majority votes for one candidate. But this candidate doesn't become the "
+        "leader. Check that a candidate counts its own vote, and check your formula for a majority. "
+        "But perhaps the votes get lost, or arrive too late.",
+        count=count,
+    )
+
+
+def stuck_candidates(events: Sequence[e.Event], nodes: int) -> str:
     """Return advice if a majority end as candidates in a term without a winner, and no candidate ever tries again."""
     roles: dict[str, e.Event] = {}
-    for event in facts.events:
+    for event in events:
         if isinstance(event, _ROLE_CHANGES):
             starts_election = isinstance(event, (e.BecamePreCandidate, e.BecameCandidate))
             if starts_election and type(roles.get(str(event.node))) is e.BecameCandidate:
                 return ""
             roles[str(event.node)] = event
-    term = facts.highest_term
+    term = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
     stuck = sorted(node for node, it in roles.items() if type(it) is e.BecameCandidate and it.term == term)
-    if len(stuck) < _rivals(len(facts.logs)) or any(it.term == term for it in facts.wins):
+    if len(stuck) < _rivals(nodes) or any(type(it) is e.BecameLeader and it.term == term for it in events):
         return ""
     return tr(
         "At the end, {nodes} are candidates in term {term}. In the whole run, raftlab sees no candidate that tries "
@@ -97,6 +114,11 @@ def stuck_candidates(facts: Facts) -> str:
         nodes=listed(stuck),
         term=term,
     )
+
+
+def stuck_candidates_at_end(facts: Facts) -> str:
+    """Return advice about stuck candidates after the last win."""
+    return stuck_candidates(facts.events, len(facts.logs))
 
 
 def silent_nodes(facts: Facts) -> str:

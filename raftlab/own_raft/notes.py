@@ -10,7 +10,7 @@ from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.importers.own_raft.hints import ZERO_AS_NO_VOTE, can_show_elections, termless_snapshot, zero_breaks_rule
 from raftlab.language import listed, sentences, shown, tr
-from raftlab.own_raft.elections import equal_timeouts
+from raftlab.own_raft.elections import equal_timeouts, stuck_candidates
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -113,7 +113,7 @@ def split_list(note: str) -> list[str]:
 
 
 def _no_leader(recording: Recording, trace: Imported) -> str:
-    """Return a note with the usual causes. If the recording shows equal timeouts, name this cause before the list."""
+    """Return a note with the usual causes. If the recording points to one cause, name it before the list."""
     items = [
         tr("A node must reset its vote when it sees a higher term."),
         tr("A candidate must count its own vote."),
@@ -124,7 +124,8 @@ def _no_leader(recording: Recording, trace: Imported) -> str:
     if recording.has_clock and (advice := equal_timeouts(starts, len(recording.nodes))):
         start = sentences(NO_LEADER, advice, tr("If your timeouts are already random, check these things:"))
     else:
-        start = sentences(NO_LEADER, tr("If your test needs a leader, check these things:"))
+        advice = stuck_candidates(trace.events, len(recording.nodes))
+        start = sentences(NO_LEADER, advice, tr("If your test needs a leader, check these things:"))
         items.insert(0, tr("Each node must choose a new random timeout for each election."))
     return _NEXT_ITEM.join([start, *items])
 

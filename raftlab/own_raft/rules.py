@@ -30,8 +30,6 @@ class RuleTexts(Struct, frozen=True):
     def after(self, look_at: str, advice: str) -> RuleTexts:
         """Return texts that name a more likely cause first. The usual advice follows it."""
         otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), self.look_at, self.advice)
-        if not self.checklist:
-            return replace(self, look_at=look_at, advice=sentences(advice, otherwise))
         return replace(self, look_at=look_at, advice=advice, checklist=(otherwise, *self.checklist))
 
 

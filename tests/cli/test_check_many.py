@@ -818,8 +818,8 @@ def test_hints_that_differ_only_in_nodes_and_numbers_share_a_command() -> None:
 
     assert raftlab("check bug one two other").stdout.splitlines()[-5:] == [
         "",
-        "A hint like this appears for 2 rows of the table: b resets its vote, although",
-        "it is still in term 1.",
+        "A hint like this appears for one and two: b resets its vote, although it is",
+        "still in term 1.",
         "To see it: raftlab check one",
         "To see a possible bug: raftlab check other",
     ]

@@ -1135,7 +1135,7 @@ def test_a_leader_that_steps_down_late_is_the_first_advice(path, tmp_path):
     )
 
     assert text.index("a is still the leader") < text.index("This is a bug if") < text.index("answers AppendEntries")
-    assert not check(path).first.rule.checklist
+    assert len(check(path).first.rule.checklist) == 1
     assert "The rule Step Down" in run("check", path, tmp_path / "clear").stdout
 
 
@@ -1727,3 +1727,19 @@ def test_equal_timeouts_before_and_after_the_only_winner_get_one_advice(path):
 
     assert text.count("random timeout") == 1
     assert run("diagnose", path).stdout.count("random") == 1
+
+
+@pytest.mark.parametrize("terms", [1, 2])
+def test_a_run_without_any_leader_names_candidates_that_never_try_again(path, terms):
+    assert ("no candidate that tries again" in said(path, lost_elections(terms))) == (terms == 1)
+
+
+@pytest.mark.parametrize(("terms", "vote", "has_advice"), [(4, "b", True), (3, "b", False), (4, "c", False)])
+def test_a_candidate_that_never_wins_with_a_majority_gets_advice(path, terms, vote, has_advice):
+    role = "follower" if vote == "b" else "candidate"
+    term = f"b term={{0}} role=candidate vote=b ms=200; c term={{0}} role={role} vote={vote}"
+    changes = f"{ELECTED}; a down=true; " + ";".join(map(term.format, range(2, 2 + terms)))
+
+    first, *_ = told(path, recording(changes), True)
+
+    assert ("counts its own vote" in first) == has_advice

@@ -110,11 +110,11 @@ def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
         hint, command = next(iter(examples.values()))
         text = tr("To see a possible bug: {command}") if is_bug else tr("To see advice: {command}")
         if len(examples) > 1:
-            heading = tr("A hint like this appears for {count} rows of the table: {quotation}")
+            heading = tr("A hint like this appears for {names}: {quotation}")
             text = tr("To see it: {command}")
             if kind == explained_kind:
                 heading = tr("The same kind of hint also appears for {names}.")
-            say("", *wrapped(heading.format(names=listed(examples), count=len(examples), quotation=hint)))
+            say("", *wrapped(heading.format(names=listed(examples), quotation=hint)))
         say(text.format(command=command))
 
 

@@ -78,21 +78,22 @@ class Commits:
 
     def _report_beyond_log(self, state: State, last_index: int) -> None:
         old, node, commit = state.previous, state.node, state.commit
-        now = _commit_index(state)
+        words = stored(
+            "The commit index of {node} is {commit}, but {node} has no such entry.", node=node, commit=commit
+        )
         if last_index < old.log.last_index:
             words = stored(
                 "The commit index of {node} is {commit}. In the same change, the end of its log moves back from "
                 "index {old} to {new}.",
                 node=node, commit=commit, old=old.log.last_index, new=last_index,
             )  # fmt: skip
-            now = Proof(state, "commit", words)
         text = stored(
             "{node} commits entry {commit}, but its log ends at index {last_index}.",
             node=node,
             commit=commit,
             last_index=last_index,
         )
-        self._found.add("Commit Within Log", text, _commit_index(old), now)
+        self._found.add("Commit Within Log", text, _commit_index(old), Proof(state, "commit", words))
 
     def _check_own_term(self, leader: State, entry: Entry) -> None:
         """Check that the last entry that a leader commits is from its own term."""

@@ -280,7 +280,13 @@ def _log_of_candidate(candidate: State) -> Proof:
 def _log_of_voter(voter: State, candidate: State) -> Proof:
     log = voter.log
     values = {"node": voter.node, "vote": candidate.node, "last_index": log.last_index, "last_term": log.last_term}
-    if log.last_term > candidate.log.last_term:
+    if not candidate.log.last_index:
+        text = stored(
+            "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
+            "An empty log is behind every other log.",
+            **values,
+        )
+    elif log.last_term > candidate.log.last_term:
         text = stored(
             "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
             "Term {last_term} is higher than term {their_term}, so the log of {vote} is behind.",
