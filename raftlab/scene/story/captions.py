@@ -1,17 +1,16 @@
 """Turn the drafts of a story's beats into their captions.
 
-A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there in four steps:
+A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there in this order:
 
 1. The observer that creates a beat writes its `Beat.draft`. It knows the events, but not which beats the story keeps.
 2. An author can set the sentence or the reason directly (`story.lines`). The draft never overwrites these words.
-3. `write_captions` adapts each draft to the kept beats and to the run, and copies it into the caption.
-4. The story's user can change the caption. The new words are mostly in `story.explanations` and `scene.audience`.
-   The last change wins. To follow the changes, begin at these places:
-   - a lesson: `session.lesson.show`, which calls `adapt_beats` and then `add_details`
-   - a running etcd or a random run: the end of `story.choose.tell`
-   - a live action in a lecture or a scenario: `session.action_effects.ActionEffects.show`, and `session.live_questions`
-   - a lecture's remarks about the teacher's keys and tasks: `session.presenter.story`
-   - the game: `session.room.secret_run.SecretRun`, and `session.room.trial`
+3. `invariants.name_evidence` and then `write_captions` adapt the drafts of the kept beats. Each becomes a caption.
+4. `story.choose.tell` adds explanations for a running etcd or a random run.
+5. The screen that plays the story can rewrite the caption. Each line lists its rewrites from the first to the last:
+   - a lesson: `session.lesson.playlist.adapt_beats`, then `session.lesson.details.add_details`
+   - a live action: `session.action_effects.ActionEffects.show`
+   - a lecture: the rewrites of a live action, if there is one, then the remarks in `session.presenter.story`
+   - the game: `session.room.secret_run` or `session.room.trial`
 
 Backticks in a caption mark a command. `acts.choosing` and `story.after_action` look for them in the finished words,
 because an author's words can name a command, too. So a new sentence or a translation must keep the backticks.
