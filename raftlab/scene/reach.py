@@ -69,6 +69,11 @@ def has_stopped_leading(cluster: Cluster, name: str) -> bool:
     return node is not None and (node.status in (CRASHED, REMOVED) or node.role not in (LEADER, UNKNOWN))
 
 
+def commits_lists_first(cluster: Cluster) -> bool:
+    """Return whether the nodes use a new list of voters only after its commit, as in etcd."""
+    return cluster.parameters.config_on == "apply" or "config-from-commit" in cluster.off
+
+
 def own_copy(leader: Node, index: int) -> tuple[str, ...]:
     """Return (the leader's name,) if its disk has the entry, or else (). Only then does a leader count itself."""
     return (leader.name,) if leader.durable_index is UNKNOWN or leader.durable_index >= index else ()

@@ -77,7 +77,13 @@ def test_a_commit_keeps_its_count_if_the_terms_are_hidden() -> None:
         ("answer-to-a-heartbeat", "acknowledge-past-message", "n2 counts n1, but n1 doesn't have this entry."),
         ("vote-before-fsync", "vote-before-fsync", "n3 has lost its newest term or vote, which was not on disk yet."),
         ("voter-restarts", "forget-vote-at-restart", "n2 has voted for n1, but it forgets this vote."),
-        ("read-before-own-commit", "read-before-own-commit", "The newer `x=2` is already committed."),
+        ("read-before-own-commit", "read-before-own-commit", "n1 told a client that `x=2` was done."),
+        ("config-before-commit", "config-from-commit", "n4 and n2 have different entries with index 4 and term 2."),
+        (
+            "config-before-commit",
+            "config-from-commit",
+            "n1 didn't use this list of voters until entry 2 was committed.",
+        ),
         ("late-append", "truncate-without-conflict", "The node then stores only the entries in the leader's message."),
     ],
 )
@@ -98,6 +104,16 @@ def test_a_learner_that_cannot_answer_is_not_why_an_entry_waits() -> None:
     (waiting,) = (it for it in show("tests/data/stories/deaf-to-learner.yaml").beats if it.kind == "entry.wait")
 
     assert waiting.reason.startswith("1 of 3 voters is not a majority")
+
+
+@pytest.mark.parametrize(("config_on", "off"), [("apply", ()), ("append", ("config-from-commit",))])
+def test_nobody_waits_for_a_list_of_voters_that_is_already_committed(config_on: str, off: tuple[str, ...]) -> None:
+    scenario = open_scenario("config-before-commit")
+    scenario = replace(scenario, off=off, parameters=replace(scenario.parameters, config_on=config_on))
+    story = Show(tell(Lane.begin(scenario, 1_400_000).timeline, "members"))
+
+    changes = [(it.kind, story.act(number).end.bars) for number, it in enumerate(story.beats) if it.is_about("conf.")]
+    assert changes == [("conf.new", ()), ("conf.new", ())]
 
 
 def test_nobody_waits_for_a_joint_entry_that_is_already_committed() -> None:

@@ -83,7 +83,7 @@ def test_a_second_candidate_has_not_got_the_request_of_the_first_one() -> None:
     lane.move_to(500_000)
 
     second = next(it for it in tell(lane.timeline, "first steps").beats if "also asks" in it.sentence)
-    assert second.reason == "Its election timer has run out. n3's request hasn't reached n2 yet."
+    assert second.reason == "Its election timer has run out. n2 doesn't know about n3's new election yet."
 
 
 def test_an_author_can_replace_words_and_add_moments() -> None:
@@ -193,7 +193,7 @@ def test_figure_7_shows_which_node_refuses_which_entry() -> None:
 def test_a_node_that_has_stepped_down_does_not_try_to_prove_that_it_leads() -> None:
     (refusal,) = (beat for beat in show("stale-read").beats if beat.kind == "read.no")
 
-    assert refusal.reason == "It isn't the leader, so its value could be old."
+    assert refusal.reason == "It isn't the leader, and no leader has told it that its value is up to date."
 
 
 def test_a_client_keeps_its_name_when_it_gets_an_answer() -> None:
@@ -445,7 +445,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "leader-crashes-during-read",
             "n3 refuses the read.",
-            "It isn't the leader, so its value could be old.",
+            "It isn't the leader, and no leader has told it that its value is up to date.",
         ),
         ("leader-becomes-learner", "n1 steps down. It isn't a voter any more.", ""),
         ("lease-refusal", "n2 does not vote for n3.", "n2 heard from the leader a short time ago."),
@@ -472,7 +472,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "read-without-leader",
             "n3 refuses the read.",
-            "It isn't the leader, so its value could be old.",
+            "It isn't the leader, and no leader has told it that its value is up to date.",
         ),
     ],
 )

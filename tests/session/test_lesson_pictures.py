@@ -1391,8 +1391,9 @@ def test_a_waiting_confirmation_is_not_mistaken_for_a_vote() -> None:
     assert at("snapshots", 6).labelled_scene(0).sentence == "n3's confirmation is on its way to n1."
 
 
-def test_the_caption_names_the_voters_if_other_nodes_have_an_old_list() -> None:
-    assert at("joint-consensus", 6).labelled_scene(0).sentence == "n3 leads, and n3, n4 and n5 have the same log."
+def test_the_caption_names_the_leaders_list_if_other_nodes_have_an_old_list() -> None:
+    sentence = at("joint-consensus", 6).labelled_scene(0).sentence
+    assert sentence == "n3 leads, and all voters in its list have the same log."
 
 
 def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts() -> None:

@@ -10,7 +10,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, majority_bars, with_copied_log
 from raftlab.scene.acts.messages import SOON_US, answer_flights
 from raftlab.scene.picture import JOINT, Bar
-from raftlab.scene.reach import own_copy
+from raftlab.scene.reach import commits_lists_first, own_copy
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
@@ -60,11 +60,12 @@ def show_confirm_joint(director: Director, beat: JointConfirmations) -> Act:
 
 
 def show_new_members(director: Director, beat: ConfigEntry) -> Act:
-    """Show the new list of voters, and how many of them are a majority."""
+    """Show the new list of voters. If its entry still waits for the commit, show how many of them must confirm."""
     position = director.after(beat.position)
     node, voters = beat.node, tuple(beat.voters)
     term = director.state(position).nodes[node].current_term
     label = tr("{need} of {total} must confirm", need=majority(len(voters)), total=len(voters))
     bar = Bar(node, voters, (node,) if node in voters else (), term, label)
+    bars = () if commits_lists_first(director.state(position)) else (bar,)
     start = director.show(director.before(beat.position), beat.index)
-    return Act(start, director.show(position, beat.index, about=(node, *voters), bars=(bar,)))
+    return Act(start, director.show(position, beat.index, about=(node, *voters), bars=bars))

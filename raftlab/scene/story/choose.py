@@ -20,6 +20,7 @@ from raftlab.scene.story.captions import write_captions
 from raftlab.scene.story.elections.selection import with_rivals_starts, with_whole_elections, without_repeated_elections
 from raftlab.scene.story.ending import damage_in, last_beat
 from raftlab.scene.story.explanations.lessons import explain_terms
+from raftlab.scene.story.invariants import name_evidence
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
 from raftlab.scene.story.mistakes import add_timing_mistake
 from raftlab.scene.story.observers import find_beats
@@ -168,5 +169,6 @@ def _story_of(
     confirmed = {it.index for it in commits if it.is_about("entry.yes")}
     for commit in commits:
         commit.has_shown_confirmations = commit.index in confirmed
+    name_evidence(timeline, beats)
     write_captions(beats, has_rule_off=bool(observed.cluster.off), is_own_raft=timeline.header.is_own_raft)
     return Story(timeline, beats, observed.commits, start, lines)

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.story.beat import Beat, Draft
-from raftlab.scene.story.searched.names import names_key
-from raftlab.scene.words import entry_name, first_sentence_and_rest
+from raftlab.scene.story.searched.broken import broken_beat
+from raftlab.scene.words import first_sentence_and_rest
 from raftlab.trace.looking_back import Past
 
 if TYPE_CHECKING:
     from raftlab.scene.story.walk import Handlers, Walk
+    from raftlab.trace import Timeline
+
+_RULE_IS_OFF: Final = tr("A rule of Raft is off in this run.")
 
 
 def broken_words(event: e.InvariantBroken) -> str:
@@ -23,6 +26,18 @@ def broken_words(event: e.InvariantBroken) -> str:
     if event.invariant == "At Most Once":
         return tr("{node} applies the same request twice.", node=event.node)
     return tr("{sentence}.", sentence=shown(event.text))
+
+
+def name_evidence(timeline: Timeline, beats: list[Beat]) -> None:
+    """Name the command that an old read has missed, or the entries that differ. The checker doesn't know them.
+
+    This reads the whole run for each such beat, so pass only the beats that the story keeps.
+    """
+    for beat in (it for it in beats if it.kind == "broken" and it.draft.reason.endswith(_RULE_IS_OFF)):
+        event = timeline.event(beat.position)
+        if isinstance(event, e.InvariantBroken) and event.invariant in ("Linearizable Read", "Log Matching"):
+            evidence = broken_beat(timeline, beat.position, event).reason.removeprefix(beat.draft.sentence)
+            beat.draft = Draft(beat.draft.sentence, sentences(evidence.strip(), _RULE_IS_OFF))
 
 
 class Invariants:
@@ -51,22 +66,10 @@ class Invariants:
             return Draft(text, tr("A rule is off, so this happens: {sentence}", sentence=variants[0].sentence))
         if off:
             first, *details = first_sentence_and_rest(text)  # Two sentences don't fit into the first line.
-            if is_old_read:
-                details.append(self._missed_command(str(event.node)))
-            return Draft(first, sentences(*details, tr("A rule of Raft is off in this run.")))
+            return Draft(first, sentences(*details, _RULE_IS_OFF))
         if is_old_read and cluster.parameters.read_mode == "lease":
             return Draft(text, tr("A lease is safe only if all clocks run at about the same speed."))
         return Draft(text)
-
-    def _missed_command(self, name: str) -> str:
-        """Name a committed command for the key of the node's last read, if the node hasn't applied it. Or return ""."""
-        walk, applied = self.walk, self.walk.cluster.nodes[name].last_applied
-        read = next((it for _, it in Past(walk.timeline, walk.position).back(e.ReadAnswered, node=name)), None)
-        later = (it for node in walk.cluster.nodes.values() for it in node.log if it.index > applied)
-        missed = next(
-            (it for it in later if read and names_key(it, read.key) and walk.commits.has(it.index, it.term)), None
-        )
-        return tr("The newer {what} is already committed.", what=entry_name(missed)) if missed else ""
 
     def _lease_read(self, name: str | None, usual: str) -> Draft:
         """Return the words for an old read because of a lease. Without two values to show, keep the `usual` text."""

@@ -109,8 +109,8 @@ def _same_logs(cluster: Cluster, leader: Node, voters: tuple[str, ...]) -> str:
         two = tr("{leader} leads, and both nodes have the same log.")
         more = tr("{leader} leads, and all {count} nodes have the same log.")
         return (two if len(voters) == 2 else more).format(leader=leader.name, count=len(voters))
-    # Other nodes can still count themselves as voters, so the sentence names the leader's voters.
-    return tr("{leader} leads, and {voters} have the same log.", leader=leader.name, voters=list_or_count(voters))
+    # Other nodes can still count themselves as voters, so the sentence names the leader's list.
+    return tr("{leader} leads, and all voters in its list have the same log.", leader=leader.name)
 
 
 def rival_leaders(cluster: Cluster) -> list[str]:

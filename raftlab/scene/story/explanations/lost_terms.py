@@ -9,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.reach import config_of, has_majority, members, messages_on_their_way, runs
+from raftlab.scene.reach import commits_lists_first, config_of, has_majority, members, messages_on_their_way, runs
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult, StepDown
 from raftlab.scene.words import list_or_count
@@ -58,7 +58,7 @@ def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
 def _after_joint_commit(timeline: Timeline, beat: Beat) -> str:
     """If a leader adds the new list because it has committed both lists, say so. Otherwise return ""."""
     before = timeline.state(timeline.step_start(beat.position) - 1)
-    if before.nodes[beat.node].config.outgoing and before.parameters.config_on != "apply":
+    if before.nodes[beat.node].config.outgoing and not commits_lists_first(before):
         return tr('"old+new" is committed. So {node} adds the entry "new".', node=beat.node)
     return ""
 

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.model import LEADER
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import confirmed_by, own_copy, share_in_words
+from raftlab.scene.reach import commits_lists_first, confirmed_by, own_copy, share_in_words
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.beat_families import ConfigEntry
 from raftlab.scene.story.members.joint import JointEntry
@@ -80,7 +80,7 @@ class Members:
         """Add the beat for a configuration that has both the old and the new voters. A new situation begins."""
         walk, name = self.walk, str(event.node)
         old, new = event.config.outgoing, event.config.voters
-        if walk.cluster.parameters.config_on == "apply" or "config-from-commit" in walk.cluster.off:
+        if commits_lists_first(walk.cluster):
             # This entry is already committed, as in etcd. That needed only a majority of the old voters.
             kind, self._joint = "conf.both", None
             text = tr("{node} now also uses the new voters: {who}.")
@@ -115,6 +115,9 @@ class Members:
         draft = Draft(change, result)
         if walk.before.config.outgoing:
             draft = Draft(tr("A second entry lists only the new voters."), sentences(change, result))
+        if walk.cluster.off and commits_lists_first(walk.cluster):
+            because = tr("{node} didn't use this list of voters until entry {index} was committed.")
+            draft = replace(draft, sure_reason=because.format(node=name, index=index))
         walk.note(ConfigEntry("conf.new", *walk.now, node=name, index=index, entry_term=term, voters=new, draft=draft))
         walk.situation += 1
 
@@ -138,7 +141,7 @@ class Members:
 
     def _commit_new_list(self, event: e.CommitAdvanced) -> None:
         walk = self.walk
-        if not walk.timeline.header.is_simulation or walk.cluster.parameters.config_on == "apply":
+        if not walk.timeline.header.is_simulation or commits_lists_first(walk.cluster):
             return  # Log files don't show every commit. In etcd, the commit comes before the change.
         leader = walk.cluster.nodes[event.node]
         name, index, voters = leader.name, leader.config_index, leader.config.voters
