@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from msgspec.structs import replace
 from textual.content import Content
 
-from raftlab.core.widths import cells
 from raftlab.language import tr
 from raftlab.scene.cells.places import HALF_WIDTH, fits_half_width, roomiest_height
 from raftlab.scene.sheet import Sheet
@@ -67,18 +65,6 @@ class LessonPictures:
         step = self._screen.play.step
         return ({"board": step.board} if step.board else {}) | {f"cluster{n}": it for n, it in enumerate(step.show)}
 
-    def _results(self) -> list[str]:
-        """Return the results of two compared clusters if only one picture fits. The hidden cluster comes first."""
-        play, show = self._screen.play, self._screen.show
-        if len(show.players) != 2 or show.shows_both or show.is_playing or play.verdict is None or not play.step.goal:
-            return []
-        if self.are_side_by_side:
-            return []
-        forms = {1 - show.front: "{} (tab) · {}", show.front: "▸ {} · {}"}
-        titles = [play.words.clusters[it] for it in play.step.show]
-        results = [form.format(titles[it], show.players[it].scene().sentence) for it, form in forms.items()]
-        return results if max(map(cells, results)) <= min(self._screen.size.width, 2 * HALF_WIDTH) - 2 else []
-
     def _in_front(self) -> str:
         """Return the id of the widget to show if there is room for only one picture."""
         step, show = self._screen.play.step, self._screen.show
@@ -109,9 +95,7 @@ class LessonPictures:
             view.display = screen.text.with_picture and name in titles and (shows_both or name == self._front)
             if name in titles:
                 title, others = titles[name], [it for key, it in titles.items() if key != name]
-                if name != "board" and (results := self._results()):
-                    title = results[0].replace("`", "")
-                elif others and not shows_both and not screen.show.is_playing:
+                if others and not shows_both and not screen.show.is_playing:
                     title = tr("{title} (press tab to see: {other})", title=title, other=others[0])
                 view.border_title = Content(f"{'▸ ' if name == focus and screen.play.step.is_task else ''}{title}")
             view.set_class(self.are_two, "one-of-two")
@@ -136,7 +120,5 @@ class LessonPictures:
             if view.display:
                 cluster = min(number, len(players) - 1)
                 scene = screen.show.labelled_scene(cluster) if self._has_labels else players[cluster].scene()
-                if results := self._results():
-                    scene = replace(scene, sentence=results[1])
                 view.styles.max_height = roomiest_height(scene.after) if has_tables else None
                 view.show(scene)

@@ -443,7 +443,7 @@ def test_the_first_lesson_says_node_instead_of_voter() -> None:
 
 
 def test_a_follower_that_commits_too_far_ends_with_wrong_data() -> None:
-    show = at("disks", 8)
+    show = at("disks", 3)
     show.solve()
     show.finish()
 
@@ -1027,7 +1027,7 @@ def captions(show: LessonShow) -> str:
 
 
 def test_a_wrong_commit_index_of_a_follower_does_not_fill_its_entry() -> None:
-    show = at("disks", 8)
+    show = at("disks", 3)
     show.solve()
     show.finish()
     timeline = show.play.session.timeline
@@ -1104,7 +1104,7 @@ def test_the_task_about_figure_7_has_no_bar_for_an_entry_of_an_older_term() -> N
 
 
 def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_leader() -> None:
-    check = at("disks", 8).players[0].scene().after.check
+    check = at("disks", 3).players[0].scene().after.check
 
     assert check is not None
     assert check.words == "entry 2 from term 2?"
@@ -1122,7 +1122,7 @@ def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
 
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
-    show = at("disks", 4)
+    show = at("disks", 5)
     before = show.tables()[0][1].text
     show.play.do(Crash("n2"))
     show.play.do(Restart("n2"))
@@ -1132,7 +1132,7 @@ def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
 
 
 def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
-    show = at("disks", 6)
+    show = at("disks", 7)
     show.solve()
     show.finish()
 
@@ -1175,7 +1175,7 @@ def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> No
 
 @pytest.mark.parametrize(
     ("name", "step", "label"),
-    [("disks", 10, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 7, "")],
+    [("disks", 8, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 7, "")],
 )
 def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str) -> None:
     show = at(name, step)
@@ -1247,7 +1247,7 @@ def captions_of(name: str, step: int) -> list[str]:
 
 
 def test_the_commit_index_stays_if_the_deleted_entry_is_beside_the_node() -> None:
-    texts = texts_in(last_scenes("disks", 8)[0])[0]
+    texts = texts_in(last_scenes("disks", 3)[0])[0]
 
     assert {"deleted", "n1 knows: committed up to 2"} <= texts
 
@@ -1332,7 +1332,7 @@ def test_the_table_of_commit_indices_has_all_five_nodes() -> None:
 
 
 def test_the_table_says_that_a_log_is_empty() -> None:
-    assert at("disks", 3).tables()[0][2].text == "empty log"
+    assert at("disks", 4).tables()[0][2].text == "empty log"
 
 
 def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> None:
@@ -1714,9 +1714,9 @@ def test_a_request_to_the_leader_says_so_if_there_is_no_leader() -> None:
 
 
 def test_the_lost_log_ends_with_the_two_entries_and_without_a_bar() -> None:
-    scene = last_scenes("disks", 11)[0]
+    scene = last_scenes("disks", 6)[0]
 
-    assert (scene.sentence, scene.after.bars) == ("Two different entries are committed at index 2.", ())
+    assert (scene.sentence, scene.after.bars) == ("Two different entries are committed at index 1.", ())
 
 
 def test_each_yes_of_the_hidden_follower_names_its_entry() -> None:
@@ -1726,3 +1726,7 @@ def test_each_yes_of_the_hidden_follower_names_its_entry() -> None:
     assert [it.answer.partition("“")[2] for it in show.play.boards[-3:]] == [
         f"yes, up to entry {index}”." for index in (5, 6, 7)
     ]
+
+
+def test_the_news_of_a_commit_comes_in_a_regular_message() -> None:
+    assert "│regular message│" in pictures("why-logs", 3)[0]

@@ -316,7 +316,7 @@ def test_two_leaders_of_one_term_are_both_named() -> None:
 @pytest.mark.parametrize(
     ("lesson", "step", "end"),
     [
-        ("disks", "one-entry-two-commands", "n1 and n3 are leaders in the same term."),
+        ("tests/data/restarts-lesson", "one-entry-two-commands", "n1 and n3 are leaders in the same term."),
         ("final-exam", "mailbox", "n3 confirms entries 1 to 3, and n1 commits them."),
     ],
 )

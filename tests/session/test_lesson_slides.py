@@ -203,7 +203,7 @@ def test_a_node_that_has_crashed_before_a_question_is_down_in_its_picture() -> N
 
 
 def test_the_commit_of_one_leader_does_not_fill_the_entry_of_a_second_leader_in_its_term() -> None:
-    rows = first_scene("disks", "one-entry-two-commands").after.rows
+    rows = first_scene("tests/data/restarts-lesson", "one-entry-two-commands").after.rows
 
     assert [it.log[0].state for it in rows] == ["waiting", "committed", "committed"]
 

@@ -194,7 +194,7 @@ def test_a_new_timeout_says_that_running_timers_keep_their_length() -> None:
 
 
 def test_a_table_changes_in_the_same_frame_as_the_entry_in_the_picture() -> None:
-    show = watched("disks", "wrong-entry")
+    show = watched("tests/data/restarts-lesson", "wrong-entry")
     seen = set()
     while show.is_playing:
         seen.add((show.players[0].scene().nearer.rows[0].log[1].text, "commit index n1: 2" in words(show)))

@@ -233,7 +233,7 @@ def test_short_logs_of_terms_get_no_long_row_of_indexes(entries: int, columns: i
 
 
 def test_the_logs_are_not_the_same_while_a_disk_is_writing() -> None:
-    show = screen_at("disks", 6).show
+    show = screen_at("disks", 7).show
     show.solve()
     show.show_still()
 

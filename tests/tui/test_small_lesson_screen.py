@@ -62,7 +62,7 @@ async def test_an_answered_question_stays_with_the_chosen_option() -> None:
     [
         ("exactly-once", 2, "1 enter n", "Alice sends add x 1 again."),
         ("single-server-changes", 4, "1 enter n", "After we cut off n2 and n3"),
-        ("disks", 4, "s n", "Goal: Get two leaders"),
+        ("disks", 5, "s n", "Goal: Get two leaders"),
     ],
 )
 async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int, keys: str, top: str) -> None:
@@ -129,8 +129,8 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
     ("lesson", "step"),
     [
         ("partition-recovery", 9),
-        ("disks", 6),
-        ("disks", 8),
+        ("disks", 7),
+        ("disks", 3),
         *(("partial-partitions", it) for it in (4, 6, 8)),
         *(("reads", it) for it in (2, 5, 9, 10)),
     ],
@@ -179,14 +179,14 @@ async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
 
 
 async def test_after_a_wrong_prediction_only_the_right_option_is_highlighted() -> None:
-    screen = screen_at("disks", 5)
+    screen = screen_at("disks", 6)
     async with showing(lambda: screen, SMALL) as (app, pilot):
         assert "Lesson 8: What a node must remember" in words_in(app, "#title")
         await pilot.press("1", "enter", "n")
 
         starts = [line[0] for line in step_parts(screen.controls)[2] if line]
         assert [(it.text.strip(), bool(it.attributes & REVERSE)) for it in starts] == [("3  ✓", True), ("1  ✗", False)]
-        assert words_in(app, "#text").strip().startswith("What is x at the end?")
+        assert words_in(app, "#text").strip().startswith("What happens to the committed x=5?")
 
 
 def test_no_other_leader_gets_the_request_after_f_is_cut_off() -> None:
@@ -398,13 +398,13 @@ async def test_the_screen_keeps_what_the_learner_needs(lesson: str, step: int, k
         assert [it for it in texts if it not in words_on(app)] == []
 
 
-async def test_a_race_ends_with_the_results_of_both_clusters() -> None:
+async def test_a_race_ends_with_the_title_of_the_visible_cluster() -> None:
     async with showing(lambda: screen_at("odd-node-sizing", 5), SMALL) as (app, pilot):
         await pilot.press("1", "enter", "n")
 
         title = str(app.screen.query_one("#cluster1").border_title)
-        assert "Three nodes (tab) · After 20 ms, this leader commits x=1." in title
-        assert "Four nodes · After 20 ms, this leader still waits." in picture_on(app)
+        assert title == "Four nodes (press tab to see: Three nodes)"
+        assert "After 20 ms, this leader still waits." in picture_on(app)
 
 
 def test_the_cursor_goes_back_to_the_start_only_after_a_solved_search() -> None:

@@ -68,7 +68,7 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
     removes_label = any(old.remark and not new.remark for old, new in zip(start.rows, end.rows, strict=False))
     if beat.is_about("message") and removes_label:
         # The message brings the news of a commit. Its check would distract from this news.
-        flights = tuple(replace(it, text=tr_as("flight", "committed"), stays=True) for it in act.flights)
+        flights = tuple(replace(it, text=tr_as("flight", "regular message"), stays=True) for it in act.flights)
         return Act(replace(start, check=None), replace(end, check=None), flights)
     return Act(start, end, act.flights)
 
