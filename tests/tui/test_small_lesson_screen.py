@@ -74,8 +74,8 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
     async with showing(lambda: screen_at("joint-consensus", 7), SMALL) as (app, _):
-        assert "needs n2 or n3" in words_on(app)
-        assert "Can n1 commit" in words_on(app)
+        assert "no: old can't win" in words_on(app)
+        assert "Part 3 of 3" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
@@ -281,9 +281,9 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("why-logs", 1, "enter n", "┆tea=2┆"),
         ("log-replication", 11, "s n", "its old log t1 t1 t1 t1 × t1 × t1"),
         ("single-server-changes", 5, "s enter enter enter", "n1 counts n1 n2 n3 n4"),
-        ("joint-consensus", 11, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
+        ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· gone"),
-        ("joint-consensus", 10, "s n", "(n4)"),
+        ("joint-consensus", 9, "s n", "(n4)"),
         ("reads", 7, "", "n3 can't win"),
         ("raft-and-paxos", 8, "", "3 of 5 promised ballot 4"),
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
@@ -387,7 +387,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("cost", 12, "", ["┃ at 30 ms"]),
         ("log-replication", 5, "2 enter", ["The right move is to check entry 3."]),
         ("log-replication", 11, "", ["If you send entry 7, your message checks entry 6."]),
-        ("joint-consensus", 12, "", [CROWN]),
+        ("joint-consensus", 11, "", [CROWN]),
         ("reads", 4, "2 enter n", ["Bob gets x="]),
     ],
 )
