@@ -87,6 +87,7 @@ def _symbols(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Li
         ("■ ■ ┃ □", tr("2 of 3 nodes said yes. ┃ marks a majority")),
         ("×", tr("crashed")),
         ("║", tr("paused")),
+        ("?n3  2", tr("a node that asks for PreVotes")),
         ("┆n4  2┆", tr("a node that is not a voter")),
         ("t3 x=5", tr("an entry from term 3. Tiny boxes show only 3")),
         ("x=6", tr("no number: same term as the entry before")),

@@ -356,7 +356,9 @@ class LearnScreen(Acting):
 
     def unused_symbols(self) -> list[str]:
         """Return the symbols that the help window leaves out, because this lesson's pictures don't have them."""
-        return ["● ✎ ⚑", *(("n1  2", "┆n4  2┆", "t3 x=5", "x=6") if self.play.lesson.hides_terms else ())]
+        has_pre_vote = any(it.parameters.pre_vote for it in self.play.lesson.clusters.values())
+        unused = ["● ✎ ⚑"] if has_pre_vote else ["● ✎ ⚑", "?n3  2"]
+        return [*unused, *(("n1  2", "┆n4  2┆", "t3 x=5", "x=6") if self.play.lesson.hides_terms else ())]
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         return is_possible(self, action, parameters)

@@ -222,7 +222,7 @@ class RoomScreen(Acting):
     def unused_symbols(self) -> list[str]:
         """Return the symbols that the help window leaves out, because no picture of this page has them."""
         never = ["● ✎ ⚑"]
-        return [*never, "║", "┆n4  2┆", "–", "+n4 -n4", "━ ━ →"] if self.room.name == "game" else never
+        return [*never, "║", "?n3  2", "┆n4  2┆", "–", "+n4 -n4", "━ ━ →"] if self.room.name == "game" else never
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         if action == "ask_for":

@@ -70,7 +70,7 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
         ): (Bar("n1", ("n1", "n2", "n3"), ("n1", "n2")),),
     }
     if any(it.parameters.pre_vote for it in lesson.clusters.values()):
-        asking = tr("A node with a **dashed ring** asks the others whether they would vote for it (PreVote).")
+        asking = tr("A node with a **question mark** asks the others whether they would vote for it (PreVote).")
         symbols[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
     if any(it.histories for it in lesson.clusters.values()):
         old = tr(

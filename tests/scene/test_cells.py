@@ -116,7 +116,7 @@ STATES: dict[str, tuple[Picture, tuple[str, ...]]] = {
     "a node of a long name": (Picture((Row("leader1", term=3),)), ("L1  3",)),
     "an unknown term": (Picture((Row("n1", term=None),)), ("n1  ?",)),
     "a leader": (Picture((Row("n1", "leader", term=3),)), (CROWN, "n1   3")),
-    "a pre-candidate": (Picture((Row("n1", "candidate", is_pre_candidate=True),)), ("╌╌╌╌╌╌", "┆")),
+    "a pre-candidate": (Picture((Row("n1", "candidate", is_pre_candidate=True),)), ("? n1", "▎")),
     "a crashed node": (Picture((Row("n1", status="crashed", term=3),)), ("┌────×┐", "│n1  3│")),
     "a paused node": (Picture((Row("n1", status="paused", term=3),)), ("▄▄▄▄▄║▄",)),
     "a learner": (Picture((Row("n1", is_learner=True, term=3),)), ("┌╌╌╌╌╌┐",)),
@@ -497,13 +497,13 @@ def test_the_label_of_an_unknown_last_entry_is_never_cut(height: int) -> None:
     assert ("last" in text) == ("known" in text)
 
 
-@pytest.mark.parametrize("side", "▎┆")
-def test_a_candidate_among_the_followers_has_a_ring(side: str) -> None:
-    picture = Picture((Row("n1", is_passed_candidate=True, is_pre_candidate=side == "┆"), Row("n2")))
+@pytest.mark.parametrize("sides", ["▎▎", "?▎"])
+def test_a_candidate_among_the_followers_has_a_ring(sides: str) -> None:
+    picture = Picture((Row("n1", term=1, is_passed_candidate=True, is_pre_candidate="?" in sides), Row("n2", term=1)))
 
     lines = CellDrawing(80, 13, DARK).draw(Scene("", "", picture, picture, 1, (), (1,), 0, 0)).lines()
 
-    assert [line.count(side) for line in lines if "n" in line] == [2, 0]
+    assert ["".join(it for it in line if it in "?▎┆") for line in lines if "n" in line] == [sides, ""]
 
 
 @pytest.mark.parametrize(("x", "y", "row"), [(0, 0, ["\uff01", ""]), (1, 0, [" ", " "]), (0, -1, [" ", " "])])

@@ -890,7 +890,7 @@ def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
     assert play.passed
 
 
-@pytest.mark.parametrize(("step", "links"), [(2, {"broken n1 n3"}), (9, {"link n3 n5", "link n4 n5"})])
+@pytest.mark.parametrize(("step", "links"), [(2, {"broken n1 n3", "broken n1 n3 cross", "link n1 n2", "link n2 n3"}), (9, {"link n3 n5", "link n4 n5"})])
 def test_broken_links_are_drawn_without_a_single_leader_too(step: int, links: set[str]) -> None:
     shapes = Drawing(DARK).nodes(at("partial-partitions", step).players[0].scene()).still
 
@@ -1004,7 +1004,7 @@ def test_a_command_for_the_leader_gets_a_reply_if_there_is_no_leader() -> None:
 
 
 def test_an_entry_that_changes_only_the_learners_says_so() -> None:
-    show = at("joint-consensus", 10)
+    show = at("joint-consensus", 9)
     show.solve()
     show.finish()
 
@@ -1344,13 +1344,13 @@ def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> No
 
 
 def test_a_long_label_gets_shorter_beside_a_crown_in_a_small_terminal() -> None:
-    lines = CellDrawing(80, 11, DARK).draw(at("joint-consensus", 12).players[0].scene()).lines()
+    lines = CellDrawing(80, 11, DARK).draw(at("joint-consensus", 11).players[0].scene()).lines()
 
     assert [it.split()[:2] for it in lines if "removed" in it] == [["removed", "n1"], ["▐▄█▄▌", "removed"]]
 
 
 def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
-    show = at("joint-consensus", 12)
+    show = at("joint-consensus", 11)
     before = show.players[0].scene().after
     show.solve()
     show.finish()
@@ -1691,11 +1691,11 @@ def test_after_going_back_the_last_picture_shows_the_stored_entry() -> None:
 
 
 def test_a_commit_does_not_change_the_label_of_the_joint_entry() -> None:
-    assert all("old+new" in it and "joint" not in it for it in pictures("joint-consensus", 9))
+    assert all("old+new" in it and "joint" not in it for it in pictures("joint-consensus", 8))
 
 
 def test_two_candidates_with_two_lists_get_one_count_each() -> None:
-    assert re.findall(r". of 3 ... voters", pictures("joint-consensus", 12)[0]) == ["0 of 3 new voters"] * 2
+    assert re.findall(r". of 3 ... voters", pictures("joint-consensus", 11)[0]) == ["0 of 3 new voters"] * 2
 
 
 def test_after_the_first_of_two_commands_the_table_agrees_with_the_picture() -> None:

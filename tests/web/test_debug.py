@@ -1256,7 +1256,7 @@ def test_the_picture_shows_a_node_that_asks_for_votes_while_others_have_a_leader
     reader.use(next(it for it in texts(reader, "event") if "hello" in it))
 
     assert f"c is a {role}." in texts(reader, "unseen")[-1]
-    assert ("A dashed ring" in reader.view.text) == (role == "pre-candidate")
+    assert ("marks a pre-candidate" in reader.view.text) == (role == "pre-candidate")
 
 
 def test_a_quotation_in_the_advice_is_no_block_so_its_full_stop_stays_on_the_line():

@@ -504,13 +504,13 @@ def test_after_going_back_the_caption_says_that_this_is_the_last_picture(step):
         ("why-logs", []),
         ("elections", ["small clock"]),
         ("reads", ["small clock", "dashed circle", "empty entry"]),
-        ("partial-partitions", ["small clock", "dashed ring", "dashed circle", "empty entry"]),
+        ("partial-partitions", ["small clock", "question mark", "dashed circle", "empty entry"]),
     ],
 )
 def test_the_legend_of_an_early_lesson_leaves_out_the_signs_of_later_lessons(name, signs):
     legend = next(it for it in Learner(name).view.walk() if it.attributes.get("id") == "legend")
 
-    assert [it for it in ("small clock", "dashed ring", "dashed circle", "empty entry") if it in legend.text] == signs
+    assert [it for it in ("small clock", "question mark", "dashed circle", "empty entry") if it in legend.text] == signs
 
 
 def test_the_page_explains_why_it_opens_before_your_finished_steps():

@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 
 _CUT_LINKS: Final = {"": "━ ━ ━", "in": "━ ━ →", "out": "← ━ ━"}
 """These signs show a follower's cut link, for each value of `Row.lost_way`."""
+_RING_LINES: Final = ("▔", "▁", "▎")
+"""These characters draw a line at the top of a cell, at its bottom, and at its side."""
 
 
 def paint_node(painting: Painting, row: Row, x: int) -> None:
@@ -65,17 +67,14 @@ def paint_node(painting: Painting, row: Row, x: int) -> None:
         canvas.text(x + width - 2 if high else name_x + len(name), y - places.edge, "×", palette.bad, style=BOLD)
     elif row.status == "paused":
         canvas.text(x + width - (2 if high else 1), y - places.edge, "║", palette.ground, palette.ink)
-
-
-def _ring_lines(row: Row) -> tuple[str, str, str]:
-    """Return the characters for a line at the top of a cell, at its bottom, and at its side."""
-    return ("╌", "╌", "┆") if row.is_pre_candidate else ("▔", "▁", "▎")
+    elif row.is_pre_candidate and row.shown_role == "candidate":  # At the right, the term would look uncertain.
+        canvas.text(x, y, "?", palette.ground, palette.ink)
 
 
 def _low_ring(painting: Painting, row: Row, x: int, y: int, palette: Palette) -> None:
     """Draw the outline of a candidate in the followers' column. The outline must not reach into other rows."""
     width = painting.places.follower_width
-    upper, lower, side = _ring_lines(row)
+    upper, lower, side = _RING_LINES
     for column in (x, x + width):
         painting.canvas.text(column, y, side, palette.ink)
     if painting.places.high:
@@ -86,14 +85,14 @@ def _low_ring(painting: Painting, row: Row, x: int, y: int, palette: Palette) ->
 
 
 def _ring(painting: Painting, row: Row, x: int, y: int, palette: Palette) -> None:
-    """Draw the outline of a candidate or a leader. A pre-candidate's outline is dashed. Leaders get a crown."""
+    """Draw the outline of a candidate or a leader. Leaders get a crown."""
     canvas, width, high = painting.canvas, painting.places.leader_width, painting.places.high
     colour = {"leader": palette.gold, "old": palette.muted}.get(row.role, palette.ink)
     # `near` has the distances to the other outlined nodes, in lines. Without room, the outline moves inwards.
     near = {painting.y[other.name] - y for other in painting.picture.rows if other.role != "follower"}
     is_tight_above = -3 in near or y - 2 in painting.places.cuts
     is_tight_below = 4 in near or y + 2 in painting.places.cuts or y + 2 >= painting.canvas.height
-    upper, lower, side = _ring_lines(row)
+    upper, lower, side = _RING_LINES
     if high:
         canvas.text(x, y - 1 if is_tight_above else y - 2, (upper if is_tight_above else lower) * width, colour)
         canvas.text(x, y + 1 if is_tight_below else y + 2, (lower if is_tight_below else upper) * width, colour)

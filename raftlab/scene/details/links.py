@@ -34,6 +34,8 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     are_broken_both_ways = broken and all(is_cut(a, b) and is_cut(b, a) for a, b in broken)
     if are_broken_both_ways and len(working) < comb(len(picture.rows), 2) / 2:
         return replace(picture, working=working)
+    if are_broken_both_ways and [it.status for it in picture.rows] == ["up"] * 3:  # More nodes have too many links.
+        picture = replace(picture, intact=working)
     # A single leader or candidate already shows its own broken links.
     in_front = [it for it in picture.rows if it.role != "follower"]
     single = in_front[0] if len(in_front) == 1 else None

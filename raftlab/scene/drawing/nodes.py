@@ -114,8 +114,7 @@ def _ring(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[S
     theme, key = layout.theme, f"{row.name} ring"  # not translated
     if row.shown_role == "candidate":
         later = layout.later.row(row.name)
-        style = DASHED if row.is_pre_candidate else SOLID
-        ring: list[Shape] = [Circle(key, 1, x, y, radius + 9, "", theme.ink, 5, style)]
+        ring: list[Shape] = [Circle(key, 1, x, y, radius + 9, "", theme.ink, 5)]
         if later is not None and later.role == "leader":
             # When the node becomes the leader, its crown moves down from here. It must not cross the caption.
             gap = max(16, min(100, y - radius - layout.places.top + 20))
@@ -163,8 +162,11 @@ def _draw_crown(layout: Layout, row: Row, x: float, y: float, size: float) -> Pa
 
 
 def _badge(layout: Layout, row: Row, x: float, y: float, radius: float) -> list[Shape]:
-    """Draw a node's status: a cross after a crash, a square after a stop, or a pause sign."""
+    """Draw a node's status: a cross after a crash, a square after a stop, a pause sign, or "?" for PreVote."""
     theme, key = layout.theme, f"{row.name} badge"  # not translated
+    if row.status == "up" and row.is_pre_candidate and row.shown_role == "candidate":
+        mark = draw_label(f"{key} mark", x + 6, y + 8, "?", 36, theme.ground)
+        return [Circle(key, 1, x + 6, y - 5, 22, theme.ink, theme.ground, 4), mark]
     if row.status == "up" or row.never_ran:
         return []
     arm = radius * 0.42
@@ -185,8 +187,7 @@ def _draw_pill(layout: Layout, row: Row, x: float, y: float) -> list[Shape]:
     theme, key, (width, height), term = layout.theme, row.name, PILL, row.term or 0
     left, top, found = x - width / 2, y - height / 2, list[Shape]()
     if ring := {"leader": theme.ring, "candidate": theme.ink, "old": theme.muted}.get(row.shown_role):
-        style = DASHED if row.is_pre_candidate else SOLID
-        found.append(Box(f"{key} ring", 1, left - 9, top - 9, width + 18, height + 18, 38, "", ring, 6, style))
+        found.append(Box(f"{key} ring", 1, left - 9, top - 9, width + 18, height + 18, 38, "", ring, 6))
     disc = Box(f"{key} disc", 1, left, top, width, height, 29, term_colour(term), term_line(term, theme), 3)
     if row.status == "crashed":
         name_ink = term_ink = theme.muted

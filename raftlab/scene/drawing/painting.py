@@ -99,11 +99,20 @@ def _voter_lists(layout: Layout) -> list[Shape]:
 def _links(layout: Layout) -> list[Shape]:
     """Draw the links that the picture lists as broken or as working."""
     picture, theme = layout.picture, layout.theme
+    broken = {f"broken {a} {b}": link_points(layout, a, b) for a, b in picture.broken}  # not translated
+    working = picture.working or (() if picture.arrows() or picture.refused else picture.intact)
     return [
-        *(Path(f"broken {a} {b}", 1, link_points(layout, a, b), theme.bad, 5, DASHED) for a, b in picture.broken),
+        *(it for key, points in broken.items() for it in _broken_link(layout, key, points)),
         *(draw_link_head(layout, *it) for it in picture.one_way),
-        *(Path(f"link {a} {b}", 1, link_points(layout, a, b), theme.muted, 4) for a, b in picture.working),
+        *(Path(f"link {a} {b}", 1, link_points(layout, a, b), theme.muted, 4) for a, b in working),
     ]
+
+
+def _broken_link(layout: Layout, key: str, points: tuple[float, ...]) -> list[Shape]:
+    """Draw a dashed line with a cross in its middle. Without the cross, the line would look like a connection."""
+    x, y = ((it[len(it) // 2] + it[(len(it) - 1) // 2]) / 2 for it in (points[::2], points[1::2]))
+    cross = (x - 16, y - 16, x + 16, y + 16, x, y, x - 16, y + 16, x + 16, y - 16)
+    return [Path(key, 1, points, layout.theme.bad, 5, DASHED), Path(f"{key} cross", 1, cross, layout.theme.bad, 7)]
 
 
 def _clients(layout: Layout) -> list[Shape]:
@@ -216,7 +225,7 @@ def _cut_and_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
         left = layout.places.leader_x + layout.half_width(other) + 20
         right = layout.places.follower_x - layout.radius - 20
         points = points_of(curve(left, layout.y[other.name], right, y))
-        found.append(Path(f"{row.name} cut", 1, points, layout.theme.bad, 5, DASHED))
+        found += _broken_link(layout, f"{row.name} cut", points)  # not translated
         if row.lost_way:
             tip, level, back = (right, y, -16) if row.lost_way == "in" else (left, layout.y[other.name], 16)
             head = (tip + back, level - 14, tip, level, tip + back, level + 14)

@@ -73,6 +73,6 @@ def picture_notes(shown: Picture, group: str, without_lines: Sequence[str] = (),
     if len(groups) == 1 and (size := len(groups.pop())) > 1:
         notes.append(tr("A candidate needs {needed} of the {size} possible votes.", needed=majority(size), size=size))
     if any(row.is_pre_candidate for row in shown.rows):
-        ring = tr("A dashed ring marks a pre-candidate. This node asks the others whether it could win an election.")
+        ring = tr("A ring with `?` marks a pre-candidate. This node asks the others whether it could win an election.")
         notes.append(ring)
     return tag("p.muted.snapshot-note", marked(sentences(*notes)))
