@@ -890,7 +890,10 @@ def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
     assert play.passed
 
 
-@pytest.mark.parametrize(("step", "links"), [(2, {"broken n1 n3", "broken n1 n3 cross", "link n1 n2", "link n2 n3"}), (9, {"link n3 n5", "link n4 n5"})])
+@pytest.mark.parametrize(
+    ("step", "links"),
+    [(2, {"broken n1 n3", "broken n1 n3 cross", "link n1 n2", "link n2 n3"}), (9, {"link n3 n5", "link n4 n5"})],
+)
 def test_broken_links_are_drawn_without_a_single_leader_too(step: int, links: set[str]) -> None:
     shapes = Drawing(DARK).nodes(at("partial-partitions", step).players[0].scene()).still
 
