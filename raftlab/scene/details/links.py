@@ -20,7 +20,8 @@ if TYPE_CHECKING:
 
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network."""
-    return act.changed(lambda it: _with_links(it, timeline.state(it.position)))
+    act = act.changed(lambda it: _with_links(it, timeline.state(it.position)))
+    return act.changed(lambda it: replace(it, intact=())) if act.flights else act  # Messages need this room.
 
 
 def _with_links(picture: Picture, cluster: Cluster) -> Picture:
