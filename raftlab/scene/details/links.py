@@ -20,7 +20,8 @@ if TYPE_CHECKING:
 
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network."""
-    return act.changed(lambda it: _with_links(it, timeline.state(it.position)))
+    act = act.changed(lambda it: _with_links(it, timeline.state(it.position)))
+    return act.changed(lambda it: replace(it, intact=())) if act.flights else act  # Messages need this room.
 
 
 def _with_links(picture: Picture, cluster: Cluster) -> Picture:
@@ -34,6 +35,8 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     are_broken_both_ways = broken and all(is_cut(a, b) and is_cut(b, a) for a, b in broken)
     if are_broken_both_ways and len(working) < comb(len(picture.rows), 2) / 2:
         return replace(picture, working=working)
+    if are_broken_both_ways and [it.status for it in picture.rows] == ["up"] * 3:  # More nodes have too many links.
+        picture = replace(picture, intact=working)
     # A single leader or candidate already shows its own broken links.
     in_front = [it for it in picture.rows if it.role != "follower"]
     single = in_front[0] if len(in_front) == 1 else None
