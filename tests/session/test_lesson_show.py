@@ -317,7 +317,7 @@ def test_two_leaders_of_one_term_are_both_named() -> None:
     ("lesson", "step", "end"),
     [
         ("disks", "one-entry-two-commands", "n1 and n3 are leaders in the same term."),
-        ("final-exam", "mailbox", "n3 confirms entries 1 to 3, and n1 commits them."),
+        ("final-exam", "old-entry", "n1, n2, n3 and n4 have all deleted `x=2`."),
     ],
 )
 def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: str) -> None:
