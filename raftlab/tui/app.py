@@ -27,7 +27,7 @@ from raftlab.language import tr, tr_as
 from raftlab.signals import ENDING_SIGNALS
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.help import KeyHelp
-from raftlab.tui.keys import bindings_of, hidden, key_words, shown
+from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words, shown
 from raftlab.tui.recent import remember, remembered
 from raftlab.tui.terminal import LEAST
 from raftlab.view.palette import THEMES, Theme
@@ -280,6 +280,7 @@ class RaftlabApp(App[None]):
         """Open a searchable list of the keys and their actions."""
         owners = (self.screen, self)
         found = [(owner, it) for owner in owners for it in bindings_of(owner) if it.tooltip or it.description]
+        found = [(owner, it) for owner, it in found if is_enabled(owner, it)]
 
         def do(place: str) -> None:
             owner, binding = found[int(place)]

@@ -21,8 +21,8 @@ if TYPE_CHECKING:
 REPEATED: Final = tr("You have finished this lesson before. Press n to skip a step.")
 _ABOVE_TABLE: Final = 4
 """The sentences of a board need this many lines."""
-_WIDTH_BESIDE: Final = 42
-"""Beside the picture, raftlab.tcss gives the text this width."""
+_WIDTH_BESIDE: Final = 41
+"""Beside the picture, raftlab.tcss gives the text this width, without its border."""
 
 
 class _Heights(NamedTuple):
@@ -75,12 +75,13 @@ class LessonText:
         if screen.show.is_playing and not self.wants_picture:
             self.wants_picture = None  # The learner must see the animation, so forget the choice of the text.
         width = _WIDTH_BESIDE if screen.beside else screen.size.width
-        height = screen.size.height - 2  # The title and the keys each need a line.
+        # The title and the keys each need a line. Beside the picture, raftlab.tcss also puts a margin above the text.
+        height = screen.size.height - (3 if screen.beside else 2)
         lines_alone = height - len(screen.pictures.tables().rows)
         lines_below = lines_alone - LEAST_PICTURE - (1 if screen.pictures.are_two else 0)  # 1 for a title
         parts = spaced = step_parts(screen.controls)
         spaced_height = sum(pane.height_of(it, width) for it in spaced)
-        if not screen.beside and spaced_height > lines_below:
+        if not screen.beside and (spaced_height > lines_below or self._has_long_table(lines_alone - spaced_height)):
             parts = step_parts(screen.controls, is_tight=True)
         heights = _Heights(*(pane.height_of(it, width) for it in parts))
         layout = _Layout(height) if screen.beside else self._small_layout(heights, lines_below, lines_alone)
@@ -104,7 +105,8 @@ class LessonText:
         important = self._important_lines(heights, most)
         room = important if lines_below < important <= most else lines_below  # A low picture is better than none.
         if sum(heights) <= room:
-            return _Layout(sum(heights), has_border=sum(heights) < room)
+            has_border = sum(heights) < room and not self._has_long_table(lines_alone - sum(heights))
+            return _Layout(sum(heights), has_border=has_border)
         is_playing = self._screen.show.is_playing
         prefers_picture = important <= room if self.wants_picture is None else self.wants_picture
         if not (is_playing or prefers_picture):
@@ -113,6 +115,11 @@ class LessonText:
         needs_instructions = bool(self._screen.controls.allowed) or self._is_unanswered
         lines = _whole_parts(from_the_end, room, default=room) if self._has_news and not needs_instructions else room
         return _Layout(lines, is_too_long=not is_playing, has_border=lines < room)
+
+    def _has_long_table(self, lines: int) -> bool:
+        """Return whether the board has a table that can't scroll, and that fills this many lines."""
+        board = self._screen.show.board
+        return board is not None and board.sheet.cursor is None and _ABOVE_TABLE + len(board.sheet.rows) > lines
 
     def _spare_lines(self) -> int:
         """Return how many lines the pictures can give to the text."""
@@ -141,6 +148,8 @@ class LessonText:
         """Return how far to scroll at most: down to the question or the hint, but not past the start of a reply."""
         if self._has_news:
             return sum(heights) - heights.reply
+        if self._screen.beside and self._screen.play.step.kind == "read":
+            return 0
         return sum(heights) if self.with_picture or self._screen.controls.hints else 0
 
 

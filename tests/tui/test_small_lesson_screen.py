@@ -289,7 +289,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
         ("etcd-from-zero", 2, "e n 7 enter", "ETCD_NAME=n7"),
         ("etcd-from-zero", 2, "e right 7 enter", "ETCD_NAME=n17"),
-        ("etcd-from-zero", 12, "s n", "t1 +n4 t1 x=1"),
+        ("etcd-from-zero", 7, "s n", "x=1 +n2 x=2"),
         ("log-replication", 10, "s n", "node entry 1 2 3 4"),
         ("snapshots", 3, "", "node …entry 3 4"),
         ("why-logs", 5, "c 1 p enter n", "n2 leads now. Send your value again."),
@@ -443,3 +443,21 @@ async def test_while_you_type_the_last_line_offers_only_the_keys_of_the_dialog()
 
         await pilot.press("escape")
         assert "q quit" in screen.query_one("#keys").render_line(0).text
+
+
+async def test_a_long_text_beside_the_picture_scrolls_from_its_first_line_to_its_last() -> None:
+    async with showing(lambda: screen_at("etcd-from-zero", 12), (124, 28)) as (app, pilot):
+        at_first = words_on(app)
+        await pilot.press(*["pagedown"] * 4)
+
+        assert "--cluster" in words_on(app)
+        assert app.screen.query_one("#text").region.bottom == app.screen.query_one("#keys").region.y
+        assert "Restore every node" in at_first
+
+
+async def test_the_list_of_commands_leaves_out_what_the_step_does_not_allow() -> None:
+    async with showing(lambda: screen_at("etcd-from-zero", 4), SMALL) as (app, pilot):
+        await pilot.press("ctrl+p")
+
+        assert "get a hint" in words_on(app)
+        assert "crash a node" not in words_on(app)
