@@ -181,6 +181,14 @@ def test_an_alarm_gets_a_note_and_a_new_user_changes_nothing(tmp_path: Path) -> 
     assert "During an alarm" in note
 
 
+def test_a_question_about_alarms_gets_no_note(tmp_path: Path) -> None:
+    wal = Writer()
+    for index, data in enumerate((octets(10, b""), octets(4, PUT)), 1):
+        wal.entry(index, 1, data)
+
+    assert _commands(wal, tmp_path) == ["etcdctl put -- k v"]
+
+
 def test_a_directory_without_a_wal_is_refused(tmp_path: Path) -> None:
     (tmp_path / "folder.wal").mkdir()
     result = CliRunner().invoke(main, ["etcd", "writes", str(tmp_path)])

@@ -20,6 +20,8 @@ _ID, _HEADER, _AUTH_ENABLE = 1, 100, 1000
 """The header names the request's user. The request `auth enable` makes etcd check the users' rights."""
 _LEASE, _KEEPS_VALUE, _KEEPS_LEASE = 3, 5, 6
 """These are field numbers in a PutRequest."""
+_ACTIVATE: Final = b"\x08\x01"
+"""An AlarmRequest begins with these bytes if it turns an alarm on. A health check only asks for the alarms."""
 _LONGEST_ARGUMENT: Final = 4096
 _MOST_DAMAGED: Final = 100
 """Each damaged record can make raftlab read the rest of its file again."""
@@ -130,8 +132,8 @@ class _Log:
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
         while self.writes and self.writes[-1].entry >= index and not self.damaged:
             self.writes.pop()
-        if _ALARM in request:
-            self.notes.append(tr("this WAL has a request about alarms. During an alarm, etcd can refuse writes"))
+        if octets(request, _ALARM).startswith(_ACTIVATE):
+            self.notes.append(tr("this WAL has a request that turns an alarm on. During an alarm, etcd can refuse writes"))
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
             self.writes.append(Write(index, data))
 
