@@ -4,6 +4,7 @@ import re
 from itertools import count
 from typing import Final
 
+from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import Config
 from raftlab.importers.fact import Stream
 
@@ -13,7 +14,9 @@ DEFAULT_ID: Final = "8e9e05c52164694d"
 _UNMATCHED: Final = re.compile(r"no match found for existing member \((\w+),")
 _LISTED: Final = re.compile(r"ID:(\w+) RaftAttributes:\{[^{}]*\} Attributes:\{Name:(\S*) ")
 _BUSY: Final = re.compile(r"listen tcp (\S+): bind: address already in use")
+_CONNECTS: Final = "peer became active"  # not translated
 _PROBE_FAILS: Final = ("health check for peer", "prober detected unhealthy status")  # not translated
+_CONNECTION_NEWS: Final = (_CONNECTS, *_PROBE_FAILS, "failed to reach the peer")  # not translated
 
 
 class Names:
@@ -28,6 +31,7 @@ class Names:
         self.group = ""  # the chosen channel of Hyperledger Fabric
         self.settings: dict[tuple[str, str], set[str]] = {}  # by (flag, node), where the node "" means all nodes
         self.client_urls: dict[str, set[str]] = {}  # by the `--name` of the process
+        self.advertised: dict[int, set[str]] = {}  # the own peer URLs in the file with each number
         self.clusters: dict[str, list[str]] = {}  # the files of each cluster id
 
     def set_cluster(self, file: str, cluster: str) -> None:
@@ -117,11 +121,32 @@ class Names:
         fails = any(
             it.at_us > last.at_us and it.text.removeprefix("warning: ").startswith(_PROBE_FAILS) for it in notes
         )
-        if fails and not any(it.text.startswith("peer became active") for it in notes):  # not translated
+        if fails and not any(it.text.startswith(_CONNECTS) for it in notes):
             stream.give_to(found[0])
             name = next((it.args[0] for it in stream.facts if it.form == "process_ended" and it.args), "")
             if name not in self._names.values():
                 self.set_name(stream.node, name)
+
+    def find_id_by_url(self, stream: Stream, streams: list[Stream]) -> None:
+        """If a node's start fails before it logs an id, give its stream the only id that has its peer URL.
+
+        Another process could have this id. So the last news of the other nodes must be that they can't reach it.
+        """
+        own = set() if stream.node else set(stream.started_names())
+        if len(own) != 1 or not any(it.form == "fatal" for it in stream.facts):
+            return
+        name, urls = own.pop(), self.advertised.get(stream.facts[0].source, set()) - {DEFAULT_PEER_URL}
+        found = [it for it in self._urls if {self.urls(it)} == urls]
+        if len(found) != 1 or any(it.node == found[0] for it in streams):
+            return
+        if any((it == found[0]) != (its_name == name) for it, its_name in self._names.items()):
+            return  # The id has another name, or the name has another id.
+        notes = (it for other in streams for it in other.facts if it.form == "note" and found[0] in it.text)
+        news = (it for it in notes if it.text.removeprefix("warning: ").startswith(_CONNECTION_NEWS))
+        last = max(news, key=lambda it: it.at_us, default=None)
+        if last and not last.text.startswith(_CONNECTS):
+            stream.give_to(found[0])
+            self.set_name(stream.node, name)
 
     def key(self, identifier: str) -> str:
         """Return the unique name of the node in the trace, or else its id.

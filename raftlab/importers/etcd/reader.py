@@ -54,6 +54,7 @@ def read_cluster(kinds: Mapping[Source, str], progress: Progress | None) -> Impo
         names.separate(stream)
         names.find_added_id(stream)
         names.find_blocked_id(stream, streams)
+        names.find_id_by_url(stream, streams)
     imported = build_trace(join_rotated(without_borrowed_ids(streams, names), reports), names, reports)
     imported.ids = names.unique_ids()
     return imported

@@ -94,6 +94,7 @@ TEXTS: Final = (
     Text("setting", r"(data dir|heartbeat|election|snapshot count|advertise client URLs) = (.*)"),
     Text("note", r"Authentication enabled", "enabled authentication"),
     Text("note", r"revoked key .* from role (.+)", "revoked a permission on range (role-name: {0})"),
+    Text("own_urls", r"initial advertise peer URLs = (.*)"),
     Text("initial_cluster", r"initial cluster = (.*)"),
     Text("local", rf"(?:re)?starting member (?!0 ){_ID} in cluster {_ID}.*"),
     Text("named", r"published \{Name:(.*?) ClientURLs:.*"),

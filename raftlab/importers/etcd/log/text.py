@@ -116,6 +116,9 @@ def _server(facts: FileFacts, number: int, message: str, stamp: str, wrapping: W
         case "initial_cluster":
             facts.names.initial_cluster(args[0])
             return NAMES_ONLY
+        case "own_urls":
+            facts.names.advertised.setdefault(facts.number, set()).add(args[0])
+            return NAMES_ONLY
         case "lives_at":
             facts.names.set_urls(args[0], tuple(args[1].split(" ")))
             return NAMES_ONLY

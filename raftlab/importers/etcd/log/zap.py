@@ -106,6 +106,7 @@ def _server(line: _ZapLine, text: str) -> str | None:
         case "starting an etcd server":
             names.initial_cluster(line.text("initial-cluster"))
             flags = {key: line.text(key).strip("[']") for key in ("data-dir", "initial-advertise-peer-urls")}
+            names.advertised.setdefault(line.facts.number, set()).add(flags["initial-advertise-peer-urls"])
             token = line.text("initial-cluster-token")  # With discovery, this is a secret URL.
             if line.text("initial-cluster-state") == "new" and re.fullmatch(r"[\w.-]+", token):
                 flags["initial-cluster-token"] = token
