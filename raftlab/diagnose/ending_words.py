@@ -120,6 +120,8 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
         return tr("An alarm seems to be on. During an alarm, nobody can write.")
     if known.lacks_old_data():
         has_databases = any(it.kind in kinds_with("loses-data") and it.has("high_revision") for it in known.outcomes)
+        if not has_databases and any(it.lost_data.has_unknown_database for it in known.outcomes):
+            return tr("Perhaps the cluster still lacks its old data.")
         return "" if has_databases else tr("The cluster still seems to lack its old data.")
     if gone := _left_behind(known):
         return fill(_WRITES_ALONE, {"leader": ending.leader, "gone": gone})

@@ -134,7 +134,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
     ("name", "words"),
     [
         ("addstop-35", "there is still no leader after 5 minutes"),
-        ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
+        ("newips-35", "If there is no leader after 5 minutes, rebuild the cluster."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once."),
         ("emptyrepair-35", "2. Keep n2 stopped."),
         ("forcenew-35", "to its cluster one by one. The command below adds the first node. Send it to n3.\n"),
@@ -281,7 +281,7 @@ def test_a_node_with_damaged_data_gets_no_forced_start(tmp_path: Path) -> None:
         c=f"15.000000 {WRONG_CHECKSUM}",
     )
 
-    assert "choose the database or backup" in text
+    assert "compare the databases of all nodes" in text
     assert "--force-new-cluster" not in text
 
 
@@ -493,9 +493,9 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 @pytest.mark.parametrize(
     ("name", "numbers"),
     [
-        ("forcenew-35", "1 2 3 4 5a 5b 6"),
-        ("torn-35", "1 2 3a 3b 4 5 6 7 8 9 10"),
-        ("addstop-35", "1 2 3 4 5 6 7 8 9 10"),
+        ("forcenew-35", "1 2 3 4 5a 5b 6 7"),
+        ("torn-35", "1 2 3a 3b 4 5 6 7 8 9 10 11"),
+        ("addstop-35", "1 2 3 4 5 6 7 8 9 10 11"),
     ],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:
@@ -618,7 +618,7 @@ def test_a_cluster_of_one_node_does_not_wait_for_a_majority(tmp_path: Path) -> N
 
     text = as_text(diagnosed(tmp_path / "logs"), 500)
 
-    assert "choose the database or backup" in text
+    assert "compare the databases of all nodes" in text
     assert "member remove" not in text
 
 
@@ -669,3 +669,13 @@ def test_only_a_node_without_pre_vote_must_turn_it_on(tmp_path: Path, before: st
     assert finding.kind == "returning-node"
     assert any("PreVote" in it.text for it in finding.do_first) == is_advised
     assert "Find out why b started elections" in finding.do_first[-1].text
+
+
+def test_each_restore_compares_all_nodes_first_and_keeps_the_hash_check() -> None:
+    advice = system_of("etcd").advice
+    rule = [it for it in advice["rebuild"] if "snapshot status" in it.command]
+
+    for kind in advice.keys() - {"restored-too-few"}:  # This advice only completes a restore, with the same file.
+        for place, action in enumerate(advice[kind]):
+            assert "--skip-hash-check" not in action.command
+            assert "snapshot restore" not in action.command or all(it in advice[kind][:place] for it in rule), kind

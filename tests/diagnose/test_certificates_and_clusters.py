@@ -96,9 +96,10 @@ def test_only_an_empty_node_that_leads_alone_starts_as_a_cluster(start: str, is_
 
 
 def test_each_way_to_join_two_clusters_has_its_commands() -> None:
-    *_, add, restore, _ = diagnosed(*sorted((OUTAGES / "cid-35").glob("n*"))).findings[0].do_first
+    actions = diagnosed(*sorted((OUTAGES / "cid-35").glob("n*"))).findings[0].do_first
+    add, stop, _, restore = actions[[it.purpose for it in actions].index("add-node") :][:4]
 
     assert "member remove" in add.command
     assert "member add" in add.command
     assert "snapshot restore" in restore.command
-    assert restore.is_fallback
+    assert stop.is_fallback

@@ -356,7 +356,7 @@ def test_the_advice_expects_no_majority_if_too_few_nodes_have_good_data() -> Non
     text = as_text(diagnosed(OUTAGES / "twodamaged-34"), 500)
 
     assert "If the cluster has a majority" not in text
-    assert "2. If half or more of the voters can't start with their data, rebuild the cluster." in text
+    assert "2. Rebuild the cluster: without e2 and e3, too few voters can start." in text
 
 
 FAILED_START = "healthy; 20 c stops; 20.1 c fails listen tcp c:1: bind: address already in use; 30 a connects b"

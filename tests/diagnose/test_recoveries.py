@@ -62,10 +62,10 @@ def test_a_restore_uses_a_tool_that_this_etcd_has(tmp_path: Path, version: str, 
     [
         (
             "nowals-35",
-            "without their WALs .* n3 still had a database with keys.* `new-keys.db` has them too",
+            "without their WALs .* n3 still had a database with keys.* databases of all nodes",
             "empty cluster|lack its",
         ),
-        ("nowals-34", "probably lacked the old keys.* `new-keys.db` has them too", "their WALs"),
+        ("nowals-34", "only without their WALs.*can time out.* databases of all nodes", "started without their WALs|empty cluster|seems to lack"),
         ("restorerunning-35", "but n3 kept running with its old data.* the same hash", "restarts with"),
     ],
 )
@@ -143,6 +143,8 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
 @pytest.mark.parametrize(
     ("outage", "right", "wrong"),
     [
+        ("leader-behind", "n1 had revision 41.*n3 had only 31.*databases of all nodes", "new-keys.db` has"),
+        ("forced-behind", "choose the old cluster, stop.*base64 -d.*put.sh", "in Base64"),
         ("stale-survivor", REBUILD, "--force-new-cluster|`member/snap` away on"),
         ("two-databases", "copy each node's data.*`member/snap` away", "Enough nodes ran again"),
         ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),

@@ -542,7 +542,7 @@ def test_a_message_with_unknown_entries_is_not_called_a_heartbeat():
 def test_the_silence_before_an_election_begins_at_the_restart():
     reader = dropped(*sorted((OUTAGES / "emptymajority-35").glob("*.gz")))
 
-    reader.use("n1 leads the empty cluster")
+    reader.use("n1 leads the new cluster")
 
     assert "n1 restarts as a follower" in next(it for it in texts(reader, "cause") if "heard from no leader" in it)
 
@@ -1023,7 +1023,7 @@ def test_files_with_the_same_name_keep_their_folders(tmp_path):
 def test_a_risk_comes_before_the_button_that_copies_the_command():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
 
-    assert re.search(r"Risk:.*not in DB.*--skip-hash-check\s*Copy", texts(reader, "aside")[0], re.S)
+    assert re.search(r"Risk:.*not in DB.*-urls PEER_URL\s*Copy", texts(reader, "aside")[0], re.S)
 
 
 def test_the_steps_name_the_files_in_an_archive(tmp_path):

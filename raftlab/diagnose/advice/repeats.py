@@ -25,11 +25,12 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
         left = [it for it in left if not (it in removals and main.has_command(it.command))]
     if all(it.text in in_main and main.has_command(it.command) for it in left):
         return replace(finding, do_first=main.do_first)
-    rebuilds = ("prepare-rebuild", "new-cluster")
-    place = next((at for at, it in enumerate(left) if it.purpose in rebuilds and it.text in in_main), None)
-    if place is not None:  # The main advice can rebuild the cluster, and this repairs all nodes.
+    rebuilds = ("prepare-rebuild", "prepare-restore", "new-cluster")
+    place = next((at for at, it in enumerate(left) if it.purpose in rebuilds), None)
+    is_shared = any(it.purpose in rebuilds and it.text in in_main for it in left)
+    if place is not None and left[place].text in in_main:  # The same rebuild has already repaired all nodes.
         left[place:] = [it for it in left[place:] if it.text not in in_main]
-    can_be_repaired = place is not None or main.kind in kinds_with("loses-data")
+    can_be_repaired = is_shared or main.kind in kinds_with("loses-data")
     if can_be_repaired and finding.nodes and any(it.purpose == "add-node" for it in left):
         skip = Advice(tr("If {nodes} <nodes:works|work> again now, skip the next steps."))
         left.insert(0, filled(skip, {"nodes": list(finding.nodes)}))

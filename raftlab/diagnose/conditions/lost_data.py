@@ -61,7 +61,11 @@ def add_the_old_cluster(case: Case) -> None:
     # Without its WAL, a node begins in term 0, but it keeps its database. etcd 3.4 doesn't log the revision.
     new = case.marks["new_leader"]
     opened = history.last("database-opened", new.node, case.start_us, new.at_us)
-    case.mark("high_revision", opened if opened and int(opened.logged.revision) > 1 else None)
+    databases = [it for it in (opened, *(_kept_database(history, it) for it in first_starts.values())) if it]
+    best = max(databases, key=lambda it: int(it.logged.revision), default=None)
+    if best and int(best.logged.revision) > 1:
+        case.mark("high_revision", best)
+        case.mark("low_revision", None if best is opened else opened)  # With empty logs, any node can win.
     case.lost_data.has_unknown_database = history.is_etcd and not (opened or case.lost_data.has_new_directory)
 
 

@@ -72,6 +72,7 @@ Purpose = Literal[
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
+    "prepare-restore",  # The action stops all nodes for a rebuild. They need no short start before the restore.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
     "save-snapshot",  # The command saves a snapshot, before a risky step.
     "start-if-down",  # The text only says: if these nodes are still down, start them with their old data.
@@ -211,8 +212,12 @@ def pattern_of(text: str) -> re.Pattern[str]:
 def _system(name: str) -> System:
     data = _read(name)
     for kind, items in data.get("advice", {}).items():
-        data["advice"][kind] = [action for it in items for action in (it if isinstance(it, list) else [it])]
+        data["advice"][kind] = _flat(items)
     return msgspec.convert(data, System)
+
+
+def _flat(items: list[Any]) -> list[Any]:
+    return [action for it in items for action in (_flat(it) if isinstance(it, list) else [it])]
 
 
 def _read(name: str) -> Any:

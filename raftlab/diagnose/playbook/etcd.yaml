@@ -295,43 +295,56 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint hashkv --cluster
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
       reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again. Then start the clients.
-    - &choose-file
-      text: "{?!two_versions}If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one. Then choose the database or backup with the highest revision."
-      command: etcdutl snapshot status DB -w table
-      reason: "Don't start a node without `.wal` files: it can create an empty WAL, and only look repaired. Run this command for each node's database, even without a start. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
-    - <<: *choose-file
-      text: "{?two_versions}If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one. Perhaps there are two versions of the data, each with its own keys. Choose the version that your clients need most, and take its newest database or backup."
-      risk: "Risk: a file with a higher revision can lack the keys of the other version. Compare revisions only within one version, and keep all files."
-    - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous step."
+    - text: "If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
+      reason: "Don't start a node without `.wal` files: it can create an empty WAL, and only look repaired. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
+    - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
+      - &compare-files
+        text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Then choose the file with the highest revision."
+        command: etcdutl snapshot status DB -w table
+        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node had all data until the outage, prefer its database to older files.
+      - <<: *compare-files
+        text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, take the newest file of the version that your clients need most."
+        risk: "Risk: a file with a higher revision can lack the keys of the other version. Keep all files."
+    - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps."
       wipes: true
       reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
     - &restore-chosen
-      text: "If you have chosen a file, restore each node from it."
-      wipes: true
-      purpose: new-cluster
-      command: |-
-        etcdutl snapshot restore DB --name NAME --data-dir NEW_DIR \
-          --initial-cluster ALL --initial-cluster-token NEW \
-          --initial-advertise-peer-urls PEER_URL --skip-hash-check
-      risk: "Risk: you lose all changes that are not in DB, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
-    - &last-writes
-      text: If you have restored the nodes, list the last writes in the old WAL. Repeat them in order, from the first missing one on.
-      wipes: true
-      command: raftlab etcd writes OLD_DIR
-      risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
-      reason: Use the node with the newest data of the version that you have restored. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
-    - &other-keys
-      text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Read the keys there, and write them to your cluster with `etcdctl put`."
-      wipes: true
-      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-      reason: Give this node its own ports. `keys.json` has the keys and values in Base64.
-    - &same-hashes
-      text: If you have restored the nodes, check that they have the same hash. Then start the clients.
-      command: etcdctl endpoint hashkv --cluster
-      reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database.
-    - &watchers
-      text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
-      reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`, if your version of etcd has these flags.
+      - text: "If you have chosen a file, restore each node from it. If it is a node's `member/snap/db`, add `--skip-hash-check`."
+        wipes: true
+        purpose: new-cluster
+        command: |-
+          etcdutl snapshot restore DB --name NAME --data-dir NEW_DIR \
+            --initial-cluster ALL --initial-cluster-token NEW \
+            --initial-advertise-peer-urls PEER_URL
+        risk: "Risk: you lose all changes that are not in DB, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
+        reason: Don't skip the hash check for a saved snapshot. This check finds damage in the file. A node's database can lack the last confirmed writes, even if its WAL has them.
+      - &last-writes
+        text: If you have restored the nodes, list the last writes in the old WAL. Repeat them in order, from the first missing one on.
+        wipes: true
+        command: raftlab etcd writes OLD_DIR
+        risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
+        reason: Use the node with the newest data of the version that you have restored. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
+      - text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Save its keys in a file."
+        wipes: true
+        command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
+        reason: Give this node its own ports.
+      - &put-keys
+        text: "{?two_versions}If you need keys from `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
+        wipes: true
+        command: |-
+          jq -r '.kvs | sort_by(.mod_revision)[] |
+            @sh "echo \(.value // "") | base64 -d | " +
+            @sh "etcdctl --endpoints=CLIENT_URL put -- \(.key | @base64d)"
+          ' keys.json > put.sh
+        risk: "Risk: a line can overwrite a newer value, or bring back a deleted key. The keys lose their leases."
+        reason: Use a node of the repaired cluster. The newest changes are at the end of the script. A line with an empty value fails, so write that key by hand.
+      - &same-hashes
+        text: If you have restored the nodes, check that they have the same hash. Then start the clients.
+        command: etcdctl endpoint hashkv --cluster
+        reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database.
+      - &watchers
+        text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
+        reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`, if your version of etcd has these flags.
   empty-majority:
     - &keep-stopped
       text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
@@ -342,26 +355,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Stop the clients, and save a snapshot of {new_leader}. Perhaps clients have written new keys to this version of the data."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save new-keys.db
-    - &database-is-kept
-      text: "{?high_revision}Check whether {new_leader} still has the old keys. If so, `new-keys.db` has them too. Then use this file for the restore below, not an older backup."
-      command: etcdctl --endpoints=CLIENT_URL get OLD_KEY --consistency=s
-      reason: If only the WALs are lost, the databases still have the old keys. OLD_KEY is one of the last keys that clients created before the trouble.
-    - {<<: *database-is-kept, text: "{?has_unknown_database}Check whether {new_leader} still has the old keys. If so, `new-keys.db` has them too. Then use this file for the restore below, not an older backup."}
     - text: "{?!high_revision}Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore."
     - text: "{?high_revision}Look for the old WALs. Perhaps `--wal-dir` is wrong, or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore."
-    - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
+    - &stop-all
+      text: "If you don't find all old data, stop all nodes. Copy each node's data directory. The next steps rebuild the cluster."
       wipes: true
-      purpose: new-cluster
-      command: &restore |-
-        etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
-          --initial-cluster ALL --initial-cluster-token NEW \
-          --initial-advertise-peer-urls PEER_URL
-      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node that still has the keys that you need."
-      risk: &from-copy-risk "Risk: you lose all changes that are not in FILE. A node's database can lack the last confirmed writes, even if its WAL has them. Keep the old data directories."
-    - *last-writes
-    - *other-keys
-    - *same-hashes
-    - *watchers
+      purpose: prepare-restore
+      command: cp -a DATA_DIR BACKUP_DIR
+    - &restore [*choose-file, *restore-chosen]
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   lost-commits:
     - *keep-stopped
@@ -369,16 +370,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Stop the clients, and save a snapshot of {first}. Perhaps clients have written new data since {time}."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
-    - text: Raft can't merge the two versions of the data, so choose one. Then stop all nodes, and restore each node from this version.
-      wipes: true
-      purpose: new-cluster
-      command: *restore
-      reason: *from-copy
-      risk: *from-copy-risk
-    - *last-writes
-    - *other-keys
-    - *same-hashes
-    - *watchers
+    - &cannot-merge
+      <<: *stop-all
+      text: "Raft can't merge the versions of the data, so rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+    - *restore
   kept-database:
     - {text: "Stop the clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
     - text: Write one test key, and compare the hashes of the nodes. If they are the same, and the cluster has your newest keys, skip the restore.
@@ -389,26 +384,19 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Compare the hashes even if the write times out. A node that skips new entries can have the right hash until the next write.
     - &one-version
       - &save-each {text: Save a snapshot of each node. Use a different file for each node., purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
-      - text: Raft can't merge the versions of the data. List the keys of each node, and choose the node whose keys your clients need most.
+      - text: List the keys of each node. Find out which keys your clients need most.
         wipes: true
         command: etcdctl --endpoints=CLIENT_URL get "" --prefix --keys-only --consistency=s
         reason: To see the values too, leave out `--keys-only`. A higher revision doesn't prove that a node has all keys.
-      - text: Stop all nodes. Restore each node from the snapshot of the chosen node.
-        wipes: true
-        purpose: new-cluster
-        command: *restore
-        risk: "Risk: you lose the changes that only the other nodes have."
-      - *last-writes
-      - *other-keys
-      - *same-hashes
-      - *watchers
+      - *cannot-merge
+      - *restore
   empty-voter:
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
       reason: "{node} voted for {peer} with an empty log. So the cluster can lack keys, even if all nodes are healthy. The old data of any voter except {peer} can have these keys. Look for {node}'s old data under another `--data-dir`, or on a disk that isn't mounted. Don't restart {node} with this data: it can conflict with the leader's log."
     - text: If all nodes are running, stop the clients for a moment. Write one test key, and check that the nodes have the same hash.
       wipes: true
       command: *test-hashes
-      reason: If a node has lost only its WAL, it keeps its database, and can skip new entries. If the hashes stay different, keep the clients stopped, and copy each data directory. Then restore all nodes from one snapshot.
+      reason: If a node has lost only its WAL, it keeps its database, and can skip new entries. If the hashes stay different, keep the clients stopped, and copy each data directory. Then compare the keys of all nodes, and restore each node from the most complete database.
     - &compare-keys
       text: Before you delete any old data, compare its keys and values with those of the cluster. If the cluster lacks a key, write it again with `etcdctl put`.
       wipes: true
@@ -477,12 +465,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?is_needed}When all other nodes are healthy, remove {node}. Add it again with an empty directory."
         wipes: true
         reason: *start-again
-      - text: "{?enough}{?!is_needed}{?several}Remove {node} from the cluster, and add it again."
+      - &replace-node
+        text: "{?enough}{?!is_needed}{?several}{?shows_majority}Remove {node} from the cluster, and add it again."
         wipes: true
         purpose: add-node
         removes_node: true
         command: *add-again
         risk: "Risk: until {node} runs again, another failure can stop the cluster."
+      - <<: *replace-node
+        text: "{?enough}{?!is_needed}{?several}{?!shows_majority}If the other nodes have a leader, remove {node} from the cluster, and add it again."
+        reason: Without a leader, skip the next steps, and keep all data. Give raftlab the complete log files of all nodes.
       - text: "{?enough}{?!is_needed}{?several}Move {node}'s data directory `{directory}` to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
         reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
@@ -639,26 +631,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   restored-differently:
     - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and add it again with an empty directory.
       wipes: true
-    - text: If there is no such majority, stop all nodes. Restore the same snapshot on each node, with the same `--initial-cluster` and `--initial-cluster-token`.
+    - <<: *stop-all
+      text: "If there is no such majority, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
-      wipes: true
-      purpose: new-cluster
-      command: *restore
-      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
-    - *last-writes
-    - *watchers
-  different-snapshots:
-    - &copy-each {text: "Stop all nodes and clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
-    - &choose-version
-      text: "Raft can't merge the versions of the data, so choose one node's file `member/snap/db`."
+    - *restore
+  different-snapshots: &different-restores
+    - <<: *cannot-merge
       reason: A restored node has the keys of its snapshot, and the changes since the restore. Only the old data directories have the changes between the snapshot and the restore. So a higher revision doesn't prove that a node has all keys.
-    - &restore-version
-      - *restore-chosen
-      - *last-writes
-      - *other-keys
-      - *same-hashes
-      - *watchers
-  not-restored: [*copy-each, *choose-version, *restore-version]
+    - *restore
+  not-restored: *different-restores
   restored-too-few:
     - text: "If the whole cluster is lost, restore the same snapshot on {other_voters}, too. Then start all nodes."
       wipes: true
@@ -685,13 +666,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member remove ID &&
         etcdctl member add {name} --peer-urls={peer_url}
       reason: *start-again
-    - text: If the whole cluster is lost, stop all nodes. Restore the same snapshot on each node.
+    - <<: *stop-all
+      text: "If the whole cluster is lost, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
-      wipes: true
-      purpose: new-cluster
-      command: *restore
-      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
-    - *last-writes
+    - *restore
   new-instead-of-join:
     - text: "Stop {node}, and move its data directory `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
       stops: [node]
@@ -721,14 +699,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member add NAME --peer-urls=PEER_URL
       reason: &start-one "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
       risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
-    - text: If the chosen cluster can't get a majority, stop all nodes. Restore each node from the same snapshot of this cluster.
+    - <<: *stop-all
+      text: "If the chosen cluster can't get a majority, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
-      wipes: true
-      purpose: new-cluster
-      command: *restore
-      reason: *from-copy
-      risk: *from-copy-risk
-    - *last-writes
+    - *restore
   stranger: *two-clusters
   forced-new-cluster:
     - text: "{?!only_one}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` from the flags of all nodes."
@@ -742,7 +716,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
     - text: "{?only_one}{?!old_side}{?!empty}If {node} is still running, save its keys in a file."
       command: etcdctl --endpoints={client_url} get "" --prefix -w json > keys.json
-      reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the new or changed keys from `keys.json`. This file has the keys and values in Base64."
+      reason: "Perhaps clients have written to {node} since {time}."
     - &choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?!ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
@@ -765,6 +739,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       removes_node: true
       command: *add-again
       reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+    - <<: *put-keys
+      text: "{?only_one}{?!old_side}{?!empty}If you have chosen the old cluster, copy {node}'s new keys from `keys.json`. Make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
@@ -888,7 +864,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   unused-address: *correct-address
   removed-still-running:
     - text: "If somebody removed {node} on purpose, turn off the etcd service on its machine."
-    - text: "If you still need {node}, keep a copy of its data, and add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
+    - text: "If you still need {node}, keep a copy of its data. When the cluster has a leader, add {node} again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
       purpose: add-node
       command: "etcdctl member add {name} --peer-urls={peer_url}"
@@ -923,14 +899,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If the cluster has a leader and you want the new addresses, change one node at a time. This command tells the cluster the node's new address. Then restart the node with this address, and wait until it is healthy.
       stops: [nodes]
       command: etcdctl member update ID --peer-urls=PEER_URL
-    - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the addresses that you want to use.
+    - <<: *stop-all
+      text: "If there is no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
-      wipes: true
-      purpose: new-cluster
-      command: *restore
-      reason: *from-copy
-      risk: *from-copy-risk
-    - *last-writes
+      reason: In the restore, use the addresses that the nodes should have from now on.
+    - *restore
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A discovery token works for only one new cluster.}]
   dns:
     - text: "{?!srv}Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."

@@ -112,24 +112,28 @@ empty-majority:
   headline:
     - "{?high_revision}{nodes} started without <nodes:its WAL|their WALs> and formed a new cluster."
     - "{nodes} started with a different data directory than before, and formed a new, empty cluster.{?has_new_directory}"
-    - "{nodes} probably lost their data and formed a new, empty cluster.{?without_file}"
+    - "{nodes} probably lost their data and formed a new, empty cluster.{?without_file}{?!has_unknown_database}"
+    - "{nodes} probably lost their data, or only their WALs, and formed a new cluster.{?without_file}"
+    - "{?has_unknown_database}{nodes} started without <nodes:its|their> data, or only without <nodes:its WAL|their WALs>, and formed a new cluster."
     - "{nodes} started without <nodes:its|their> data and formed a new, empty cluster."
   effect:
+    - "The databases differed: {high_revision} had revision {high_revision.revision}, but the new leader {low_revision} had only {low_revision.revision}. etcd skips a new entry if its database has already applied this index. So writes can time out."
     - "{high_revision} still had a database with keys. etcd skips a new entry if its database has already applied this index. So writes can time out."
-    - "{?has_unknown_database}From {time} on, the cluster probably lacked the old keys. Perhaps these keys are still on {other_voters}."
-    - "{?has_unknown_database}From {time} on, the cluster probably lacked the old keys."
+    - "{?has_unknown_database}If only the WALs are missing, writes can time out. Otherwise the cluster lacked the old keys from {time} on. Perhaps these keys are still on {other_voters}."
+    - "{?has_unknown_database}If only the WALs are missing, writes can time out. Otherwise the cluster lacked the old keys from {time} on."
     - "From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}."
     - "From {time} on, the cluster lacked the old keys."
   steps:
     high_revision: "{high_revision} starts with revision {high_revision.revision}."
     last_start:
       - "{?high_revision}{empty_nodes} <empty_nodes:starts|start> with an empty log."
+      - "{?has_unknown_database}{empty_nodes} <empty_nodes:starts|start> with an empty log. The log line shows term 0 or 1, which is typical of such a start."
       - "{?is_etcd}{empty_nodes} <empty_nodes:starts|start> without data. The log line shows term 0 or 1, which is typical of an empty etcd node."
       - "{empty_nodes} <empty_nodes:starts|start> without data."
     new_leader:
       - "{?high_revision}{new_leader} leads the new cluster in term {new_leader.term}."
-      - "{new_leader} leads the empty cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
-      - "{new_leader} leads the empty cluster in term {new_leader.term}. Term numbers restart in a new cluster."
+      - "{new_leader} leads the new cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
+      - "{new_leader} leads the new cluster in term {new_leader.term}. Term numbers restart in a new cluster."
     joins: &mixes "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
 lost-commits:

@@ -10,6 +10,7 @@ from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE, not_back_after
+from raftlab.diagnose.playbook import kinds_with
 
 
 class DataFacts:
@@ -71,7 +72,7 @@ class DataFacts:
     @property
     def two_versions(self) -> bool:
         """The data can exist in two versions. Then the highest revision doesn't have to include all keys."""
-        return self._known.can_have_two_versions()
+        return self._case.kind in kinds_with("data-can-differ") or self._known.can_have_two_versions()
 
     @property
     def can_recover(self) -> bool:
@@ -87,9 +88,9 @@ class DataFacts:
 
     @property
     def too_damaged(self) -> list[str]:
-        """The voters with a damaged record in their WAL, if the other voters are no majority."""
-        errors = (it for it in self._history.all("damaged-files") if it.logged.wal)
-        damaged = {it.node for it in errors if it.logged.bad_sum or it.logged.bad_length} & self._bad
+        """The voters with a damaged database or a damaged record in their WAL, if the other voters are no majority."""
+        errors = (it for it in self._history.all("damaged-files") if it.logged.wal or it.logged.database)
+        damaged = {it.node for it in errors if it.logged.bad_sum or it.logged.bad_length or it.logged.database} & self._bad
         return [] if is_majority({*self._voters} - damaged, self._voters) else sorted(damaged & {*self._voters})
 
     @cached_property

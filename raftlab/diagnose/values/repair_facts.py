@@ -59,8 +59,10 @@ class RepairFacts:
         node = self._known.timeline.state(self._case.first.position).nodes.get(name)
         in_trace = node.id if node and node.id is not UNKNOWN else ""
         found = self._start.id if self._start else in_trace
-        if found == name and not is_etcd_id(name) and self._history.first("flags", name):
-            return ""  # The node has logged its name, but has stopped before it had an ID.
+        has_flags = self._history.first("flags", name) or self._history.settings("data-dir", name)
+        is_name = has_flags or not re.fullmatch("[0-9a-f]+", name)
+        if self._history.is_etcd and found == name and is_name and not is_etcd_id(name):
+            return ""  # The node has stopped before it logged an ID, so the trace has only its name.
         return found or (name if self._history.is_etcd and is_etcd_id(name) else "")
 
     @property
@@ -228,6 +230,11 @@ class RepairFacts:
     def enough(self) -> bool:
         """The opposite of `cannot_commit`."""
         return not self.cannot_commit
+
+    @property
+    def shows_majority(self) -> bool:
+        """The files show a leader with a majority. `enough` is also true if they show too little."""
+        return self._known.shows_majority()
 
     @property
     def is_needed(self) -> bool:
