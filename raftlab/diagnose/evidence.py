@@ -235,8 +235,8 @@ class Evidence:
         """Return whether the cluster can't commit at the end, or too few of the `voters_for_repair` run."""
         if self.lacks_leader() and self.voters and not is_majority(self.working_voters(), self.voters):
             return True
-        # A node that can't start logs no voters. If no node does, count the nodes in the files.
-        voters = self.voters_for_repair(case) or ([*self.history.files] if len(self.history.files) > 1 else [])
+        # A node that can't start logs no voters. If none does and several are down, count the nodes in the files.
+        voters = self.voters_for_repair(case) or ([*self.history.files] if len(self.ending.down) > 1 else [])
         too_few_run = bool(voters) and not is_majority(self.history.not_down_at_the_end(voters), voters)
         return self.ending.cannot_commit or too_few_run
 

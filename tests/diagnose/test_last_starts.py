@@ -23,7 +23,9 @@ CONDITION = "(has|have|needs) a (leader|majority)|healthy majority|all other nod
 def cut(outage: Path, folder: Path) -> Path:
     """Write each log file into the folder, from its last start on."""
     for file in outage.glob("*.log*"):
-        lines = (gzip.decompress(file.read_bytes()) if file.suffix == ".gz" else file.read_bytes()).splitlines(True)
+        lines = (gzip.decompress(file.read_bytes()) if file.suffix == ".gz" else file.read_bytes()).splitlines(
+            keepends=True
+        )
         starts = ([at for at, line in enumerate(lines) if re.search(it, line)] for it in FIRST_LINES)
         (folder / file.name.removesuffix(".gz")).write_bytes(b"".join(lines[next(filter(None, starts), [0])[-1] :]))
     return folder

@@ -65,7 +65,11 @@ def test_a_restore_uses_a_tool_that_this_etcd_has(tmp_path: Path, version: str, 
             "without their WALs .* n3 still had a database with keys.* databases of all nodes",
             "empty cluster|lack its",
         ),
-        ("nowals-34", "only without their WALs.*can time out.* databases of all nodes", "started without their WALs|empty cluster|seems to lack"),
+        (
+            "nowals-34",
+            "only without their WALs.*can time out.* databases of all nodes",
+            "started without their WALs|empty cluster|seems to lack",
+        ),
         ("restorerunning-35", "but n3 kept running with its old data.* the same hash", "restarts with"),
     ],
 )

@@ -90,7 +90,9 @@ class DataFacts:
     def too_damaged(self) -> list[str]:
         """The voters with a damaged database or a damaged record in their WAL, if the other voters are no majority."""
         errors = (it for it in self._history.all("damaged-files") if it.logged.wal or it.logged.database)
-        damaged = {it.node for it in errors if it.logged.bad_sum or it.logged.bad_length or it.logged.database} & self._bad
+        damaged = {
+            it.node for it in errors if it.logged.bad_sum or it.logged.bad_length or it.logged.database
+        } & self._bad
         return [] if is_majority({*self._voters} - damaged, self._voters) else sorted(damaged & {*self._voters})
 
     @cached_property

@@ -133,7 +133,9 @@ class _Log:
         while self.writes and self.writes[-1].entry >= index and not self.damaged:
             self.writes.pop()
         if octets(request, _ALARM).startswith(_ACTIVATE):
-            self.notes.append(tr("this WAL has a request that turns an alarm on. During an alarm, etcd can refuse writes"))
+            self.notes.append(
+                tr("this WAL has a request that turns an alarm on. During an alarm, etcd can refuse writes")
+            )
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
             self.writes.append(Write(index, data))
 
