@@ -1,6 +1,6 @@
 title: Only an outdated node reaches a majority
 topic: networks
-teaches: Only n5 reaches a majority, but its log is too old. The other nodes refuse to vote for n5, so nobody leads.
+teaches: To win, a node needs enough links and an up-to-date log. Only n5 reaches a majority, but its log is too old, so nobody leads.
 nodes: 5
 seed: 1
 parameters: {pre-vote: true, check-quorum: true}

@@ -69,8 +69,7 @@ MEASURED: dict[str, Callable[[Run], str]] = {
     "pipelining": lambda run: f"{round(run.committed(1.2, 2) / run.committed(2.2, 3))} times as many",
     "snapshot-in-chunks": lambda run: f"in {len({it.offset for it in run.sent(InstallSnapshot)})} pieces",
     "wan-regions": lambda run: (
-        f"takes about {commit_ms(run, 1, 3)} ms. With the leader in Asia, "
-        f"a commit takes about {commit_ms(run, 4, 6)} ms"
+        f"about {commit_ms(run, 1, 3)} ms with the leader in Europe, and about {commit_ms(run, 4, 6)} ms in Asia"
     ),
 }
 
@@ -109,11 +108,11 @@ SHOWN: dict[str, tuple[str, Callable[[Run], object]]] = {
     "leader-crash": ("No committed entry is lost.", keeps_all),
     "lagging-follower": ("gets all these entries in one message.", lambda run: catches_up_at_once(run, "n5")),
     "etcd-defaults": (
-        "After 1 to 2 s without a heartbeat, a follower asks whether it could win an election.",
+        "etcd needs 1 to 2 s to notice a crashed leader.",
         lambda run: 1 <= silence_s(run, "n3") <= 2,
     ),
     "snapshot-in-chunks": (
-        "One piece is lost, so the leader sends this piece again.",
+        "The leader repeats only the lost piece of a snapshot.",
         lambda run: len(run.sent(InstallSnapshot, 4.5)) == len({it.offset for it in run.sent(InstallSnapshot)}) + 1,
     ),
     "log-read": (

@@ -218,7 +218,7 @@ def test_each_sale_shows_its_term() -> None:
 
 def test_the_short_lecture_has_the_rule_for_votes() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=True)
-    assert any(it.rule.startswith("A node refuses a log that is older than its own.") for it in parts)
+    assert any(it.rule.startswith("A node doesn't vote for a candidate with an older log.") for it in parts)
 
 
 def overlap(one: Box | Text, other: Box | Text) -> bool:
