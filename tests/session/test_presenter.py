@@ -1070,7 +1070,7 @@ def test_a_message_with_two_entries_names_both(kind: str, label: str) -> None:
 
 def test_the_summary_of_a_partition_says_that_the_partition_has_ended() -> None:
     scene = scene_of(scenario_at("symmetric-partition", 99))
-    assert (scene.after.cuts, scene.sentence) == ((), "Summary: the partition has ended, and all logs are equal.")
+    assert (scene.after.cuts, scene.sentence) == ((), "Summary: only a side with a majority can commit.")
 
 
 def test_a_caption_says_why_a_shorter_log_wins() -> None:
@@ -1311,3 +1311,54 @@ def test_an_old_leader_steps_down_before_it_refuses_a_waiting_read() -> None:
 @pytest.mark.parametrize(("name", "has_letters"), [("figure-7", True), ("healthy-cluster", False)])
 def test_if_the_nodes_have_no_numbers_the_help_says_how_to_count(name: str, has_letters: bool, key: str) -> None:
     assert ("1 is the top row." in what_if(name, "", key)[0].view().message) == has_letters
+
+
+def test_the_message_at_the_end_leaves_the_summary_on_the_screen() -> None:
+    it = presenter("split-vote")
+    it.player.go_to_end()
+
+    press(it, "pagedown")
+
+    keys = [shape.key for shape in LectureDrawing(DARK).frame(it.view()).moving]
+    assert "message" in keys
+    assert any(key.startswith("reason") for key in keys)
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "node", "reason"),
+    [
+        ("bridge-partition", 3, "1", "Only n2 and n5 reach a majority, but their logs are too old to win."),
+        ("star-partition", 7, "5", "No node reaches a majority, so nobody can win an election."),
+        ("constrained-election", -1, "2", "Only n5 reaches a majority, but its log is too old to win."),
+    ],
+)
+def test_a_what_if_keeps_the_map_and_says_why_nobody_leads(name: str, step: int, node: str, reason: str) -> None:
+    it = presenter(name)
+    it.player.go(step % len(it.player.show.beats))
+
+    press(it, node, "c")
+
+    show = it.player.show
+    assert (show.beats[-1].caption, show.beats[-1].reason) == ("There is no leader.", reason)
+    assert all(show.act(number).end.network for number in range(len(show.beats)))
+
+
+def test_the_map_moves_to_the_middle_if_both_corners_are_taken() -> None:
+    it = presenter("bridge-partition")
+    it.player.go(3)
+    press(it, "w")
+
+    for number in range(len(it.player.show.beats)):
+        it.player.go(number)
+        frame = LectureDrawing(DARK).frame(it.view())
+        assert any(shape.key.startswith("network") for shape in (*frame.still, *frame.moving))
+
+
+@pytest.mark.parametrize(("name", "repairs"), [("bridge-partition", True), ("healthy-cluster", False)])
+def test_a_partition_that_repairs_links_says_so(name: str, repairs: bool) -> None:
+    it = presenter(name)
+    it.player.go(3)
+
+    press(it, "4", "/")
+
+    assert ("work again" in it.view().message) == repairs

@@ -114,10 +114,10 @@ class LectureDrawing:
             moving = [*self._rule_frame(view.scene), *moving]
         if view.heading:
             moving = [Text("title", 1, MARGIN, 52, view.heading, 34, self.theme.gold, bold=True), *moving]
-        # A slide's text leaves no room for a message. In a rule's frame, a message would seem to belong to the rule.
-        is_below = view.is_rule or any(it.key.startswith("text ") for it in frame.still)
-        if view.message and not (is_below and view.keys):
-            hidden, y = (("beat", "clock"), 1051) if is_below else (("reason",), 172)
+        # A message is in the bottom line. If keys are there, it replaces the reason, but no rule and no slide's text.
+        keeps_text = view.is_rule or any(it.key.startswith("text ") for it in frame.still)
+        if view.message and not (keeps_text and view.keys):
+            hidden, y = (("reason",), 172) if view.keys else (("beat", "clock"), 1051)
             moving = [shape for shape in moving if not shape.key.startswith(hidden)]
             size = size_to_fit(view.message, 38, TEXT_WIDTH)
             moving.append(Text("message", 1, MARGIN, y, view.message, size, self.theme.ink))

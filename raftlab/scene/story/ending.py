@@ -10,7 +10,14 @@ from raftlab.language import sentences, shown, tr
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.invariants import broken_words
-from raftlab.scene.story.status import no_majority, rival_leaders, status, why_it_leads, why_logs_differ
+from raftlab.scene.story.status import (
+    no_majority,
+    rival_leaders,
+    status,
+    why_it_leads,
+    why_logs_differ,
+    why_nobody_wins,
+)
 from raftlab.scene.words import first_sentence_and_rest
 
 if TYPE_CHECKING:
@@ -40,7 +47,7 @@ def last_beat(timeline: Timeline, observed: Observed, teaches: str, *, is_lectur
     if timeline.header.is_live_etcd:
         because = why_it_leads(cluster)
     elif not teaches and timeline.header.is_simulation:
-        because = no_majority(cluster) or why_logs_differ(cluster)
+        because = no_majority(cluster) or why_nobody_wins(cluster) or why_logs_differ(cluster)
     beat.draft = Draft(text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text), because)
     return beat
 

@@ -142,6 +142,25 @@ def no_majority(cluster: Cluster) -> str:
     return no_part(cluster)
 
 
+def why_nobody_wins(cluster: Cluster) -> str:
+    """If broken links and old logs let no node win an election, say so. Otherwise return ""."""
+    if cluster.off or cluster.leader():
+        return ""
+    ends = {name: (it.log.last_term, it.log.last_index) for name, it in cluster.nodes.items() if runs(cluster, name)}
+    connected = [name for name in ends if is_quorum(config_of(cluster, name), reached(cluster, name))]
+    if not connected:
+        return tr("No node reaches a majority, so nobody can win an election.")
+    for name in connected:
+        if is_quorum(config_of(cluster, name), [it for it in reached(cluster, name) if ends[it] <= ends[name]]):
+            return ""
+    return tr_count(
+        "Only {nodes} reaches a majority, but its log is too old to win.",
+        "Only {nodes} reach a majority, but their logs are too old to win.",
+        len(connected),
+        nodes=list_or_count(connected),
+    )
+
+
 def why_logs_differ(cluster: Cluster) -> str:
     """If some followers keep entries that their leader doesn't have, say so. Otherwise return ""."""
     leader, longer = cluster.leader(), longer_logs(cluster)

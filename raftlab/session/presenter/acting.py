@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import permutations
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -58,6 +59,9 @@ class TeacherAction:
         if isinstance(command, Partition) and len(command.groups) == len(sides(player.state())) > 1:
             reply.message = tr("The network is already cut there.")
             return
+        groups = command.groups if isinstance(command, Partition) else ()
+        if any(player.state().is_cut(*link) for group in groups for link in permutations(group, 2)):
+            reply.message = tr("Your partition replaces the old cuts. The links inside each side work again.")
         try:
             self._presenter.act(player, command)
         except CommandError as error:
