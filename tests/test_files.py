@@ -24,6 +24,7 @@ from raftlab.files import (
     refuse_input,
     whole_file,
 )
+from raftlab.files.walking import paths_below
 
 
 def test_half_a_file_is_never_left(tmp_path: Path) -> None:
@@ -330,3 +331,9 @@ def test_a_change_through_a_link_locks_the_folder_of_the_real_file(tmp_path: Pat
 
     change_file(link, change)
     assert link.read_bytes() == b"locked"
+
+
+def test_a_link_to_the_own_folder_is_listed_but_not_followed(tmp_path: Path) -> None:
+    (tmp_path / "again").symlink_to(tmp_path)
+
+    assert list(paths_below(tmp_path)) == [tmp_path / "again"]

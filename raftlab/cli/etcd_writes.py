@@ -27,8 +27,11 @@ def command(directory: Path, last: int) -> None:
     """
     from raftlab.importers.etcd.wal.writes import read_writes
 
+    # A later file can replace the entries of the named file. So raftlab always reads the whole WAL.
+    folder = directory.parent if directory.is_file() else directory
     for pattern in ("member/wal/*.wal", "wal/*.wal", "*.wal"):
-        if segments := sorted(it for it in directory.glob(pattern) if it.is_file()):
+        paths = [*folder.glob(pattern)] or folder.glob(f"{pattern}.gz")
+        if segments := sorted(it for it in paths if it.is_file()):
             break
     else:
         raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))

@@ -1,11 +1,13 @@
 """`raftlab etcd writes` must print commands that repeat exactly the last writes of a WAL."""
 
+import gzip
 from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.importers.etcd.wal.writes import read_writes
 from tests.importers.wals import Writer, number, octets
 
 PUT = octets(1, b"k") + octets(2, b"v")
@@ -39,6 +41,7 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
         (octets(5, octets(1, b"\0") + octets(2, b"\0")), "etcdctl del --from-key -- ''"),
         (octets(5, octets(1, b"a") + octets(2, b"b\0")), NO_COMMAND),
         (octets(4, PUT + number(5, 1)), NO_COMMAND),
+        (octets(5, octets(1, b"a\0b") + octets(2, b"a\0b\0")), NO_COMMAND),
         (octets(4, b"\xff"), NO_COMMAND),
         (octets(4, octets(1, b"\0") + octets(2, b"v")), NO_COMMAND),
         (octets(5, octets(2, b"zz")), NO_COMMAND),
@@ -82,7 +85,7 @@ def test_a_cut_last_record_gets_a_note(tmp_path: Path) -> None:
     wal.put(2, 1, b"cut in the middle")
     wal.segments[0] = wal.segments[0][: wal.segments[0].index(b"middle")]
 
-    assert _commands(wal, tmp_path) == ["etcdctl put -- whole v", "note: raftlab skips a damaged record after entry 1"]
+    assert _commands(wal, tmp_path)[:-1] == [DAMAGE, "# etcdctl put -- whole v", "note: raftlab skips a damaged record after entry 1"]
 
 
 def test_replaced_entries_and_membership_changes_are_no_writes(tmp_path: Path) -> None:
@@ -204,7 +207,7 @@ def test_a_write_that_a_snapshot_can_have_replaced_is_a_comment(
     wal = Writer()
     wal.put(1, 1, b"committed")
     wal.put(2, 1, b"waiting")
-    wal.state(1, 0, 1)
+    wal.state(term, 0, 1)
     wal.snapshot(index, term)
     wal.put(index + 1, term, b"later")
 
@@ -229,3 +232,28 @@ def test_an_unreadable_file_hides_no_later_file(tmp_path: Path) -> None:
     wal.segments[0] = b"\x1f\x8b" + wal.segments[0]
 
     assert _commands(wal, tmp_path)[:2] == [DAMAGE, "# etcdctl put -- later v"]
+
+
+def test_no_flipped_bit_changes_the_commands_without_a_note(tmp_path: Path) -> None:
+    wal = Writer()
+    for index, term, key, commit in ((1, 1, b"a", 1), (2, 1, b"replaced", 1), (2, 2, b"b", 1), (3, 2, b"c", 3)):
+        wal.put(index, term, key)
+        wal.state(term, 0x8E9E05C52164694D, commit)
+    [path] = wal.write(tmp_path, zeros=0)
+    whole = path.read_bytes()
+
+    for bit in range(8 * len(whole)):
+        path.write_bytes((int.from_bytes(whole) ^ 1 << bit).to_bytes(len(whole)))
+        writes, notes = read_writes([path])
+        keys = [line.split()[3] for it in writes for line in it.lines() if not line.startswith("#")]
+
+        assert keys == ["a", "b", "c"] or (notes and not keys), bit
+
+
+def test_a_packed_wal_can_be_named_by_its_folder_or_its_file(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"k")
+    (tmp_path / "0.wal.gz").write_bytes(gzip.compress(wal.segments[0]))
+
+    for path in (tmp_path, tmp_path / "0.wal.gz"):
+        assert "etcdctl put -- k v" in CliRunner().invoke(main, ["etcd", "writes", str(path)]).output

@@ -1291,6 +1291,7 @@ def test_a_node_whose_vote_is_counted_has_the_term_of_the_candidate(name: str, s
         ("stale-read", "A client asks n1", "2 c", "n1 can't answer the read. n1 can't prove that it is still"),
         ("stale-read", "A client asks n1", "1 c", "n1 can't answer the read. n1 isn't running now."),
         ("stale-read", "A client asks n1", "x", "n1 refuses the read."),
+        ("stale-read", "A client asks n1", "1 w x", "n1 refuses the read. It isn't the leader"),
         ("snapshot-install", "sends n3 a snapshot", "1 c", "n1 isn't running, but its snapshot was already on its way"),
         ("figure-7", "no entry 9 either", "1 c", "Node f deletes 8 entries."),
     ],

@@ -201,7 +201,7 @@ class LectureDrawing:
     def _titles(self, view: LectureScreen) -> list[Shape]:
         """Draw the scenes to choose from, each with its most important picture."""
         theme = self.theme
-        title = tr("Scenes with “{typed}”", typed=view.typed) if view.typed else tr("Choose a scene")
+        title = tr("Scenes with “{typed}”", typed=view.typed[-24:]) if view.typed else tr("Choose a scene")
         found: list[Shape] = [Text("sentence", 1, MARGIN, 114, title, 60, theme.ink, bold=True)]
         if not view.titles:
             found.append(Text("reason", 1, MARGIN, 172, tr("No scene matches this text."), 38, theme.muted))

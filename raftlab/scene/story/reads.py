@@ -216,8 +216,8 @@ def with_failed_read(timeline: Timeline, beats: list[Beat], action: int) -> list
         end = timeline.event(at)
         assert isinstance(end, e.ClientAnswered)
         if at > action and (end.node, end.client, end.sequence) == (name, read.client, read.sequence):
-            if end.outcome == "refused":  # A leader steps down only with the next event.
-                position, text = min(at + 1, len(timeline) - 1), tr("{name} refuses the read.", name=name)
+            if end.outcome == "refused":  # A leader steps down only later in this step.
+                position, text = timeline.step_end(at), tr("{name} refuses the read.", name=name)
             break
     because = _why_it_fails(timeline.state(position), name, "refused")
     beat = Read(

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from raftlab.importers.etcd.wal.frames import DAMAGED, ENTRY, HARD_STATE, SNAPSHOT, Frames, Record, Trouble
+from raftlab.importers.etcd.wal.frames import CRC, ENTRY, HARD_STATE, METADATA, SNAPSHOT, Frames, Record, Trouble
 from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages, octets
 from raftlab.importers.etcd.wal.requests import describe
 from raftlab.importers.etcd.wal.requests import shown as printable
@@ -31,7 +31,7 @@ _NO_COMMAND: Final = tr("raftlab has no command for this write.")
 class Write(NamedTuple):
     """An entry that can change keys. `data` is its request. With `needs_rights`, etcd has perhaps refused it.
 
-    With `is_near_damage`, the WAL has entries after a damaged record. That record has perhaps replaced this write.
+    With `is_near_damage`, the WAL has a damaged record. That record has perhaps replaced this write.
     With `is_replaced`, a snapshot from the leader has replaced the entry before this node committed it.
     """
 
@@ -84,7 +84,7 @@ def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
         if log.damaged == _MOST_DAMAGED:
             log.notes.append(tr("raftlab stops after {count} damaged records", count=log.damaged))
             break
-    writes = [it._replace(is_near_damage=log.has_entry_after_damage) for it in log.writes]
+    writes = [it._replace(is_near_damage=log.damaged > 0) for it in log.writes]
     # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
     if log.has_users:
         writes = [it._replace(needs_rights=_user(message(it.data)) != b"root") for it in writes]
@@ -97,7 +97,7 @@ class _Log:
     def __init__(self) -> None:
         self.writes: list[Write] = []
         self.notes: list[str] = []
-        self.has_users = self.has_entry_after_damage = False
+        self.has_users = False
         self.damaged = self._last_index = self._commit_index = 0
         self._terms: dict[int, int] = {}
 
@@ -107,7 +107,7 @@ class _Log:
             self.notes.append(shown(record.text))
             return
         try:
-            if record.kind == DAMAGED or (record.kind == ENTRY and not record.data):
+            if not _fits_its_kind(record):
                 self._skip()
             elif record.kind == ENTRY:
                 self._entry(message(record.data))
@@ -127,7 +127,6 @@ class _Log:
         before, self._last_index, self._terms[index] = self._last_index, index, term
         if before and index > before + 1:
             self.notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
-        self.has_entry_after_damage = self.damaged > 0
         self.has_users = self.has_users or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
         while self.writes and self.writes[-1].entry >= index and not self.damaged:
@@ -145,6 +144,16 @@ class _Log:
         if index <= self._commit_index or self._terms.get(min(index, self._last_index)) == term:
             return
         self.writes = [it._replace(is_replaced=True) if it.entry > self._commit_index else it for it in self.writes]
+
+
+def _fits_its_kind(record: Record) -> bool:
+    """Return whether a record's fields are possible for its kind. The checksum doesn't cover the kind."""
+    fields = message(record.data)
+    if record.kind == ENTRY:  # Where an entry has its term, a HardState has its vote: 0, or a long ID.
+        return 0 < integer(fields, 2) < 1 << 32
+    if record.kind == HARD_STATE:  # Where a HardState has its term, a normal entry has 0.
+        return integer(fields, 1) > 0 and 4 not in fields
+    return record.kind in (METADATA, CRC, SNAPSHOT)
 
 
 def _user(request: Fields) -> bytes:
