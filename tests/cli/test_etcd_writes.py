@@ -85,7 +85,11 @@ def test_a_cut_last_record_gets_a_note(tmp_path: Path) -> None:
     wal.put(2, 1, b"cut in the middle")
     wal.segments[0] = wal.segments[0][: wal.segments[0].index(b"middle")]
 
-    assert _commands(wal, tmp_path)[:-1] == [DAMAGE, "# etcdctl put -- whole v", "note: raftlab skips a damaged record after entry 1"]
+    assert _commands(wal, tmp_path)[:-1] == [
+        DAMAGE,
+        "# etcdctl put -- whole v",
+        "note: raftlab skips a damaged record after entry 1",
+    ]
 
 
 def test_replaced_entries_and_membership_changes_are_no_writes(tmp_path: Path) -> None:

@@ -191,8 +191,7 @@ class Reads:
         elif outcome == "unknown":
             text = tr("{name} can't answer the read.", name=name)
         # The leader can step down later in this step. The answer is an effect of that, so its beat must come later.
-        following = min(walk.position + 1, walk.stop - 1)
-        position = walk.position if walk.timeline.event(following).starts_step else following
+        position = min(walk.timeline.step_end(walk.position), walk.stop - 1)
         because = _why_it_fails(walk.timeline.state(position), name, outcome)
         self._note_no_value(position, name, key, Draft(text, because))
 
