@@ -230,7 +230,7 @@ def test_a_query_about_an_event_alone_knows_its_time() -> None:
     ("text", "problem"),
     [
         ("n1 )", "unmatched ')' (column 4)"),
-        ("n1 +", "invalid syntax (column 5)"),
+        ("n1 +", "something is missing at the end (column 5)"),
         ("seconds > 1s", "write numbers without a unit, and put texts in quotes (column 11)"),
         ("max([1],default=0)", "you can't use `default=0` here"),
         ("len(nodes[0])", "you can't use `nodes[0]` here"),

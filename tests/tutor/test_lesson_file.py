@@ -76,7 +76,7 @@ MISTAKES = [
     ("- read: hello", "- read: Hello you", "5:11", "a step's id must be lower-case words with hyphens"),
     ("- read: hello", "- read: leader", "6:12", "two steps have the id 'leader': change one id"),
     ("until: leader is", "untill: leader is", "7:5", "unknown key 'untill'. Did you mean 'until'?"),
-    ("until: leader is not None", "until: leader is not", "7:12", "is not a valid search: invalid syntax"),
+    ("until: leader is not None", "until: leader is not", "7:12", "is not a valid search: something is"),
     ("until: leader is not None", "until: ledaer is not None", "7:12", "a query can't use ledaer. The nodes of"),
     ("until: leader is not None", "until: n4.up", "7:12", "a query can't use n4. The nodes of 'three' are n1"),
     ("until: leader is not None", "until: {four: n1.up}", "7:13", "this step doesn't show 'four'"),
