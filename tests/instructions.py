@@ -2,6 +2,8 @@
 
 Unlike a time, this count doesn't depend on how busy the machine is. To compare versions of raftlab, name a folder with
 each version. You need valgrind.
+
+With `--times` before the folders, the versions run in turns without valgrind, and the command compares their times.
 """
 
 from __future__ import annotations
@@ -11,6 +13,7 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+from statistics import median
 from tempfile import TemporaryDirectory
 
 from raftlab.cli.bench.importing import _write_etcd_log
@@ -69,9 +72,27 @@ def runs_in(scratch: Path) -> dict[str, tuple[str, str]]:
     return {name: ("0", runs) for name, runs in _RUNS.items()} | with_files
 
 
-if __name__ == "__main__":
+def nanoseconds(folder: str, runs: str) -> float:
+    """Return the time for one event, in the fastest of five runs in one process."""
+    program = f"{_PROGRAM}import gc, timeit\nprint(min(timeit.repeat(lambda: {runs}, gc.enable, number=1)) / {runs})"
+    return float(subprocess.check_output([sys.executable, "-c", program], cwd=folder)) * 1e9
+
+
+def print_times(folders: list[str]) -> None:
+    """Measure the versions in turns, so that a slow minute of the machine hits all of them."""
+    for name, runs in _RUNS.items():
+        rounds = [[nanoseconds(it, runs) for it in folders] for _ in range(11)]
+        for folder, times in zip(folders, zip(*rounds, strict=True), strict=True):
+            print(f"{folder}: {name}: {median(times):,.0f} ns (from {min(times):,.0f} to {max(times):,.0f})")
+
+
+def print_counts(folders: list[str]) -> None:
     with TemporaryDirectory() as scratch:
         for name, (short, long) in runs_in(Path(scratch)).items():
-            for folder in sys.argv[1:] or ["."]:
+            for folder in folders:
                 instructions, events = map(int.__sub__, count(folder, long), count(folder, short))
                 print(f"{folder}: {name}: {instructions // events:,} instructions for each of {events:,} events")
+
+
+if __name__ == "__main__":
+    (print_times if "--times" in sys.argv else print_counts)([it for it in sys.argv[1:] if it != "--times"] or ["."])

@@ -24,7 +24,7 @@ from msgspec import Struct
 from raftlab.core.log import Entry
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from raftlab.core.machine import Machine
 
@@ -175,20 +175,28 @@ class MachineHistory:
             self.compactions.append(len(self.results))
         self.results.append(result)
 
-    def put(self, key: str, value: str, revision: int) -> None:
-        """Do the same as `write` for a simple write such as `x=3`, but faster. The caller must have the lock."""
-        versions = self.versions.get(key)
-        if versions and (before := versions[-1]).version:
-            versions.append(KeyValue(value, before.create_revision, revision, before.version + 1))
-            self.sizes.append(self.sizes[-1])
-        else:  # The key is new, or was deleted.
-            created = KeyValue(value, revision, revision, 1)
-            if versions is None:
-                self.versions[key] = [created]
-            else:
-                versions.append(created)
-            self.sizes.append(self.sizes[-1] + 1)
-        self.results.append(Result("ok", None, (Change(key, value),), revision))
+    def put_simple(self, entries: Iterator[Entry], revision: int) -> tuple[Entry | None, int]:
+        """Apply simple writes such as `x=3`, faster than `execute` and `write`. The caller must have the lock.
+
+        Stop at the first other entry. Return this entry, or None at the end. Also return the new revision.
+        """
+        all_versions, sizes, results, size = self.versions, self.sizes, self.results, self.sizes[-1]
+        for entry in entries:
+            key, _, value = entry.text.partition("=")
+            if not (entry.client is None and entry.kind == "normal" and key.isalnum() and value.isalnum()):
+                return entry, revision
+            revision += 1
+            if (versions := all_versions.get(key)) is None:
+                all_versions[key] = [KeyValue(value, revision, revision, 1)]
+                size += 1
+            elif (before := versions[-1]).version:
+                versions.append(KeyValue(value, before.create_revision, revision, before.version + 1))
+            else:  # The key was deleted.
+                versions.append(KeyValue(value, revision, revision, 1))
+                size += 1
+            sizes.append(size)
+            results.append(Result("ok", None, (Change(key, value),), revision))
+        return None, revision
 
     def remember(self, start: int, entries: Sequence[Entry]) -> None:
         """Remember which entries gave the results from position `start` on. The caller must have the lock."""

@@ -159,20 +159,15 @@ class Machine:
 
     def _continue(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
         """Apply entries at the end of the history. The caller must have the history's lock."""
-        history, start, revision = self._history, self._length, self.revision
-        for entry in entries:
-            if entry.client is None and entry.kind == "normal":
-                key, _, value = entry.text.partition("=")
-                # For speed, handle a simple write such as `x=3` here, without `execute`.
-                if key.isalnum() and value.isalnum():
-                    revision += 1
-                    history.put(key, value, revision)
-                    continue
-            self._length, self.revision = len(history.results), revision
+        history, start, rest = self._history, self._length, iter(entries)
+        while True:
+            entry, self.revision = history.put_simple(rest, self.revision)
+            self._length = len(history.results)
+            if entry is None:
+                break
             result = execute(self, entry)
             history.write(result)
-            revision = result.revision or revision
-        self._length, self.revision = len(history.results), revision
+            self.revision = result.revision or self.revision
         history.remember(start, entries)
         return tuple(history.results[start:])
 
