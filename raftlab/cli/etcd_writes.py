@@ -22,7 +22,7 @@ def command(directory: Path, last: int) -> None:
     DIR is a node's data directory, or its folder with the .wal files. raftlab skips records with a wrong checksum. A
     WAL can also have writes that etcd never confirmed, or that it refused. So read the commands before you run them.
 
-    If a command could do something else than the original write, raftlab prints it as a comment, and says why. For
+    If a command might not repeat the original write exactly, raftlab prints it as a comment, and says why. For
     example, this happens for transactions, for keys with a lease, and for a damaged WAL.
     """
     from raftlab.importers.etcd.wal.writes import read_writes

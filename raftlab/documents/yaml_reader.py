@@ -81,7 +81,7 @@ class Document:
                 # PyYAML calls each value a "node", but our readers would think of a Raft node.
                 reason = tr("a value is missing here. Look for an unclosed bracket or an extra comma")
             elif "<document start>" in reason:  # not translated
-                reason = tr("this line doesn't fit the lines above it. Check its indent, or name a YAML file")
+                reason = tr("this line doesn't fit the lines above it. If this is a YAML file, check the indent")
             words = tr("this isn't valid YAML: {problem}", problem=reason)
             raise error(words, file=file, line=line, column=column) from None
         except (yaml.YAMLError, RecursionError) as problem:

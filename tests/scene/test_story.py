@@ -193,7 +193,7 @@ def test_figure_7_shows_which_node_refuses_which_entry() -> None:
 def test_a_node_that_has_stepped_down_does_not_try_to_prove_that_it_leads() -> None:
     (refusal,) = (beat for beat in show("stale-read").beats if beat.kind == "read.no")
 
-    assert refusal.reason == "It isn't the leader, and no leader has told it that its value is up to date."
+    assert refusal.reason == "It isn't the leader, and no leader has confirmed this read."
 
 
 def test_a_client_keeps_its_name_when_it_gets_an_answer() -> None:
@@ -445,7 +445,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "leader-crashes-during-read",
             "n3 refuses the read.",
-            "It isn't the leader, and no leader has told it that its value is up to date.",
+            "It isn't the leader, and no leader has confirmed this read.",
         ),
         ("leader-becomes-learner", "n1 steps down. It isn't a voter any more.", ""),
         ("lease-refusal", "n2 does not vote for n3.", "n2 heard from the leader a short time ago."),
@@ -472,7 +472,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "read-without-leader",
             "n3 refuses the read.",
-            "It isn't the leader, and no leader has told it that its value is up to date.",
+            "It isn't the leader, and no leader has confirmed this read.",
         ),
     ],
 )

@@ -242,4 +242,4 @@ def _why_it_fails(cluster: Cluster, name: str, outcome: str) -> str:
         return tr("{name} can't prove that it is still the leader, so its value could be old.", name=name)
     if outcome == "refused" and cluster.parameters.read_mode == "log":
         return tr("It isn't the leader.")
-    return tr("It isn't the leader, and no leader has told it that its value is up to date.")
+    return tr("It isn't the leader, and no leader has confirmed this read.")
