@@ -23,6 +23,7 @@ class Advice(Struct, frozen=True):
     """What the user can check. Correct code gets advice, too, if its recording ends early."""
 
     text: str = ""
+    kind: str = ""  # Texts of one kind differ only in nodes and numbers.
     needs_failure: bool = False  # Many correct runs end like this, so the text helps only if the test has failed.
     is_guess: bool = False  # A guess follows the facts, and doesn't count as a possible bug.
 
@@ -41,22 +42,29 @@ class Advice(Struct, frozen=True):
 
 def advice_for(facts: Facts, *, has_hints: bool = False) -> Advice:
     """Return the first advice that fits. A hint explains a failure better, so it replaces advice that needs one."""
-    for find, kind in _IN_ORDER:
-        if not (has_hints and kind.needs_failure) and (text := find(facts)):
-            return replace(kind, text=text)
+    for find, advice in _IN_ORDER:
+        if not (has_hints and advice.needs_failure) and (text := find(facts)):
+            return replace(advice, text=text, kind=find.__name__)
     return Advice()
 
 
+def _still_leads(facts: Facts) -> bool:
+    """Return whether the last winner is still the leader at the end."""
+    stops = any(isinstance(it, (e.NodeCrashed, e.BecameFollower)) and it.node == facts.leader for it in facts.since_win)
+    return not (facts.is_replaced or stops)
+
+
+def _has_led_for_a_while(facts: Facts) -> bool:
+    """Return whether the last winner is still the leader, and time has passed since its win."""
+    return _still_leads(facts) and facts.events[-1].at_us != facts.win.at_us
+
+
 def _stuck_leader(facts: Facts) -> str:
-    """Return advice if the last leader doesn't commit its entry on a majority, or if its followers don't catch up."""
+    """Return advice if the last leader doesn't commit its entry, although a majority has it."""
     win, logs = facts.win, facts.logs
-    stops = any(isinstance(it, (e.NodeCrashed, e.BecameFollower)) and it.node == win.node for it in facts.since_win)
-    if facts.is_replaced or stops:
-        return ""
     index = sorted(it.last_index if it.last_term == win.term else 0 for it in logs.values())[(len(logs) - 1) // 2]
-    if index <= facts.highest_commit:
-        has_just_won = facts.events[-1].at_us == win.at_us
-        return "" if has_just_won else _kept_conflict(facts) or _late_commits(facts)
+    if index <= facts.highest_commit or not _still_leads(facts):
+        return ""
     return tr(
         "A majority has entry {index} from the term of leader {leader}, but {leader} doesn't commit it. Check the "
         "code that increases the leader's commit index. The leader must also count itself. But perhaps the followers' "
@@ -70,7 +78,7 @@ def _kept_conflict(facts: Facts) -> str:
     """Return advice if the log of a running node in the last leader's term conflicts with this leader's log."""
     leader, logs = facts.leader, facts.logs
     for node in facts.in_leaders_term:
-        if conflict({leader: logs[leader], node: logs[node]}):
+        if conflict({leader: logs[leader], node: logs[node]}) and _has_led_for_a_while(facts):
             return tr(
                 "At the end, {node} is in the term of leader {leader}, but their logs still conflict. Check that a "
                 "follower compares `prevLogTerm` in each AppendEntries, even in a heartbeat. Check that the follower "
@@ -88,6 +96,8 @@ def _late_commits(facts: Facts) -> str:
 
     If a follower raises its commit index without storing an entry, heartbeats work. Then return "".
     """
+    if not _has_led_for_a_while(facts):
+        return ""
     win, logs, later = facts.win, facts.logs, facts.since_win
     log, followers = logs[facts.leader], set(facts.in_leaders_term) - {facts.leader}
     if {(logs[it].last_index, logs[it].last_term) for it in followers} != {(log.last_index, win.term)}:
@@ -172,6 +182,8 @@ _IN_ORDER: Final = (
     (_only_leaders_commit, Advice()),
     (elections.equal_timeouts_at_start, Advice()),
     (_stuck_leader, Advice(needs_failure=True)),
+    (_kept_conflict, Advice(needs_failure=True)),
+    (_late_commits, Advice(needs_failure=True)),
     (elections.uncounted_votes, Advice(needs_failure=True)),
     (elections.stuck_candidates_at_end, Advice(needs_failure=True)),
     (elections.silent_nodes, Advice(is_guess=True)),

@@ -21,7 +21,7 @@ from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import Run, _finish
 from raftlab.own_raft.suites import find_tests, why_not_together
 from tests.cli.test_adapter import PROGRAMS
-from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, STORED, UNREST, recording
+from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, STORED, UNREST, recording
 
 START_S = 1_800_000_000
 
@@ -1071,3 +1071,11 @@ def test_the_rule_that_breaks_first_in_most_runs_is_explained() -> None:
         Path(name).write_text(recording(f"{STORED}; b term=0"))
 
     assert "The rule Monotonic Term" in raftlab("check a.jsonl b.jsonl c.jsonl").stdout
+
+
+def test_the_same_advice_about_one_node_and_about_two_shares_a_command() -> None:
+    Path("bug").write_text(recording(DOUBLE_VOTE))
+    Path("one").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+    Path("two").write_text(recording(f"{ELECTED}; a log=111; c term=1"))
+
+    assert "A hint like this appears for one and two" in raftlab("check bug one two").stdout

@@ -122,7 +122,7 @@ def _kind_of_hint(run: Run) -> str:
     """Return a text that is equal for hints that differ only in nodes and numbers."""
     if not run.answer:
         return ""
-    advice = re.sub("|".join([*map(re.escape, run.answer.nodes), r"\d"]), "", run.advice)
+    advice = run.advice and (run.answer.advice.kind or run.advice)
     return " ".join(it.kind for it in run.answer.hints) or advice
 
 
