@@ -65,13 +65,15 @@ def refused_votes(facts: Facts) -> str:
         is_up_to_date = UNKNOWN not in (*own, *other) and own <= other
         if count >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
             return tr(
-                "In {count} of the last terms, {candidate} is the only candidate, and {node} reaches the same term. "
+                "In {count} terms after term {term}, {candidate} is the only candidate, "
+                "and {node} reaches the same term. "
                 "But {node} doesn't vote for {candidate}, although the log of {candidate} is not behind its own log. "
                 "Check how your code compares the logs in RequestVote. The terms of the last entries decide. "
                 "The length of the logs matters only if these terms are equal. "
                 "An equal log is good enough for a vote, so check whether you wrote `>` instead of `>=`. "
                 "Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.",
                 count=count,
+                term=first - 1,
                 node=node,
                 candidate=candidate,
             )
@@ -87,10 +89,11 @@ def uncounted_votes(facts: Facts) -> str:
     if (count := sum(len(it) >= _rivals(len(facts.logs)) for it in voters.values())) < _MANY_MAJORITIES:
         return ""
     return tr(
-        "In {count} of the last terms, a majority votes for one candidate. But this candidate doesn't become the "
-        "leader. Check that a candidate counts its own vote, and check your formula for a majority. "
+        "In {count} terms after term {term}, a majority votes for one candidate. But this candidate doesn't become "
+        "the leader. Check that a candidate counts its own vote, and check your formula for a majority. "
         "But perhaps the votes get lost, or arrive too late.",
         count=count,
+        term=facts.next_term - 1,
     )
 
 

@@ -70,8 +70,9 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
             "Most nodes go back to term 0. If a second test begins there, use `--test` to give each test its own file."
         )
     assumption = recording.false_assumption()
-    # A late vote can look like a missing line, so its hint comes before the doubts about the recorder.
-    is_explained = assumption is Assumption.EVERY_CHANGE and bool(recording.verdict.late_votes) and not trace.doubt
+    # A late or kept vote can look like a missing line, so its hint comes before the doubts about the recorder.
+    has_odd_vote = bool(recording.verdict.late_votes) or any(recording.kept_votes())
+    is_explained = assumption is Assumption.EVERY_CHANGE and has_odd_vote and not trace.doubt
     if len(recording.nodes) == 1:
         yield tr(
             "The recording has only one node. If your cluster has more nodes, check the files of all nodes together."

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core.events import BecameLeader, EntriesAppended, Event, InvariantBroken, LogTruncated
 from raftlab.core.events.replication import appended_by
+from raftlab.core.widths import cut
 from raftlab.language import sentences, shown, tr
 
 if TYPE_CHECKING:
@@ -35,6 +36,7 @@ class RuleTexts(Struct, frozen=True):
 
 _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
 _APPEND_ENTRIES: Final = tr("Look at the code that answers AppendEntries.")
+_SENDING: Final = tr("Look at the code that sends entries, and at the code that stores them.")
 _SNAPSHOT: Final = tr("Look at the code that takes or installs a snapshot.")
 _COUNTING: Final = tr("Look at the code that counts the votes.")
 _LEADER_COMMIT: Final = tr("Look at the code that increases the leader's commit index.")
@@ -59,9 +61,9 @@ _ONLY_NEW: Final = tr("Append only the entries that the log doesn't have yet.")
 _FIRST_SENT: Final = tr("Check the leader, too: the entries in its request must begin at `prevLogIndex + 1`.")
 _CREATOR: Final = tr("Also check that only the leader creates entries.")
 _KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it must keep each entry's own term.")
-_COMMAND_ARRIVES: Final = tr(
-    "Check that the whole command arrives. In Go, the name of each field in an RPC must start with a capital letter."
-)
+_CAPITALS: Final = tr("In Go, the name of each field in an RPC must start with a capital letter.")
+_COMMAND_ARRIVES: Final = sentences(tr("Check that the whole command arrives."), _CAPITALS)
+_COMMAND_WIDTH: Final = 40
 _NO_COMMAND: Final = ("nil", "None", "null", "_")
 """The recorders write a missing command like this. Older Go recorders write `_`."""
 
@@ -202,7 +204,7 @@ RULES: Final = {
         _REQUEST_VOTE,
         tr(
             "A node must refuse to vote for a candidate whose log is behind the node's own log. If your code "
-            "already does this, check whether a leader committed the entry too early."
+            "already does this, check whether a leader or a follower committed the entry too early."
         ),
     ),
     "Own Term": RuleTexts(
@@ -326,13 +328,45 @@ def _has_changed_term(entry: Entry | None, events: Sequence[Event]) -> bool:
     return bool(terms) and terms[0] < entry.term and entry.term not in terms
 
 
+def _wrong_copy(broken: InvariantBroken, events: Sequence[Event]) -> str:
+    """Return advice if an entry arrives without its term, or at too low an index. Otherwise return ""."""
+    if not broken.index or broken.has_new_snapshot:
+        return ""
+    stored = [(event.node, it) for event in events[: broken.proofs[-1][0] + 1] for it in appended_by(event)]
+    terms = [(node, it.term) for node, it in stored if it.index == broken.index]
+    if (node := next((node for node, term in terms if not term), None)) and terms[0][1]:
+        fact = tr("{node} stores entry {index} with term 0, so perhaps the entry's term doesn't arrive.")
+        return sentences(fact.format(node=node, index=broken.index), _CAPITALS)
+    if broken.different_command in (None, *_NO_COMMAND):
+        return ""
+    copies = [(node, it) for node, it in stored if it.text == broken.different_command]
+    if not copies or copies[0][1].index <= broken.index:
+        return ""
+    return tr(
+        "{node} has stored `{command}` as entry {index}. The first entry in a request must be the leader's "
+        "entry `prevLogIndex + 1`. The follower must store it at that index, too.",
+        node=copies[0][0],
+        command=cut(copies[0][1].text, _COMMAND_WIDTH),
+        index=copies[0][1].index,
+    )
+
+
 def texts_for(
     broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
 ) -> RuleTexts:
     """Return the texts for a rule that a node breaks in this term. `events` has the whole run."""
-    if broken.late_step_down:
-        usual = texts_for(replace(broken, late_step_down=""), term, is_leader=is_leader, log=log, events=events)
-        return usual.after(RULES["Step Down"].look_at, shown(broken.late_step_down))
+    usual = _usual_texts(broken, term, is_leader=is_leader, log=log, events=events)
+    causes = (
+        (RULES["Step Down"].look_at, shown(broken.late_step_down)),
+        (tr("Look at the code that restarts a node."), shown(broken.commit_at_restart)),
+        (_SENDING, _wrong_copy(broken, events)),
+    )
+    return next((usual.after(look_at, advice) for look_at, advice in causes if advice), usual)
+
+
+def _usual_texts(
+    broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
+) -> RuleTexts:
     invariant = broken.invariant
     if is_leader and invariant == "Commit Within Log":
         advice = tr(
@@ -374,7 +408,8 @@ def texts_for(
         return RULES[invariant].after(_SNAPSHOT, advice)
     if broken.is_about_kept_entry:
         return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
-    if invariant == "State Machine Safety" and log is not None and _has_changed_term(log.entry(broken.index), events):
+    is_about_other_term = invariant in ("State Machine Safety", "Needless Truncation")
+    if is_about_other_term and log is not None and _has_changed_term(log.entry(broken.index), events):
         return replace(RULES[invariant], look_at=_APPEND_ENTRIES, advice=sentences(_KEEP_TERM, _CREATOR))
     if _may_keep_conflicts(broken, events, is_leader=is_leader):
         why = tr("The logs conflict, but raftlab sees no node that deletes an entry.")

@@ -1638,7 +1638,7 @@ def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
     term = "c term={0} role=candidate vote=c ms=200; a term={0} role=follower vote=none"
     text = said(path, f"{SECOND}; a log=111; b log=12; c log=12; " + ";".join(map(term.format, range(3, 15))))
 
-    assert "In 12 of the last terms, c is the only candidate, and a reaches" in text
+    assert "In 12 terms after term 2, c is the only candidate, and a reaches" in text
     assert "deadlock" not in text
 
 
@@ -1743,3 +1743,58 @@ def test_a_candidate_that_never_wins_with_a_majority_gets_advice(path, terms, vo
     first, *_ = told(path, recording(changes), True)
 
     assert ("counts its own vote" in first) == has_advice
+
+
+@pytest.mark.parametrize(
+    ("restart", "is_blamed"),
+    [("a boot=2 role=follower commit=2", True), ("a boot=2 role=follower; a term=2 vote=none commit=2", False)],
+)
+def test_a_commit_index_that_comes_from_a_restart_is_named_first(path, restart, is_blamed):
+    path.write_text(recording(f"{SECOND}; a log=11; b log=12; {restart}; a term=2 vote=none log=12"))
+
+    assert ("restarts a node" in check(path).first.rule.look_at) == is_blamed
+    assert ("a restarts with commit index 2" in " ".join(run("diagnose", path).stdout.split())) == is_blamed
+
+
+def test_a_command_at_too_low_an_index_points_to_the_leaders_request(path):
+    lines = recording(f"{ELECTED}; a log=11; b log=1 command=y")
+    path.write_text(lines.replace('[2, 1, "x"]', '[2, 1, "y"]'))
+
+    rule = check(path).first.rule
+
+    assert "sends" in rule.look_at
+    assert "a has stored `y` as entry 2" in rule.advice
+
+
+def test_an_entry_that_arrives_with_term_0_is_in_the_proof_and_in_the_advice(path):
+    path.write_text(recording(f"{ELECTED}; a log=1; b log=0; a commit=1"))
+
+    first = check(path).first
+
+    assert any("b stores entry 1 from term 0" in it.text for it in first.steps)
+    assert "capital letter" in first.rule.advice
+
+
+def test_a_follower_that_changes_the_term_of_a_stored_entry_is_told_to_keep_it(path):
+    path.write_text(recording(f"{SECOND}; c log=1; c log=2"))
+
+    assert "keep each entry's own term" in check(path).first.rule.advice
+
+
+@pytest.mark.parametrize(
+    ("between", "terms", "has_hint"),
+    [("", (2, 3, 4), True), ("a role=follower;", (2, 3, 4), False), ("", (3, 5, 7), False), ("", (2,), False)],
+)
+def test_a_leader_that_starts_elections_gets_a_hint(path, between, terms, has_hint):
+    elections = (f"{between} a term={it} role=candidate; b term={it}; a role=leader" for it in terms)
+
+    assert ("ignores its election timer" in said(path, ";".join([ELECTED, *elections]))) == has_hint
+
+
+def test_a_kept_vote_comes_before_the_doubt_that_it_causes(path):
+    path.write_text(recording(f"{ELECTED}; c term=2 role=candidate vote=c; b term=2; a term=2 role=follower vote=c"))
+
+    hint, doubt, *_ = check(path).notes
+
+    assert "keeps this vote" in hint
+    assert "doesn't show every change" in doubt

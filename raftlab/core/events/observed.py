@@ -90,6 +90,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     If a snapshot replaces that entry, `snapshot_term` is the term of this snapshot.
     `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
     `late_step_down` has advice if the wrong entry can come from an old leader that has stepped down late.
+    `commit_at_restart` has advice if a commit index in the proofs has risen at a restart.
     If two copies of an entry have different commands, `different_command` is the command in the second copy.
     """
 
@@ -107,6 +108,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     has_new_snapshot: bool = False
     late_step_down: str = ""
     different_command: str | None = None
+    commit_at_restart: str = ""
 
     @property
     def is_about_kept_entry(self) -> bool:

@@ -12,7 +12,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import Imported
-from raftlab.importers.own_raft.hints import find_hints, late_step_down
+from raftlab.importers.own_raft.hints import commit_at_restart, find_hints, late_step_down
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -137,6 +137,7 @@ class _Trace:
                 original_index=violation.proofs[0].index if violation.proofs[0].index != violation.index else 0,
                 has_new_snapshot=state.log.snapshot_index > state.previous.log.snapshot_index,
                 late_step_down=late_step_down(state, self._recording), different_command=violation.different_command,
+                commit_at_restart=commit_at_restart(violation, self._recording),
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 

@@ -17,13 +17,14 @@ from raftlab.language import stored
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from raftlab.core.invariants.recorded import State
+    from raftlab.core.invariants.recorded import State, Violation
     from raftlab.importers.imported import Imported
     from raftlab.importers.own_raft.recording import Recording
 
 ZERO_AS_NO_VOTE: Final = stored(
     'Does your code use 0 for "no vote"? The value 0 means a vote for S0. Use -1 or an empty value.'
 )
+_MANY_ELECTIONS: Final = 3
 
 
 def find_hints(recording: Recording, trace: Imported) -> tuple[PossibleBug, ...]:
@@ -31,7 +32,8 @@ def find_hints(recording: Recording, trace: Imported) -> tuple[PossibleBug, ...]
     in_elections = _no_own_vote, _kept_vote, _late_vote, _unsaved_term, _reset_vote, _candidate_stores, _stays_candidate
     found = [find(recording, trace) for find in in_elections] if can_show_elections(recording) else []
     snapshot = termless_snapshot(recording, trace) if recording.sets_before else None
-    return tuple(it for it in (*found, snapshot, _timer_not_reset(recording, trace)) if it)
+    timer = _leader_times_out(recording, trace) or _timer_not_reset(recording, trace)
+    return tuple(it for it in (*found, snapshot, timer) if it)
 
 
 def can_show_elections(recording: Recording) -> bool:
@@ -186,6 +188,20 @@ def termless_snapshot(recording: Recording, trace: Imported) -> PossibleBug | No
     return _bug("termless-snapshot", recording, trace, Origin(snapshot.file, snapshot.number), text, advice)
 
 
+def _leader_times_out(recording: Recording, trace: Imported) -> PossibleBug | None:
+    verdict = recording.verdict
+    if verdict.violations or not {Assumption.NUMBERED, Assumption.EVERY_CHANGE} <= verdict.assumptions:
+        return None
+    # A leader that first sees a higher term becomes a candidate at least two terms later.
+    starts = (it for it in recording.states if it.role is CANDIDATE and it.term == it.previous.term + 1)
+    found = [it for it in starts if it.previous.role is LEADER and it.vote == it.node and not (it.restarted or it.dead)]
+    if len(found) < _MANY_ELECTIONS:
+        return None
+    text = stored("{node} starts an election, although its previous line shows it as the leader.", node=found[0].node)
+    advice = stored("Check that a leader ignores its election timer.")
+    return _bug("leader-times-out", recording, trace, found[0], text, advice)
+
+
 def _timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None:
     unrest = find_unrest(trace.events) if recording.has_clock and not recording.verdict.violations else None
     if not unrest or not (origin := trace.origins[unrest.steps.election.position]):
@@ -223,4 +239,20 @@ def late_step_down(state: State, recording: Recording) -> str:
             node=leader.node,
             term=leader.term,
         )
+    return ""
+
+
+def commit_at_restart(violation: Violation, recording: Recording) -> str:
+    """Return advice if a commit index in the proofs has risen at a restart, beyond the snapshot. Or return ""."""
+    for state in (it.state.since_commit(it.state.commit) for it in violation.proofs if it.field == "commit"):
+        if state.restarted and state.commit > state.log.snapshot_index:
+            return stored(
+                "At {place}, {node} restarts with commit index {commit}. "
+                "In its previous line, the commit index was {old}. "
+                "A saved entry is not always committed. Start with commit index 0, or with the snapshot's last index.",
+                place=recording.place(state),
+                node=state.node,
+                commit=state.commit,
+                old=state.previous.commit,
+            )
     return ""

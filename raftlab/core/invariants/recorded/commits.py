@@ -146,7 +146,10 @@ class Commits:
         )
         stores_and_commits = state.since(entry) is state  # Don't quote the same line twice.
         start = _commit_index(state.previous) if stores_and_commits else stores(state, entry)
-        *others, commit = _commit_without(state, [it for it in found.latest.values() if it.lacks(entry)], entry)
+        # `lacks` treats term 0 as unknown. But a copy with this term doesn't count, so the proof must show it.
+        latest = found.latest.values()
+        lacking = [it for it in latest if it.lacks(entry) or (it.log.entry(entry.index) or entry).term != entry.term]
+        *others, commit = _commit_without(state, lacking, entry)
         rest = (it for it in found.latest.values() if it.node != state.node)
         storing = [stores(it, entry) for it in rest if it.log.entry(entry.index) == entry]
         proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS]]), commit
