@@ -110,8 +110,11 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
             *([(Piece(tr("o: cut one direction, or both"), "muted"),)] if self._offers_one_way else []),
         ]
 
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        return self._offers_one_way or action != "one_way"
+
     def action_one_way(self) -> None:
-        self._one_way = self._offers_one_way and not self._one_way
+        self._one_way = not self._one_way
         self.refresh_lines()
 
     def action_cut(self) -> None:
