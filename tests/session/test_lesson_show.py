@@ -859,6 +859,14 @@ def test_after_a_lost_election_the_winner_first_asks_for_votes() -> None:
     assert show.players[0].show.beats[1].reason == "They have `x=2`, but n4 doesn't. So n4's log is behind."
 
 
+def test_after_the_start_of_a_rival_the_winner_first_asks_for_votes() -> None:
+    show = course_step("quorum-math", "stop-it")
+    show.do(Partition((("n1", "n2"), ("n3", "n4", "n5"))))
+    show.do(Crash("n1"))
+
+    assert told(show)[1:3] == [f"{node} starts a new election, and asks for votes." for node in ("n2", "n3")]
+
+
 def test_the_bars_show_that_a_lease_ends_before_a_node_can_vote() -> None:
     lease, _, voting, *_ = (row[-1] for row in course_step("reads", "lease-rule").board.sheet.rows)
 

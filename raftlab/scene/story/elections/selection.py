@@ -72,11 +72,11 @@ def with_whole_elections(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
 
 
 def with_rivals_starts(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
-    """Return `kept`. If a win directly follows another candidate's failure, add the start of the winner's election."""
+    """Return `kept`. If a win directly follows another candidate's start or failure, add the winner's start."""
     wins = {
         (win.node, win.term)
-        for failure, win in pairwise(kept)
-        if failure.is_about("elect.no", *_FAILURES) and win.is_about("elect.win") and win.node != failure.node
+        for rival, win in pairwise(kept)
+        if rival.is_about("elect.start", "elect.no", *_FAILURES) and win.is_about("elect.win") and win.node != rival.node
     }
     starts = (it for it in possible if isinstance(it, ElectionBeat) and it.is_about("elect.start"))
     added = [it for it in starts if (it.node, it.term) in wins and not it.is_alone]  # The only voter asks nobody.
