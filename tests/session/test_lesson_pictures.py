@@ -443,7 +443,7 @@ def test_the_first_lesson_says_node_instead_of_voter() -> None:
 
 
 def test_a_follower_that_commits_too_far_ends_with_wrong_data() -> None:
-    show = at("disks", 3)
+    show = at("commit", 4)
     show.solve()
     show.finish()
 
@@ -1030,7 +1030,7 @@ def captions(show: LessonShow) -> str:
 
 
 def test_a_wrong_commit_index_of_a_follower_does_not_fill_its_entry() -> None:
-    show = at("disks", 3)
+    show = at("commit", 4)
     show.solve()
     show.finish()
     timeline = show.play.session.timeline
@@ -1107,25 +1107,25 @@ def test_the_task_about_figure_7_has_no_bar_for_an_entry_of_an_older_term() -> N
 
 
 def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_leader() -> None:
-    check = at("disks", 3).players[0].scene().after.check
+    check = at("commit", 4).players[0].scene().after.check
 
     assert check is not None
     assert check.words == "entry 2 from term 2?"
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
-    show = at("commit", 8)
+    show = at("commit", 10)
 
     assert show.play.session.state().nodes["n2"].log.last_index == 2
     assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("commit", 9).players[0].scene().flying] == [("n2", "n1")]
+    assert [(it.flight.source, it.flight.target) for it in at("commit", 11).players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
-    show = at("disks", 5)
+    show = at("disks", 4)
     before = show.tables()[0][1].text
     show.play.do(Crash("n2"))
     show.play.do(Restart("n2"))
@@ -1135,7 +1135,7 @@ def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
 
 
 def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
-    show = at("disks", 7)
+    show = at("disks", 6)
     show.solve()
     show.finish()
 
@@ -1160,12 +1160,12 @@ def test_a_leader_shows_the_rest_of_its_lease(step: int, label: str) -> None:
 
 
 def test_the_label_of_a_request_names_the_only_leader() -> None:
-    assert to_the_leader(at("commit", 4).play.session.state()) == "to the leader n1"
+    assert to_the_leader(at("commit", 5).play.session.state()) == "to the leader n1"
 
 
 @pytest.mark.parametrize(
     ("name", "step", "result"),
-    [("commit", 7, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
+    [("commit", 9, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
 )
 def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> None:
     show = at(name, step)
@@ -1178,7 +1178,7 @@ def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> No
 
 @pytest.mark.parametrize(
     ("name", "step", "label"),
-    [("disks", 8, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 7, "")],
+    [("disks", 7, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 9, "")],
 )
 def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str) -> None:
     show = at(name, step)
@@ -1250,7 +1250,7 @@ def captions_of(name: str, step: int) -> list[str]:
 
 
 def test_the_commit_index_stays_if_the_deleted_entry_is_beside_the_node() -> None:
-    texts = texts_in(last_scenes("disks", 3)[0])[0]
+    texts = texts_in(last_scenes("commit", 4)[0])[0]
 
     assert {"deleted", "n1 knows: committed up to 2"} <= texts
 
@@ -1335,7 +1335,7 @@ def test_the_table_of_commit_indices_has_all_five_nodes() -> None:
 
 
 def test_the_table_says_that_a_log_is_empty() -> None:
-    assert at("disks", 4).tables()[0][2].text == "empty log"
+    assert at("disks", 3).tables()[0][2].text == "empty log"
 
 
 def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> None:
@@ -1475,7 +1475,7 @@ def test_the_last_picture_highlights_two_different_committed_entries() -> None:
     assert last_scenes("joint-consensus", 4)[0].after.lit == 2
 
 
-@pytest.mark.parametrize(("name", "step"), [("disks", 9), ("vote-rule", 5), ("vote-rule", 6)])
+@pytest.mark.parametrize(("name", "step"), [("disks", 8), ("vote-rule", 5), ("vote-rule", 6)])
 def test_a_question_about_logs_fills_the_committed_entries(name: str, step: int) -> None:
     assert last_committed(at(name, step).players[0]) == 2
 
@@ -1593,7 +1593,7 @@ def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
 
 
 def test_a_slow_answer_stays_in_the_picture_while_it_is_on_its_way() -> None:
-    (lesson := at("commit", 8)).solve()
+    (lesson := at("commit", 10)).solve()
     lesson.finish()
 
     assert "yes (term 1)" in small_picture(lesson.players[0].scene())
@@ -1611,7 +1611,7 @@ def test_a_vote_request_to_the_leader_has_an_arrow_too() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "step", "label"), [("commit", 6, "2 of 5 confirmed"), ("vote-rule", 6, "3 of 5 votes")]
+    ("name", "step", "label"), [("commit", 8, "2 of 5 confirmed"), ("vote-rule", 6, "3 of 5 votes")]
 )
 def test_a_step_that_counts_nodes_ends_with_a_majority_bar(name: str, step: int, label: str) -> None:
     assert all(label in it for it in texts_in(replace(last_scenes(name, step)[0], reason="")))
@@ -1717,7 +1717,7 @@ def test_a_request_to_the_leader_says_so_if_there_is_no_leader() -> None:
 
 
 def test_the_lost_log_ends_with_the_two_entries_and_without_a_bar() -> None:
-    scene = last_scenes("disks", 6)[0]
+    scene = last_scenes("disks", 5)[0]
 
     assert (scene.sentence, scene.after.bars) == ("Two different entries are committed at index 1.", ())
 

@@ -39,6 +39,13 @@ async def test_without_a_leader_a_running_node_is_offered_for_a_read() -> None:
         assert given(app)[-1] == Read("tea", "n3", "serializable")
 
 
+async def test_a_task_without_one_way_cuts_offers_no_key_for_them() -> None:
+    async with showing(lambda: screen_at("quorum-math", 4)) as (app, pilot):
+        await pilot.press("slash")
+
+        assert {"enter", "o"} & set(app.screen.active_bindings) == {"enter"}
+
+
 async def test_a_task_with_many_keys_still_offers_its_hint() -> None:
     async with showing(lambda: LearnScreen(also_allowing("pause", "disks", "two-leaders")), size=SMALL) as (app, _):
         assert "h hint" in words_in(app, "#keys")
@@ -233,7 +240,7 @@ def test_short_logs_of_terms_get_no_long_row_of_indexes(entries: int, columns: i
 
 
 def test_the_logs_are_not_the_same_while_a_disk_is_writing() -> None:
-    show = screen_at("disks", 7).show
+    show = screen_at("disks", 6).show
     show.solve()
     show.show_still()
 

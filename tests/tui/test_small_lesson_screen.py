@@ -62,7 +62,7 @@ async def test_an_answered_question_stays_with_the_chosen_option() -> None:
     [
         ("exactly-once", 2, "1 enter n", "Alice sends add x 1 again."),
         ("single-server-changes", 4, "1 enter n", "After we cut off n2 and n3"),
-        ("disks", 5, "s n", "Goal: Get two leaders"),
+        ("disks", 4, "s n", "Goal: Get two leaders"),
     ],
 )
 async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int, keys: str, top: str) -> None:
@@ -129,8 +129,8 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
     ("lesson", "step"),
     [
         ("partition-recovery", 9),
-        ("disks", 7),
-        ("disks", 3),
+        ("disks", 6),
+        ("commit", 4),
         *(("partial-partitions", it) for it in (4, 6, 8)),
         *(("reads", it) for it in (2, 5, 9, 10)),
     ],
@@ -179,7 +179,7 @@ async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
 
 
 async def test_after_a_wrong_prediction_only_the_right_option_is_highlighted() -> None:
-    screen = screen_at("disks", 6)
+    screen = screen_at("disks", 5)
     async with showing(lambda: screen, SMALL) as (app, pilot):
         assert "Lesson 8: What a node must remember" in words_in(app, "#title")
         await pilot.press("1", "enter", "n")

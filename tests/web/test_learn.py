@@ -443,7 +443,7 @@ def test_enter_says_how_to_go_on_in_a_second_try():
     ("name", "step"),
     [
         *(("log-replication", it) for it in ("wrong-term", "wrong-entries", "late-message")),
-        ("disks", "too-far"),
+        ("commit", "too-far"),
     ],
 )
 def test_after_going_back_the_picture_shows_no_other_message_than_the_text(name, step):
