@@ -139,7 +139,10 @@ def test_a_single_time_is_no_range_of_election_timeouts() -> None:
         parameter_change(Parameters(), "election-timeout", "300")
 
 
-@pytest.mark.parametrize(("text", "end"), [("4-6", "For seconds, type 4s-6s."), ("4ms-6ms", "the leader works."), ("20-90", "the leader works.")])
+@pytest.mark.parametrize(
+    ("text", "end"),
+    [("4-6", "For seconds, type 4s-6s."), ("4ms-6ms", "the leader works."), ("20-90", "the leader works.")],
+)
 def test_a_short_timeout_without_a_unit_gets_advice_about_seconds(text: str, end: str) -> None:
     with pytest.raises(CommandError, match=f"{end}$"):
         parameter_change(Parameters(), "election-timeout", text)

@@ -76,7 +76,9 @@ def with_rivals_starts(possible: list[Beat], kept: list[Beat]) -> list[Beat]:
     wins = {
         (win.node, win.term)
         for rival, win in pairwise(kept)
-        if rival.is_about("elect.start", "elect.no", *_FAILURES) and win.is_about("elect.win") and win.node != rival.node
+        if rival.is_about("elect.start", "elect.no", *_FAILURES)
+        and win.is_about("elect.win")
+        and win.node != rival.node
     }
     starts = (it for it in possible if isinstance(it, ElectionBeat) and it.is_about("elect.start"))
     added = [it for it in starts if (it.node, it.term) in wins and not it.is_alone]  # The only voter asks nobody.
