@@ -51,7 +51,7 @@ KINDS: Final = {
     "elect.many": Kind(elections.show_result, 9),  # The leader changes many times.
     "elect.seen": Kind(elections.show_result, 9),  # A file without roles shows a majority of votes.
     "pre.ask": Kind(elections.show_ask_votes, 4, sends=True),  # A node starts a PreVote round.
-    "pre.again": Kind(elections.show_ask_votes, 6, sends=True),  # Several of its rounds fail.
+    "pre.again": Kind(elections.show_failed_pre_vote, 6, sends=True),  # Several of its rounds fail.
     # Leaders that step down
     "down.term": Kind(elections.show_step_down, 7),  # The leader sees a higher term.
     "down.quorum": Kind(elections.show_step_down, 8),  # No majority answers.

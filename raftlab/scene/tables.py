@@ -309,7 +309,7 @@ KINDS: Final = {
     "disks": (tr("The time that each disk needs for an fsync"), _disks),
     "round-trips": (tr("The time from the leader to each node and back"), _round_trips),
     "values": (tr("The value on each node"), _values),
-    "commits": (tr("The commit index of each node"), _commits),
+    "commits": (tr("The commit index of {nodes}"), _commits),
     "remembers": (tr("The term, the vote and the log of {nodes}"), _remembers),
     "keys": (tr("Some keys in the store"), _keys),
     "sessions": (tr("The last request that each node has applied"), _sessions),

@@ -1543,7 +1543,8 @@ def test_a_pre_vote_does_not_look_like_a_vote() -> None:
     (lesson := at("partial-partitions", 4)).solve()
     act = lesson.players[0].show.act(1)
 
-    assert [it.text for it in act.flights] == [it.label for it in act.end.arrows()] == ["pre-vote?"]
+    unanswered = replace(act.end, refused=(), bars=tuple(replace(it, asked=("n2",)) for it in act.end.bars))
+    assert [it.text for it in act.flights] == [it.label for it in unanswered.arrows()] == ["pre-vote?"]
 
 
 @pytest.mark.parametrize(("name", "step", "label"), [("snapshots", 5, "snapshot: 1–8"), ("reads", 8, "250 ms left")])
@@ -1733,3 +1734,31 @@ def test_each_yes_of_the_hidden_follower_names_its_entry() -> None:
 
 def test_the_news_of_a_commit_comes_in_a_regular_message() -> None:
     assert "│regular message│" in pictures("why-logs", 3)[0]
+
+
+@pytest.mark.parametrize("both", [True, False])
+def test_a_repaired_link_joins_the_working_links(*, both: bool) -> None:
+    show = at("partial-partitions", 9)
+
+    show.do(SetLink("n3", "n4", both=both, cut=False))
+
+    story = show.players[0].show
+    for picture in (story.scene(it, story.result_ms(it)).after for it in range(len(story.beats))):
+        assert picture.working == (("n3", "n4"), ("n3", "n5"), ("n4", "n5"))
+        assert picture.one_way == (() if both else (("n3", "n4"),))
+
+
+@pytest.mark.parametrize(("step", "refusals", "votes"), [(4, 1, "1 of 3 pre-votes"), (8, 3, "2 of 5 pre-votes")])
+def test_a_failed_pre_vote_ends_with_its_answers(step: int, refusals: int, votes: str) -> None:
+    last = pictures("partial-partitions", step)[-1]
+
+    assert len(re.findall(r"\bno\b", last)) == refusals
+    assert votes in last
+
+
+def test_a_commit_of_two_terms_is_told_as_the_commit_of_the_new_entry() -> None:
+    show = at("partial-partitions", 7)
+
+    show.solve()
+
+    assert [it.sentence for it in show.players[0].show.beats if it.kind == "entry.commit"] == ["n5 commits `x=2`."]

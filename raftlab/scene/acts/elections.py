@@ -48,6 +48,15 @@ def show_ask_votes(director: Director, beat: Beat) -> Act:
     return Act(start, _asked(end, flights), flights)
 
 
+def show_failed_pre_vote(director: Director, beat: Answers) -> Act:
+    """Show how a node asks for pre-votes. If some nodes refuse, end with the answers."""
+    act = show_ask_votes(director, beat)
+    if not beat.nodes:
+        return act
+    end = asking(act.end, director.state(act.end.position), beat.node, beat.voters, is_pre=True)
+    return replace(act, end=replace(end, refused=tuple(beat.nodes)))
+
+
 def show_votes(director: Director, beat: Answers) -> Act:
     """Show how the votes reach the candidate and fill its majority bar, one by one."""
     position = director.before(beat.position + 1)

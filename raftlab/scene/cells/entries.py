@@ -120,7 +120,7 @@ def _tag(painting: Painting, cell: Cell, text: str, width: int) -> str:
     is_term_at_left = not cell.starts_term and cell.index != painting.columns[0]
     if is_term_at_left and len(tag) + 1 + cells(text) > width:
         return ""  # The text needs the room.
-    if painting.picture.names_terms and len(tag) + 2 + max(cells(text), painting.picture.longest) <= width:
+    if painting.picture.names_terms and len(tag) + 2 + cells(text) <= width:
         tag = f"t{tag}"  # not translated
     is_list_of_voters = text in _SHORTER and not cell.command
     return "" if is_list_of_voters and len(tag) + 1 + cells(_SHORTER[text]) > width else tag

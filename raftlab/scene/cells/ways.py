@@ -159,7 +159,7 @@ def paint_links(painting: Painting) -> bool:
     cut = [it for it in picture.rows if picture.is_cut(it) and (picture.broken or not it.lost_way)]
     broken = (*picture.broken, *((in_front, it.name) for it in cut))
     one_way = [(in_front, it.name) if it.lost_way == "in" else (it.name, in_front) for it in cut if it.lost_way]
-    one_way += picture.one_way
+    one_way = [*picture.one_way, *(() if picture.working else one_way)]
     # The longest link goes outside, so that it crosses no other link.
     links = sorted(picture.working or broken, key=lambda it: abs(ends[it[0]][1] - ends[it[1]][1]))
     lines, signs, has_room = dict[Point, int](), dict[Point, str](), True
@@ -183,12 +183,17 @@ def paint_links(painting: Painting) -> bool:
             middle = (top + bottom) // 2  # Beside a third node, the cross would seem to belong to that node.
             is_beside_node = middle != top and middle in painting.y.values() and (turn, bottom - 1) in lines
             signs[turn, bottom - 1 if is_beside_node else middle] = "×"
-            for target in (b for a, b in one_way if {a, b} == {one, other}):
+        for target in (b for a, b in one_way if {a, b} == {one, other}):
+            if picture.working and bottom - top > 1:  # Several links share an end, so the head goes to the middle.
+                signs[turn, (top + bottom) // 2] = "v" if ends[target][1] == bottom else "^"
+            else:
                 signs[ends[target]] = ">" if ends[target][0] == last else "<"
     ink = painting.palette.muted if picture.working else painting.palette.bad
     for (x, y), sides in lines.items():
         line = _CORNERS[sides] if picture.working else _CORNERS[sides].translate(_DASHED)
         canvas.text(x, y, signs.get((x, y), line), ink)
+    for x, y in (ends[it] for it in picture.refused if picture.working and ends[it][0] == last):
+        canvas.text(x + 1 - cells(NO), y, NO, painting.palette.ink, style=BOLD)  # There is no arrow for this answer.
     return has_room
 
 

@@ -24,6 +24,25 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return act.changed(lambda it: replace(it, intact=())) if act.flights else act  # Messages need this room.
 
 
+def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Like `with_broken_links`. But if few links work, always draw these, so that a line keeps its meaning."""
+
+    def linked(picture: Picture) -> Picture:
+        cluster = timeline.state(picture.position)
+        links = list(combinations([row.name for row in picture.rows], 2))
+        working = tuple((a, b) for a, b in links if not (cluster.is_cut(a, b) and cluster.is_cut(b, a)))
+        if len(picture.rows) <= 3 or not 0 < len(working) < len(links) / 2:
+            return picture
+        one_way = tuple((a, b) for it in working for a, b in (it, it[::-1]) if cluster.is_cut(b, a))
+        return replace(_without_arrows(picture), working=working, broken=(), one_way=one_way)
+
+    return with_broken_links(act, beat, timeline).changed(linked)
+
+
+def _without_arrows(picture: Picture) -> Picture:
+    return replace(picture, bars=tuple(replace(it, has_votes=False, asked=()) for it in picture.bars))
+
+
 def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     """Return the picture with its broken links. If most links are broken both ways, show the working ones instead."""
     is_cut, side = cluster.is_cut, picture.sides()
@@ -31,7 +50,7 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     broken = [(a, b) for a, b in links if is_cut(a, b) or is_cut(b, a)]
     working = tuple(it for it in links if it not in broken)
     if len(broken) > 1:  # The arrows of an election leave room for only one link.
-        picture = replace(picture, bars=tuple(replace(it, has_votes=False, asked=()) for it in picture.bars))
+        picture = _without_arrows(picture)
     are_broken_both_ways = broken and all(is_cut(a, b) and is_cut(b, a) for a, b in broken)
     if are_broken_both_ways and len(working) < comb(len(picture.rows), 2) / 2:
         return replace(picture, working=working)

@@ -20,15 +20,17 @@ _TAGS: Final = {ASK: "request", YES: "vote", NO: "refusal"}
 
 
 def draw_link_head(layout: Layout, source: str, target: str) -> Path:
-    """Draw an arrow's head at the end of a link that is broken in one direction."""
+    """Draw an arrow's head on a link that is broken or works in only one direction."""
     points = link_points(layout, source, target)
     if (points[1] < points[-1]) != (layout.y[source] < layout.y[target]):  # A straight link always begins at the top.
         points = (*points[2:], *points[:2])
+    if layout.picture.working:  # Several links share an end, so the head goes to the middle.
+        points = points[: len(points) // 4 * 2 + 4]
     tip = complex(*points[-2:])  # As complex numbers, points can be turned by a multiplication.
     back = complex(*points[-4:-2]) - tip
     left, right = (tip + back / abs(back) * complex(16, it) for it in (-14, 14))
     head = left.real, left.imag, tip.real, tip.imag, right.real, right.imag
-    return Path(f"head {source} {target}", 1, head, layout.theme.bad, 5)
+    return Path(f"head {source} {target}", 1, head, layout.theme.muted if layout.picture.working else layout.theme.bad, 5)
 
 
 def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:

@@ -36,7 +36,7 @@ class RepeatedElection(ElectionBeat, kw_only=True):
 
 
 class Answers(ElectionBeat, kw_only=True):
-    """Some nodes give the same answer to a vote request: "elect.votes" and "elect.no"."""
+    """Some nodes give the same answer to a vote request: "elect.votes", "elect.no", and the refusals of "pre."."""
 
     nodes: list[str]
     refusal_reason: str = ""  # why they refuse, such as "log"; see `elections.refusals`

@@ -13,7 +13,7 @@ from raftlab.language import tr
 from raftlab.scene.details.checks import with_check
 from raftlab.scene.details.commands import with_request_numbers, with_short_commands
 from raftlab.scene.details.commits import with_commit_indices, with_commit_news, with_conflict
-from raftlab.scene.details.links import with_broken_links, with_late_votes
+from raftlab.scene.details.links import with_broken_links, with_late_votes, with_working_links
 from raftlab.scene.details.nodes import (
     with_given_votes,
     with_leases,
@@ -67,7 +67,9 @@ def add_details(
     for kind, detail in _DETAILS_FOR_TABLES:
         if any(it.kind == kind for it in step.tables):
             show.add_detail(detail)
-    if show.timeline.postings("LinkChanged") or any(it.kind == "hears" for it in step.tables):
+    if any(it.kind == "hears" for it in step.tables):
+        show.add_detail(with_working_links)
+    elif show.timeline.postings("LinkChanged"):
         show.add_detail(with_broken_links)
     steps_so_far = lesson.steps[: lesson.steps.index(step) + 1]
     if any(it.kind == "sessions" for other in steps_so_far for it in other.tables):

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
 from raftlab.scene.story.beat import Draft
-from raftlab.scene.story.beat_families import ElectionBeat, RepeatedElection
+from raftlab.scene.story.beat_families import Answers, RepeatedElection
 from raftlab.scene.story.elections.losses import add_split_vote, has_random_timers
 from raftlab.scene.story.elections.records import close_us, held_beat
-from raftlab.scene.story.elections.refusals import why_pre_vote_fails
+from raftlab.scene.story.elections.refusals import heard_refusals, why_pre_vote_fails
 from raftlab.scene.story.elections.single import add_single_election
 
 if TYPE_CHECKING:
@@ -153,7 +153,9 @@ class ElectionBeats:
             tr("{node} first asks whether it could win an election.", node=name),
             tr("This is PreVote: a node starts a new term only if a majority says yes."),
         )
-        beat = election.note(self.walk, ElectionBeat("pre.ask", *self.walk.at(election.position), draft=draft))
+        no = [it.node for it in heard_refusals(election, self.walk.timeline)]
+        beat = Answers("pre.ask", *self.walk.at(election.position), nodes=no, voters=election.yes, draft=draft)
+        election.note(self.walk, beat)
         if has_failed:
             self._last_tries[name], self._failed_rounds[name] = beat, election
 

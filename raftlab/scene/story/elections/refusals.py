@@ -104,10 +104,14 @@ def why_refused(refusals: list[Refusal], election: Election) -> str:
     return ""
 
 
+def heard_refusals(election: Election, timeline: Timeline) -> list[Refusal]:
+    """Return the refusals of the nodes whose messages can reach the candidate."""
+    return [it for it in election.no if not timeline.state(it.position).is_cut(it.node, election.node)]
+
+
 def why_pre_vote_fails(election: Election, timeline: Timeline) -> str:
     """Return the reason for a PreVote round that fails. If some nodes refuse because they hear a leader, name them."""
-    heard = (it for it in election.no if not timeline.state(it.position).is_cut(it.node, election.node))
-    with_leader = sorted(it.node for it in heard if it.reason == "lease")
+    with_leader = sorted(it.node for it in heard_refusals(election, timeline) if it.reason == "lease")
     if not with_leader:
         return tr("This is PreVote: a node starts a new term only if a majority says yes.")
     return tr_count(

@@ -81,8 +81,8 @@ class NewCommits:
         keys = sorted((at, term) for at, term in self._waiting if at <= event.index and leader.log.term_at(at) == term)
         done = [self._waiting.pop(key) for key in keys]
         for entry, position in done:
-            # Skip an entry if it is older than the story and is committed together with an entry of a higher term.
-            if position >= walk.start or entry.term == done[-1].entry.term:
+            # A lesson tells only the entries of the highest term, because their commit causes the older ones.
+            if walk.start == 0 or entry.term == done[-1].entry.term:
                 self._note_commit(leader, entry, self._describe(leader, entry, position))
 
     def _describe(self, leader: Node, entry: Entry, stored_at: int) -> Commit:
