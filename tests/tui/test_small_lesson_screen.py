@@ -74,7 +74,7 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
     async with showing(lambda: screen_at("joint-consensus", 7), SMALL) as (app, _):
-        assert "no: old can't win" in words_on(app)
+        assert "n4 is a candidate with" in words_on(app)
         assert "Part 3 of 3" in words_on(app)
 
 
@@ -461,3 +461,9 @@ async def test_the_list_of_commands_leaves_out_what_the_step_does_not_allow() ->
 
         assert "get a hint" in words_on(app)
         assert "crash a node" not in words_on(app)
+
+
+async def test_a_term_in_a_low_entry_does_not_look_like_an_index() -> None:
+    async with showing(lambda: screen_at("exactly-once", 7), SMALL) as (app, pilot):
+        await pilot.press("s", "n")
+        assert "t2 x=6" in " ".join(words_on(app).split())
