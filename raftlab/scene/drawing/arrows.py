@@ -30,7 +30,8 @@ def draw_link_head(layout: Layout, source: str, target: str) -> Path:
     back = complex(*points[-4:-2]) - tip
     left, right = (tip + back / abs(back) * complex(16, it) for it in (-14, 14))
     head = left.real, left.imag, tip.real, tip.imag, right.real, right.imag
-    return Path(f"head {source} {target}", 1, head, layout.theme.muted if layout.picture.working else layout.theme.bad, 5)
+    colour = layout.theme.muted if layout.picture.working else layout.theme.bad
+    return Path(f"head {source} {target}", 1, head, colour, 5)
 
 
 def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
