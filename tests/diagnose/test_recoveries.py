@@ -57,6 +57,12 @@ def test_a_restore_uses_a_tool_that_this_etcd_has(tmp_path: Path, version: str, 
     assert text.count("older than 3.5") == notes
 
 
+def test_a_restored_node_starts_without_its_old_wal(tmp_path: Path) -> None:
+    write_logs("healthy; 10 bc stops; 11 bc starts 0; 12 b leads 2; 12 c follows b 2", tmp_path / "logs")
+
+    assert "and without `--wal-dir`" in as_text(diagnosed(tmp_path / "logs"), 500)
+
+
 @pytest.mark.parametrize(
     ("name", "says", "never"),
     [

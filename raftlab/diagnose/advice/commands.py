@@ -38,7 +38,10 @@ _PLACEHOLDERS: Final = {
     "KEY": tr("KEY is the key file."),
     "NAME": tr("NAME is the node's `--name`."),
     "NEW": tr("NEW is a new cluster token: any word that you choose. Use the same word on all nodes."),
-    "NEW_DIR": tr("NEW_DIR is a new directory. After the restore, start the node with `--data-dir NEW_DIR`."),
+    "NEW_DIR": tr(
+        "NEW_DIR is a new directory. After the restore, start the node with `--data-dir NEW_DIR`, "
+        "and without `--wal-dir`."
+    ),
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
     "NEXT_NAME": tr("NEXT_NAME is the `--name` of the node that you add."),
     "NEXT_URL": tr("NEXT_URL is the URL at which other nodes reach the node that you add."),

@@ -13,7 +13,8 @@ def configuration(cluster: EtcdCluster) -> Generator[str]:
     client, node = Client(cluster), cluster.wait_for_leader()
     seen = next(watch(node.endpoint, "colour", client.put("colour", "red")))
     yield tr(
-        "A program watches the key `colour` on {node}. The program gets the value `{value}`, with revision {revision}.",
+        "A program watches the key `colour` on {node}. The program gets the value `{value}`, with revision {revision}. "
+        "A **revision** is the number of a change.",
         node=node.name,
         value=seen.value,
         revision=seen.revision,
@@ -76,7 +77,8 @@ def scheduling(cluster: EtcdCluster) -> Generator[str]:
     client = Client(cluster)
     revision = client.put("pod", "waiting")
     yield tr(
-        "etcd has `pod=waiting`, with revision {revision}. Two schedulers each choose a machine for this pod.",
+        "etcd has `pod=waiting`, with revision {revision}. A **revision** is the number of a change. "
+        "Two schedulers each choose a machine for this pod.",
         revision=revision,
     )
     expect(client.put_if("pod", revision, "pod", "machine1").value == "machine1")
@@ -120,14 +122,18 @@ def lock(cluster: EtcdCluster) -> Generator[str]:
     with client.lease() as alice:
         old = client.take("lock", "alice", alice)
         yield tr(
-            "alice creates the key `lock`, with a lease. The key's revision, {old}, is her **fencing token**. "
-            "Next, she pauses.",
+            "alice creates the key `lock`, with a lease. etcd numbers all changes of keys. "
+            "Her change has the number {old}, and this is her **fencing token**. Next, she pauses.",
             old=old,
         )
     with client.lease() as bob:
         new = wait_for(lambda: client.take("lock", "bob", bob))
         expect(client.put_if("lock", new, "file", "bob").value == "bob")
-        yield tr("The lease of alice expires. bob gets the lock with token {new}, and writes `file=bob`.", new=new)
+        yield tr(
+            "The lease of alice expires, so etcd deletes `lock`. This is a change, too. "
+            "bob gets the lock with token {new}, and writes `file=bob`.",
+            new=new,
+        )
         expect(client.put_if("lock", old, "file", "alice").value == "bob")
         yield tr(
             "alice continues, and sends `file=alice` with token {old}. The token is old, so etcd keeps `file=bob`.",
