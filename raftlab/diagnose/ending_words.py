@@ -75,6 +75,7 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     down = _nodes_down(known, findings)
     starting = [it for it in down if known.history.unfinished_start(it)]
     values = ending.values() | {"down": [it for it in down if it not in starting], "starting": starting}
+    values["voters_down"] = [it for it in values["down"] if it in known.voters]
     values["region"] = known.region
     values["all_blocked"] = all(known.history.waits_for_a_lock(it, known.history.end_us) for it in ending.down)
     later_win = _later_win(known, findings[0])

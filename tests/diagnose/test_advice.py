@@ -413,7 +413,7 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
     ("name", "pattern"),
     [
         ("addstop-35", r"2\. If the cluster has a leader again.*3\. If there is still no leader.*4\. If the earlier"),
-        ("forcenew-35", r'3\. If n3 is still running, save its keys.* get "" --prefix.*4\. Choose which cluster'),
+        ("forcenew-35", r'3\. Choose which cluster.*4\. Save the keys.* get "" --prefix.*5a\. If you choose'),
         ("nofile-34", r"\d\. On each running node, find the client.*when \w+ has run again for a few minutes"),
     ],
 )

@@ -73,7 +73,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("othername-35", "Check n3's certificate first."),
         ("update-35", "The files show no later change of this address."),
         ("corrupt-35", "etcdctl member remove ID"),
-        ("forcenew-35", "4. Choose which cluster you keep: the old cluster or n3's cluster."),
+        ("forcenew-35", "3. Choose which cluster you keep: the old cluster or n3's cluster."),
         ("forcenew-35", "If the flag was a mistake, you usually keep the old cluster"),
         ("copycounts-35", "n1 is part of this majority, but it uses the ID of n3."),
         ("copycounts-35", "http://127.0.0.1:21233 endpoint status"),

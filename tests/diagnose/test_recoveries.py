@@ -42,7 +42,7 @@ def test_a_restore_of_the_node_that_forced_a_new_cluster_does_not_rebuild_the_ol
     text = as_text(diagnosed(tmp_path / "logs"), 500)
 
     assert "has restored all voters" not in text
-    assert "stop c at once" in text
+    assert "the old cluster or c's cluster" in text
 
 
 @pytest.mark.parametrize(
@@ -198,3 +198,33 @@ def test_an_error_without_a_time_does_not_date_the_outage() -> None:
 
     assert "This began at 06:18:00 or later." in text
     assert not re.search("[Ff]rom (about )?06:18:00|or earlier", text)
+
+
+def test_the_repair_of_two_running_clusters_saves_the_keys_before_it_stops_a_node() -> None:
+    actions = diagnosed(OUTAGES / "twoleaders-35").findings[0].do_first
+    place = next(at for at, it in enumerate(actions) if "> keys.json" in it.command)
+
+    assert not actions[place].text.startswith("If")
+    assert not any(re.search("(?i)stop (?!the clients)", it.text) for it in actions[:place])
+
+
+FIVE = "0 ab voters 10 11 12 13 14; 1 ab follows c 2; 10 a is-refused c; 10 a is-refused d; 10 a is-refused e"
+TWO_LEFT = f"{FIVE}; 11 a is-refused b; 12 a asks 3; 12.1 a hears-yes b 3; 14 a asks 4; 16 a asks 5; 18 a asks 6"
+REPLACED = (
+    "healthy; 5 ab is-refused c; 6 ab removes c; 7 ab voters 10 11 13; "
+    "8 c starts 0; 8.1 c fails member count is unequal; 9 b stops"
+)
+
+
+@pytest.mark.parametrize(
+    ("story", "expected"),
+    [
+        (TWO_LEFT, "If too many disks are lost for ever, rebuild the cluster."),
+        (TWO_LEFT, "a's connection to e fails"),
+        (f"{REPLACED}; 10 a gives-up 2; 11 a is-refused d; 12 a asks 3", "3 voters. b is down, and connections"),
+    ],
+)
+def test_a_lost_majority_is_about_the_voters_that_do_not_answer(tmp_path: Path, story: str, expected: str) -> None:
+    write_logs(story, tmp_path / "logs")
+
+    assert expected in as_text(diagnosed(tmp_path / "logs"), 500)

@@ -50,10 +50,12 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
 
 
 def _with_rebuild(known: Evidence, main: Finding) -> Finding:
-    """If the majority needs a node that has ended without a signal, add the advice for lost disks."""
+    """If the majority needs a node that is unreachable or has ended without a signal, add the advice for lost disks."""
     stops = (known.history.final_stop(it) for it in known.ending.down)
     vanished = {it.node for it in stops if it and not it.is_signal and it.position not in known.history.commanded}
-    if main.kind != "majority-lost" or not vanished or is_majority(known.voters - vanished, known.voters):
+    vanished.update(known.unreached_old_voters() if known.ending.no_leader else ())
+    is_needed = vanished and not is_majority(known.voters - vanished, known.voters)
+    if main.kind not in ("majority-lost", "no-majority") or not is_needed:
         return main
     rebuild = fitting(known, known.system.advice.get("disks-lost", ()), {"two_versions": known.can_have_two_versions()})
     return replace(main, do_first=(*main.do_first, *rebuild))

@@ -22,7 +22,7 @@ _START: Final = tr(
 )
 _STOPS_WRITES: Final = (
     tr("Risk: until {away} <away:works|work> again, nobody can write while any other voter is stopped."),
-    tr("Risk: the majority needs every voter. While a voter is down, nobody can write."),
+    tr("Risk: as long as there are fewer than 3 voters, nobody can write while a voter is down."),
 )
 _START_NOW: Final = tr("Start {nodes} with <nodes:its|their> old data.")
 NEEDS_A_MAJORITY: Final = tr("To remove or add a node in a later step, you need a majority.")

@@ -51,7 +51,7 @@ def find_too_few_answers(case: Case) -> bool:
     if len(answered) + 1 >= case.majority or not (shows_silence or case.has("lost_majority")):
         return False
     case.election.tries = _failed_tries(case, end_us)
-    case.mark("failed", _clearest_error(errors))
+    case.mark("failed", _clearest_error([it for it in errors if it.peer not in answered]))
     if history.is_etcd:
         case.election.silent = _silent_voters(case, answered, end_us)
     elif not case.has("failed"):

@@ -29,7 +29,7 @@ SENTENCES: Final = (
     tr(
         "{?cannot_commit}{?searching}At the end of these files, nobody can write: "
         "no leader has a majority of the {size} voters. "
-        "{down} <down:is|are> down, and connections to <unreached:voter|voters> {unreached} fail."
+        "{voters_down} <voters_down:is|are> down, and connections to <unreached:voter|voters> {unreached} fail."
     ),
     tr(
         "{?cannot_commit}{?searching}At the end of these files, nobody can write: no leader has a majority. "

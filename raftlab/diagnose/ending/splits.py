@@ -33,9 +33,10 @@ def shared_term(history: ClusterHistory) -> SharedTerm | None:
         first = firsts[second.term]
         if first.node == second.node:
             continue
-        restored = any(it.restored for it in history.all("started", second.node, first.at_us, second.at_us))
+        starts = history.all("started", second.node, first.at_us, second.at_us)
+        restored = any(it.restored for it in starts)
         voters = history.voters(second.node, second.at_us)
-        is_apart = voters and first.node not in voters
+        is_apart = (voters and first.node not in voters) or any(it.has_no_data for it in starts)
         ignored = (it for it in history.all("other-cluster") if {it.node, it.peer} == {first.node, second.node})
         forced = (history.first("forced-new-cluster", it.node, end_us=it.at_us) for it in (first, second))
         if restored or (is_apart and any(ignored)) or any(forced):

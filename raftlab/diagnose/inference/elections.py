@@ -28,7 +28,8 @@ def new_leaders(history: ClusterHistory) -> list[Sign]:
 def _is_known(history: ClusterHistory, follows: Sign, last_win: Sign) -> bool:
     """Return whether a follower's line is about the last win or an older one, and so shows no new leader."""
     is_old = last_win.node == follows.peer if follows.term is None else follows.term <= (last_win.term or 0)
-    if not is_old:
+    is_second_winner = history.is_etcd and follows.term == last_win.term and follows.peer != last_win.node
+    if not is_old or is_second_winner:
         return False
     # If the follower has lost its data and has voted again, an old term can get a second leader.
     wiped = history.last("wiped", follows.node, last_win.at_us + 1, follows.at_us)

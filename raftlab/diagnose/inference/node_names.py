@@ -54,9 +54,21 @@ def with_lasting_names(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
     for sign in signs if "etcd" not in timeline.header.source else ():
         for node_id, address in _ID_AND_ADDRESS.findall(sign.logged.text):
             names.setdefault(node_id, names.get(address, address))
+    if any(it.name == "other-cluster" for it in signs):
+        names |= _names_by_url(timeline.header.peer_urls, names)
     for sign in signs:
         _rename(sign, names)
     return sorted(ends + [it for it in signs if it.position not in old_removals], key=attrgetter("position"))
+
+
+def _names_by_url(urls: dict[str, str], names: dict[str, str]) -> dict[str, str]:
+    """Name each ID without log lines after the only node with its peer URL. Each cluster has its own ID for a node."""
+    found = {}
+    for node, url in urls.items():
+        owners = {name for it, name in names.items() if urls.get(it) == url}
+        if node not in names and re.fullmatch(ONLY_AN_ID, node) and len(owners) == 1:
+            found[node] = owners.pop()
+    return found
 
 
 def _rename(sign: Sign, names: dict[str, str]) -> None:

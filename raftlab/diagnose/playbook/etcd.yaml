@@ -324,12 +324,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: raftlab etcd writes OLD_DIR
         risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
         reason: Use the node with the newest data of the version that you have restored. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
-      - text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Save its keys in a file."
+      - text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Start this node, and save its keys in a file."
         wipes: true
-        command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
+        command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
         reason: Give this node its own ports.
       - &put-keys
-        text: "{?two_versions}If you need keys from `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
+        text: "{?two_versions}If you have saved the other version in `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
         wipes: true
         command: |-
           jq -r '.kvs | sort_by(.mod_revision)[] |
@@ -355,8 +355,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Stop the clients, and save a snapshot of {new_leader}. Perhaps clients have written new keys to this version of the data."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save new-keys.db
-    - text: "{?!high_revision}Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore."
-    - text: "{?high_revision}Look for the old WALs. Perhaps `--wal-dir` is wrong, or a disk isn't mounted. If you find all old data, start the nodes with it, and skip the restore."
+    - text: "{?!high_revision}Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, stop all nodes. Then start them with their old data, and skip the restore."
+    - text: "{?high_revision}Look for the old WALs. Perhaps `--wal-dir` is wrong, or a disk isn't mounted. If you find all old data, stop all nodes. Then start them with their old data, and skip the restore."
     - &stop-all
       text: "If you don't find all old data, stop all nodes. Copy each node's data directory. The next steps rebuild the cluster."
       wipes: true
@@ -376,7 +376,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *restore
   kept-database:
     - {text: "Stop the clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
-    - text: Write one test key, and compare the hashes of the nodes. If they are the same, and the cluster has your newest keys, skip the restore.
+    - text: Write one test key, and compare the hashes of the nodes. If they are the same, and the cluster has your newest keys, start the clients and skip the next steps.
       wipes: true
       command: &test-hashes |-
         etcdctl put raftlab-test 1
@@ -401,7 +401,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: Before you delete any old data, compare its keys and values with those of the cluster. If the cluster lacks a key, write it again with `etcdctl put`.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports. `keys.json` has the keys and values in Base64.
+      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports. `keys.json` has the keys and values in Base64. Use another file name for the cluster's keys.
   rebuilt:
     - text: Somebody has restored all voters from a snapshot. Check that the cluster has the old keys.
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
@@ -592,7 +592,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member remove ID &&
         etcdctl member add NAME --peer-urls=PEER_URL
       risk: "Risk: until this node runs again, another failure can stop the cluster."
-    - text: Start this node with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
+    - text: If you have added the node again, start it with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
       command: etcdctl alarm disarm
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
@@ -620,6 +620,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl defrag --endpoints=CLIENT_URL
       reason: By default, `etcdctl` waits only 5 s. For a large database, add `--command-timeout=5m`.
       risk: "Risk: a node doesn't answer during its `defrag`."
+    - text: "{?!back}Compare each node's `DB SIZE` with its `--quota-backend-bytes` (2 GiB by default). If the size is near or above this limit, restart the node with a higher limit."
+      stops: [voters]
+      command: etcdctl endpoint status --cluster -w table
+      reason: Otherwise the alarm returns. Restart only one node at a time.
     - {text: "{?!back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
       reason: For example, `--auto-compaction-retention=1h` deletes history that is older than one hour. Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
@@ -629,7 +633,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Each cluster can have keys that the other clusters don't have."
     - *one-version
   restored-differently:
-    - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and add it again with an empty directory.
+    - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and keep a copy of its data. Then add it again with an empty directory.
       wipes: true
     - <<: *stop-all
       text: "If there is no such majority, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
@@ -679,10 +683,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &compare-clusters
       text: "{?token}Compare the data of the nodes before you delete anything."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: Look at `cluster_id` and `revision`. Perhaps the data that you need is in the cluster with fewer nodes.
+      reason: Look at `cluster_id` and `revision`. Perhaps the data that you need is in the cluster with fewer nodes. If a node doesn't answer, copy its file `member/snap/db`. Run `etcdutl snapshot status -w table` on the copy to see its revision.
     - <<: *compare-clusters
       text: "{?!token}Compare the data of the nodes before you delete anything."
-      reason: Look at `cluster_id` and `revision`. Perhaps the data that you need is in the cluster with fewer nodes. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
+      reason: Look at `cluster_id` and `revision`. Perhaps the data that you need is in the cluster with fewer nodes. If a node doesn't answer, copy its file `member/snap/db`. Run `etcdutl snapshot status -w table` on the copy to see its revision. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
     - text: "{?token}{?starts_alone}Check {node}'s `--initial-cluster`. If this flag lists only {node} and the node starts without data, it forms its own cluster. The right token doesn't prevent this."
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
@@ -711,21 +715,23 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}{?!empty}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
-    - text: "{?only_one}{?!all_gone}{?!empty}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
-      risk: *stops-writes
-      reason: While both clusters accept requests, their data becomes more and more different. After the stop, {node}'s keys are still in its data directory.
-    - text: "{?only_one}{?!old_side}{?!empty}If {node} is still running, save its keys in a file."
-      command: etcdctl --endpoints={client_url} get "" --prefix -w json > keys.json
-      reason: "Perhaps clients have written to {node} since {time}."
+    - text: "{?only_one}{?!forced_out}{?!old_side}{?!empty}Stop the clients until you have finished the repair."
+      reason: While both clusters accept requests, their data becomes more and more different.
+    - text: "{?only_one}{?!all_gone}{?!empty}Remove `--force-new-cluster` from {node}'s flags."
+      reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
     - &choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?!ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
       reason: "The old cluster doesn't have the changes that {node} has made since {time}. And perhaps {node} doesn't have the old cluster's newest changes."
-      risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even if it confirmed them to a client."
+      risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even confirmed ones, unless you copy them."
     - <<: *choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       reason: "The old cluster doesn't have the changes that {node} has made since {time}. And {node} lacks committed entries of the old cluster. {node} started with commit index {own_commit}, but {ahead} started with {old_commit}."
-    - text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, first check that it still has your keys. Then stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
+    - text: "{?only_one}{?!old_side}{?!empty}Save the keys of the cluster that you give up. If it doesn't answer, don't start its nodes. Read a copy of its newest data directory instead."
+      wipes: true
+      command: *save-keys
+      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports. After a crash, this etcd can lack the last writes. To list them, run `raftlab etcd writes .` in the same directory.
+    - text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs and still has your keys. Then add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
       wipes: true
       purpose: add-node
       command: etcdctl --endpoints={client_url} member add {next_name} --peer-urls={next_url}
@@ -740,7 +746,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *add-again
       reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - <<: *put-keys
-      text: "{?only_one}{?!old_side}{?!empty}If you have chosen the old cluster, copy {node}'s new keys from `keys.json`. Make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
+      text: "{?only_one}{?!old_side}{?!empty}Copy the missing changes from `keys.json` to the repaired cluster. Make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."

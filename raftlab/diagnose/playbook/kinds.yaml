@@ -119,8 +119,8 @@ empty-majority:
   effect:
     - "The databases differed: {high_revision} had revision {high_revision.revision}, but the new leader {low_revision} had only {low_revision.revision}. etcd skips a new entry if its database has already applied this index. So writes can time out."
     - "{high_revision} still had a database with keys. etcd skips a new entry if its database has already applied this index. So writes can time out."
-    - "{?has_unknown_database}If only the WALs are missing, writes can time out. Otherwise the cluster lacked the old keys from {time} on. Perhaps these keys are still on {other_voters}."
-    - "{?has_unknown_database}If only the WALs are missing, writes can time out. Otherwise the cluster lacked the old keys from {time} on."
+    - "{?has_unknown_database}From {time} on, writes can time out, or the old keys can be missing. Perhaps these keys are still on {other_voters}."
+    - "{?has_unknown_database}From {time} on, writes can time out, or the old keys can be missing."
     - "From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}."
     - "From {time} on, the cluster lacked the old keys."
   steps:
