@@ -89,7 +89,8 @@ class ActOrder:
             last = max(last, self._arrival(beat, following))
         elif beat.is_about("elect.no") and following is not None and following.position > last:
             # Other voters get the same request at the same time. They must not keep their old term in the picture.
-            last = max(last, min(self._timeline.index_at(beat.at_us), director.before(following.first_position)))
+            answered = max(self._timeline.index_at(beat.at_us), self._last_vote(act.end, last, following.position))
+            last = max(last, min(answered, director.before(following.first_position)))
         end = self._moved(act.end, last)
         is_still = planned.start == planned.end and not act.flights
         act = Act(end if is_still else act.start, end, act.flights)
@@ -97,6 +98,13 @@ class ActOrder:
             act = self._without_confirmations(act, beat)
         act = replace(act, flights=tuple(_marked_if_late(it, act.start, act.end) for it in act.flights))
         return Stop(_with_slow_requests(act, self._timeline.state(last)), last, last)
+
+    def _last_vote(self, picture: Picture, start: int, stop: int) -> int:
+        """Return the position in this range at which the last vote of the picture's bars has arrived, or `start`."""
+        votes = {(bar.node, name, bar.term) for bar in picture.bars for name in bar.counted}
+        events = enumerate(self._timeline.events(start, stop), start)
+        counts = (at for at, it in events if isinstance(it, e.VoteCounted) and (it.node, it.voter, it.term) in votes)
+        return max(map(self._director.after, counts), default=start)
 
     def _is_interrupted_commit(self, beat: Beat, number: int) -> bool:
         """Return whether the beat shows a commit whose first messages can have arrived before the user's action."""

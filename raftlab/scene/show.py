@@ -86,6 +86,10 @@ class Show:
         self._acts.hide_terms()
         audience.remove_terms(self._story, explains_ring=explains_ring)
 
+    def hide_repeats(self) -> None:
+        """Add no request numbers and no value for a repeated `add`. They would answer a lesson's questions."""
+        self._acts.hide_repeats()
+
     def explain_filled_copies(self) -> None:
         """Give a new reason to each commit that fills an entry which people don't expect."""
         for number, beat in enumerate(self.beats):

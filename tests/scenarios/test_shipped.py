@@ -266,10 +266,9 @@ def test_bridge_partition() -> None:
     run = shipped("bridge-partition")
 
     assert len(run.all(e.LinkChanged, 2, 3, cut=True)) == 10, "each of five reaches two others"
-    assert len(run.leaders(2, 6)) >= 5
-    assert len(run.leaders(6)) <= 1
-    assert run.leaders(6.5) == []
-    assert run.committed(6.5, 10) > run.committed(2, 6)
+    assert run.leaders(2, 3.5) == ["n2", "n1"] * 3
+    assert run.leaders(3.5) == []
+    assert run.committed(3.5, 8) == 1
 
 
 def test_constrained_election() -> None:
@@ -464,9 +463,9 @@ def test_serializable_read() -> None:
 def test_exactly_once() -> None:
     run = shipped("exactly-once")
 
-    assert len(run.all(e.ClientAsked, sequence=2, client="alice")) >= 2
+    assert len(run.all(e.ClientAsked, sequence=1, client="Alice")) >= 2
     adding = [entry for entry in run.cluster.nodes["n3"].log.between(1, 9) if entry.text == "add x 1"]
-    assert [(entry.client, entry.sequence) for entry in adding] == [("alice", 2)] * 2
+    assert [(entry.client, entry.sequence) for entry in adding] == [("Alice", 1)] * 2
     (answer,) = run.all(e.ClientAnswered, 2.1, outcome="ok")
     assert answer.answer == "1"
     assert run.values("x") == {"1"}

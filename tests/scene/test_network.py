@@ -33,3 +33,10 @@ def test_a_crashed_node_has_no_working_link() -> None:
     shapes = draw_network(Drawing(DARK).painting(story.act(len(story.beats) - 1).end))
 
     assert [it.key[-5:] for it in shapes if isinstance(it, Path)] == ["n2 n5", "n3 n5", "n4 n5"]
+
+
+@pytest.mark.parametrize("name", ["bridge-partition", "star-partition"])
+def test_the_map_stays_in_one_place(name: str) -> None:
+    pictures = (show(name).act(number).end for number in range(1, len(show(name).beats)))
+
+    assert len({draw_network(Drawing(DARK).painting(it))[0] for it in pictures}) == 1

@@ -582,7 +582,7 @@ def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:
 
 
 def test_a_candidate_of_an_older_term_gets_no_bar_beside_the_winner() -> None:
-    story = shows.show("bridge-partition")
+    story = shows.show("tests/data/stories/busy-bridge.yaml")
 
     assert {len(story.act(at).end.bars) for at, it in enumerate(story.beats) if it.kind == "elect.win"} == {1}
 

@@ -24,6 +24,8 @@ from raftlab.trace.writer import TraceWriter
 from tests.runs import BUSY_CRASH
 from tests.session.talks import lecture, played, player
 
+BUSY_BRIDGE = "tests/data/stories/busy-bridge.yaml"
+
 
 def presenter(*names: str) -> Presenter:
     return Presenter(
@@ -1275,7 +1277,7 @@ def what_if(name: str, sentence: str, keys: str) -> tuple[Presenter, list[Scene]
 
 
 @pytest.mark.parametrize(
-    ("name", "sentence", "keys"), [("joint-consensus", "n3, n5 and n2 confirm", "1 c"), ("bridge-partition", "", "")]
+    ("name", "sentence", "keys"), [("joint-consensus", "n3, n5 and n2 confirm", "1 c"), (BUSY_BRIDGE, "", "")]
 )
 def test_a_node_whose_vote_is_counted_has_the_term_of_the_candidate(name: str, sentence: str, keys: str) -> None:
     pictures = [it.after for it in what_if(name, sentence, keys)[1] if it.after.refused]
@@ -1328,8 +1330,8 @@ def test_the_message_at_the_end_leaves_the_summary_on_the_screen() -> None:
 @pytest.mark.parametrize(
     ("name", "step", "node", "reason"),
     [
-        ("bridge-partition", 3, "1", "Only n2 and n5 reach a majority, but their logs are too old to win."),
-        ("star-partition", 7, "5", "No node reaches a majority, so nobody can win an election."),
+        (BUSY_BRIDGE, 3, "1", "Only n2 and n5 reach a majority, but their logs are too old to win."),
+        ("star-partition", 6, "3", "No node reaches a majority, so nobody can win an election."),
         ("constrained-election", -1, "2", "Only n5 reaches a majority, but its log is too old to win."),
     ],
 )
@@ -1345,7 +1347,7 @@ def test_a_what_if_keeps_the_map_and_says_why_nobody_leads(name: str, step: int,
 
 
 def test_the_map_moves_to_the_middle_if_both_corners_are_taken() -> None:
-    it = presenter("bridge-partition")
+    it = presenter(BUSY_BRIDGE)
     it.player.go(3)
     press(it, "w")
 
@@ -1363,3 +1365,37 @@ def test_a_partition_that_repairs_links_says_so(name: str, repairs: bool) -> Non
     press(it, "4", "/")
 
     assert ("work again" in it.view().message) == repairs
+
+
+def test_a_repeated_request_shows_its_number_and_the_value() -> None:
+    rows = [it.after.rows[1] for it in what_if("exactly-once", "", "")[1]]
+    seen = [(*(cell.text for cell in it.log), it.remark) for it in rows]
+
+    assert ("x=0", "#1 add x 1", "#1 add x 1", "x is 0") in seen
+    assert seen[-1] == ("x=0", "#1 add x 1", "#1 skipped", "x is 1")
+
+
+def test_a_restart_after_a_lost_election_gets_no_old_vote_request() -> None:
+    it, _ = what_if("exactly-once", "leader of term 2", "2 c")
+    it.player.go([beat.kind for beat in it.player.show.beats].index("elect.lost"))
+
+    press(it, "1", "r")
+
+    assert not any("just in time" in beat.reason for beat in it.player.show.beats)
+
+
+def test_the_clock_of_a_refusal_includes_the_votes_in_its_bar() -> None:
+    it, _ = what_if(BUSY_BRIDGE, "n4 does not vote", "")
+
+    assert it.player.show.clock_us(it.player.beat) > 2_257_000
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence", "keys", "words", "times"),
+    [
+        ("bridge-partition", "says no", "4 c", "Leader n1 reaches no majority", 2),
+        ("star-partition", "n3 still hears", "x", "The repair came too late.", 1),
+    ],
+)
+def test_a_what_if_says_why_a_majority_is_no_help(name: str, sentence: str, keys: str, words: str, times: int) -> None:
+    assert sum(words in it.reason for it in what_if(name, sentence, keys)[1]) == times

@@ -7,10 +7,12 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.events import ClientAsked
 from raftlab.core.widths import cut
 from raftlab.language import tr_as
 from raftlab.scene.acts.director import Act
 from raftlab.scene.story.explanations.lessons import outcomes_in
+from raftlab.scene.words import is_person
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -20,6 +22,16 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _LONGEST_LABEL: Final = 11
+_FIRST_REQUESTS: Final = 10
+
+
+def repeated_key(timeline: Timeline) -> str:
+    """If a run begins with a person's `add` that the person can repeat, return its key. Otherwise return ""."""
+    for it in map(timeline.event, timeline.postings("ClientAsked")[:_FIRST_REQUESTS]):
+        text = it.text if isinstance(it, ClientAsked) and it.retry_us and is_person(it.client) else ""
+        if found := re.match(r"add (\w+) ", text):  # not translated
+            return found[1]
+    return ""
 
 
 def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -88,7 +88,8 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
         x = layout.places.follower_x - layout.radius - 16 - room
     lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)
     size = min(size_to_fit(it, 36 if len(lines) == 1 or layout.has_wide_entries else 30, room) for it in lines)
-    if size < _SMALLEST_REMARK and row.snapshot and not layout.are_rows_close:
+    is_tight = (size < _SMALLEST_REMARK and row.snapshot) or (size < 30 and row.role == "leader")
+    if is_tight and not layout.are_rows_close:
         below = y + layout.cell_height / 2 + 42
         return [Text(f"{row.name} remark", 1, x - 16, below, row.remark, 34, layout.theme.ink, "end")]
     if size < _SMALLEST_REMARK:  # A long log leaves no room.

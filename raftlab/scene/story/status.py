@@ -17,7 +17,7 @@ from raftlab.scene.reach import (
     sides,
     weakest,
 )
-from raftlab.scene.story.faults.majority import no_part
+from raftlab.scene.story.faults.majority import no_part, weak_leader
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
@@ -128,12 +128,14 @@ def _is_writing(node: Node) -> bool:
 
 
 def no_majority(cluster: Cluster) -> str:
-    """If no part of the network has a majority of running voters, return a text that says so.
+    """If no part of the network has a majority of running voters, or the leader reaches none, say so.
 
     Otherwise return "". Also return "" if a rule is off, or if the network is in one part and still has a leader.
     """
-    if cluster.off or has_majority(cluster):
+    if cluster.off:
         return ""
+    if has_majority(cluster):
+        return weak_leader(cluster)
     if len(sides(cluster)) < 2:
         running = [it for it in cluster.nodes if runs(cluster, it)]
         are_too_few = len(running) < len(cluster.nodes) and not is_quorum(configuration(cluster), running)

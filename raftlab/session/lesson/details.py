@@ -52,6 +52,7 @@ def add_details(
     lesson: Lesson, step: LessonStep, show: Show, *, explains_ring: bool = True, hides_commits: bool = False
 ) -> None:
     """Give a show the look that a step of a lesson needs."""
+    show.hide_repeats()
     if lesson.hides_terms:
         show.hide_terms(explains_ring=explains_ring)
     elif lesson.has_simple_commits:  # Such a lesson is for beginners.

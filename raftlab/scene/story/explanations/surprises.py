@@ -12,12 +12,13 @@ from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
-from raftlab.scene.reach import has_majority, messages_on_their_way, reached, runs, sides
+from raftlab.scene.reach import config_of, has_majority, messages_on_their_way, reached, runs, sides
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import Commit, ElectionResult
 from raftlab.scene.story.explanations.lost_terms import won_terms
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.describe.phrases import capital
+from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -70,11 +71,22 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
             _explain_shorter_log(timeline, beat)
         elif beat.is_about("elect.start"):
             beat.reason = _why_term_is_old(timeline.state(beat.position), beat.node, beat.term) or beat.reason
+        elif beat.is_about("down.quorum") and _is_repaired(
+            timeline.state(action), timeline.state(beat.position), beat.node
+        ):
+            beat.reason = sentences(beat.reason, tr("The repair came too late."))
         elif beat.is_about("fault"):
             _explain_unknown_commit(timeline, beat)
         elif isinstance(beat, Commit) and beat.is_about("entry.commit", "entry.can"):
             beat.reason = _old_confirmations(timeline.state(beat.position), beat) or beat.reason
     _explain_repeated_colours(beats, seen)
+
+
+def _is_repaired(before: Cluster, after: Cluster, name: str) -> bool:
+    """Return whether a leader had no majority before the action, and reaches one now."""
+    leader, config = before.leader(), config_of(after, name)
+    was_weak = leader is not None and leader.name == name and not is_quorum(config, reached(before, name))
+    return was_weak and is_quorum(config, reached(after, name))
 
 
 def _lost_requests(timeline: Timeline, action: int) -> str:

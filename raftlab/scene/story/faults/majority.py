@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
 from raftlab.language import sentences, tr, tr_as, tr_count
-from raftlab.scene.reach import is_voter, loses_all, runs, share_in_words, sides, weakest
+from raftlab.scene.reach import is_voter, loses_all, reached, runs, share_in_words, sides, weakest
 from raftlab.scene.words import list_or_count
 from raftlab.view.quorum import configuration, count_words, is_quorum, voters_of
 
@@ -28,6 +28,14 @@ def no_part(cluster: Cluster) -> str:
     if all(is_voter(cluster, node) for node in cluster.nodes.values()):
         return tr("No part of the network has enough running nodes for a majority.")
     return tr("No part of the network has enough running voters for a majority.")
+
+
+def weak_leader(cluster: Cluster) -> str:
+    """If the leader runs and reaches no majority, return a sentence that says so. Otherwise return ""."""
+    leader = cluster.leader()
+    if not leader or not runs(cluster, leader.name) or is_quorum(configuration(cluster), reached(cluster, leader.name)):
+        return ""
+    return tr("Leader {leader} reaches no majority, so it can't commit new entries.", leader=leader.name)
 
 
 def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
@@ -58,6 +66,8 @@ def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
     if len(parts) > 1 and len(config.voters) > 1 and has_all_links:
         nodes = list_or_count([name for name in side if name in live], _NAMED_SIDE)
         return tr("{nodes} can reach each other. They are a majority.", nodes=nodes)
+    if not has_all_links and (weak := weak_leader(cluster)):
+        return sentences(running, weak)
     if not can_elect(cluster, config, live):
         return running
     return sentences(
