@@ -152,7 +152,12 @@ class ActOrder:
         if following is not None:
             # A refused or lost request changes no picture. So all requests of that moment can arrive first.
             is_in_vain = following.is_about("elect.no", "elect.lost")
-            end = timeline.index_at(following.at_us) if is_in_vain else director.before(following.first_position)
+            until_us = timeline.time_of(following.action_end) if following.action_end > 0 else 0
+            end = (
+                timeline.index_at(max(following.at_us, until_us))
+                if is_in_vain
+                else director.before(following.first_position)
+            )
             limit = min(limit, end)
         flights = [it for it in act_for(director, beat).flights if not it.is_late]
         # We follow the real message for each flight, as a pair of sender and receiver. Answers must wait for a request.

@@ -140,7 +140,7 @@ def _lines_after_log(painting: Painting, row: Row, label: str) -> list[str]:
     room = places.width - places.log_x - row.filled(painting.columns) * places.entry_width
     if cells(label) <= room:
         return [label]
-    lines = wrap(label, max(2, room)) if places.high else []
+    lines = wrap(label, room) if places.high and room >= 2 else []
     return lines if len(lines) in (2, 3) else []
 
 

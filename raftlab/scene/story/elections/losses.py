@@ -47,8 +47,11 @@ _NAMED_RIVALS: Final = 2
 """A caption has room for the voters of this many candidates."""
 
 
-def add_loss(walk: Walk, election: Election, position: int, cause: str = "") -> None:
-    """Add the beat in which a candidate has too few votes. `cause` replaces its usual reason."""
+def add_loss(walk: Walk, election: Election, position: int, cause: str = "", end: int = -1) -> None:
+    """Add the beat in which a candidate has too few votes. `cause` replaces its usual reason.
+
+    The beat lasts at least until the position `end`.
+    """
     if is_quorum(election.config, election.yes):
         return  # The candidate has enough votes, but perhaps its own vote isn't on disk yet.
     yes, total, title = weakest(election.config, election.yes)
@@ -63,7 +66,8 @@ def add_loss(walk: Walk, election: Election, position: int, cause: str = "") -> 
     if _is_open(election, walk.cluster):
         then = tr("Requests or answers are still on their way.")
     draft = Draft(text, sentences(needs if total > 1 else "", then), sure_reason=_missing_votes(election) or cause)
-    election.note(walk, ElectionResult("elect.lost", *walk.at(position), voters=election.yes, draft=draft))
+    beat = ElectionResult("elect.lost", *walk.at(position), voters=election.yes, draft=draft, action_end=end)
+    election.note(walk, beat)
 
 
 def _missing_votes(election: Election) -> str:

@@ -40,19 +40,19 @@ def add_single_election(walk: Walk, election: Election, rivals: list[Election], 
     if election.win_position:
         _add_win(walk, election)
     elif not rivals and not no and election.position + 1 < len(walk.timeline):
-        add_loss(walk, election, max(election.last_vote, election.position + 1, _last_lost_request(walk, election)))
+        add_loss(walk, election, max(election.last_vote, election.position + 1), end=_last_lost_request(walk, election))
     return start
 
 
 def _last_lost_request(walk: Walk, election: Election) -> int:
-    """Return the position at which the last vote request reaches a crashed node before the next fault, or 0."""
+    """Return the position at which the last vote request reaches a crashed node before the next fault, or -1."""
     timeline, start = walk.timeline, election.position
     soon = timeline.index_at(election.at_us + close_us(walk.cluster))
     stop = min(walk.stop, soon + 1, *(it for it in walk.fault_positions if it > start))
     requests = range(start, timeline.step_end(start) + 1)
     drops = ((at, it) for at, it in enumerate(timeline.events(start, stop), start) if isinstance(it, MessageDropped))
     lost = (at for at, it in drops if it.cause in requests and it.reason == "down")
-    return max((at for at in lost if not election.has_ended_before(timeline.time_of(at))), default=0)
+    return max((at for at in lost if not election.has_ended_before(timeline.time_of(at))), default=-1)
 
 
 def _start_beat(walk: Walk, election: Election, rivals: list[Election], cause: str) -> ElectionBeat:
