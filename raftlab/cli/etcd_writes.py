@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import click
@@ -22,20 +23,14 @@ def command(directory: Path, last: int) -> None:
     DIR is a node's data directory, or its folder with the .wal files. raftlab skips records with a wrong checksum. A
     WAL can also have writes that etcd never confirmed, or that it refused. So read the commands before you run them.
 
-    If a command might not repeat the original write exactly, raftlab prints it as a comment, and says why. For
-    example, this happens for transactions, for keys with a lease, and for a damaged WAL.
+    raftlab prints some commands as comments, and says why. For example, it does this for transactions, for keys with a
+    lease, and for a damaged WAL.
     """
     from raftlab.importers.etcd.wal.writes import read_writes
 
-    # A later file can replace the entries of the named file. So raftlab always reads the whole WAL.
-    folder = directory.parent if directory.is_file() else directory
-    for pattern in ("member/wal/*.wal", "wal/*.wal", "*.wal"):
-        paths = [*folder.glob(pattern)] or folder.glob(f"{pattern}.gz")
-        if segments := sorted(it for it in paths if it.is_file()):
-            break
-    else:
-        raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))
+    segments, others = _files(directory)
     writes, notes = read_writes(segments)
+    notes += (tr("raftlab doesn't read {file}, because etcd gives WAL files other names", file=it) for it in others)
     if len(writes) > last:
         notes.append(
             tr("raftlab shows the last {last} of {all} writes. For more, use --last", last=last, all=len(writes))
@@ -49,3 +44,15 @@ def command(directory: Path, last: int) -> None:
         say(*lines)
     for note in notes if writes else (*notes, tr("raftlab found no writes in this WAL")):
         say_note(note)
+
+
+def _files(directory: Path) -> tuple[list[Path], list[str]]:
+    """Return the files of a WAL in their order, and the names of other files that look like a part of it."""
+    if directory.is_file():  # A later file can replace the entries of this one.
+        raise RaftlabError(tr("{file} is a file. Name the folder with all files of the WAL", file=directory))
+    for folder in (directory / "member/wal", directory / "wal", directory):
+        files = sorted(it for it in folder.glob("*.wal*") if it.is_file())
+        named = [it for it in files if re.fullmatch(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?", it.name)]
+        if segments := [it for it in named if it.with_suffix("") not in named]:  # Skip a packed copy of a plain file.
+            return segments, [it.name for it in files if it not in named]
+    raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))

@@ -30,7 +30,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from raftlab.core.events import Event
-    from raftlab.trace import Timeline
 
 MOST_RUNS: Final = 1000
 MOST_FAULTS: Final = 4

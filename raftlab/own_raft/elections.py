@@ -91,7 +91,7 @@ def uncounted_votes(facts: Facts) -> str:
     return tr(
         "In {count} terms after term {term}, a majority votes for one candidate. But this candidate doesn't become "
         "the leader. Check that a candidate counts its own vote, and check your formula for a majority. "
-        "But perhaps the votes get lost, or arrive too late.",
+        "If both are correct, perhaps the votes get lost or arrive too late.",
         count=count,
         term=facts.next_term - 1,
     )

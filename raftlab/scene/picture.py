@@ -309,7 +309,7 @@ class Picture(Struct, frozen=True):
         one_way: These pairs of `broken` or `working` are broken or work only from the first to the second node.
         working: The links between these pairs of nodes work. If it has pairs, all other links are broken.
         intact: These links work. The window and the site draw them in addition to the broken link.
-        network: This is like `working`, but the links appear on a small map beside the rows.
+        on_map: This is like `working`, but the links appear on a small map beside the rows.
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
         tickets: In a lecture, the cluster has confirmed these commands to their buyers.
@@ -348,7 +348,7 @@ class Picture(Struct, frozen=True):
     one_way: tuple[tuple[str, str], ...] = ()
     working: tuple[tuple[str, str], ...] = ()
     intact: tuple[tuple[str, str], ...] = ()
-    network: tuple[tuple[str, str], ...] = ()
+    on_map: tuple[tuple[str, str], ...] = ()
     check: Check | None = None
     waiting: tuple[Client, ...] = ()
     tickets: tuple[str, ...] = ()

@@ -1,4 +1,4 @@
-"""Parse a place in a trace that a user types: an event's number, a time, or a line of a recording."""
+"""Parse a place in a trace that a user types: an event's number, a time, or a line of a file."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _FILE_AND_LINE: Final = re.compile(r"(?i)(.*[^\d:]|.*\.[a-z].*): *(\d{1,12}) *è¡
 
 
 def parse_place(text: str, timeline: Timeline) -> int:
-    """Parse an event's number, a time or a line of a recording. Return the position of the event there.
+    """Parse an event's number, a time or a line of a file. Return the position of the event there.
 
     Raises:
         RaftlabError: the text names no place, the time is ambiguous, or the trace has no times.
@@ -31,11 +31,11 @@ def parse_place(text: str, timeline: Timeline) -> int:
     with suppress(ValueError):
         return max(-1, min(int(text), len(timeline) - 1))
     line_advice = ""
+    if not timeline.header.is_simulation and (found := _FILE_AND_LINE.fullmatch(text.strip())):
+        return _position_of_line(found[1], int(found[2]), timeline)
     if timeline.header.is_own_raft:
         if found := _LINE.fullmatch(text.strip()):
             return _position_of_line("", int(found[1]), timeline)
-        if found := _FILE_AND_LINE.fullmatch(text.strip()):
-            return _position_of_line(found[1], int(found[2]), timeline)
         line_advice = tr("Or type a line, such as `line 7`.")
     unit = timeline.header.unit
     if unit == "step":
@@ -58,7 +58,8 @@ def _position_of_line(file: str, line: int, timeline: Timeline) -> int:
         raise RaftlabError(
             tr("Type a file and a line, such as `{file}:{line}`.", file=min(files, default=""), line=line)
         )
-    return max((at for at, it in origins.items() if it.file == named[0] and it.line <= line), default=-1)
+    earlier = ((it.line, at) for at, it in origins.items() if it.file == named[0] and it.line <= line)
+    return max(earlier, default=(0, -1))[1]
 
 
 def position_at(text: str, timeline: Timeline, skips: Callable[[int], bool] = lambda position: False) -> int | None:
@@ -73,7 +74,9 @@ def position_at(text: str, timeline: Timeline, skips: Callable[[int], bool] = la
         typed_us = typed_time_us(text, timeline)
     except ValueError:
         return None
+    if re.search(r":\d\d[.,]\d{3}(?!\d)", text):  # The screen cuts the microseconds off.
+        typed_us += 999
     position, second = timeline.index_at(typed_us), range(0)
-    if ":" in text and "." not in text:
+    if ":" in text and not re.search("[.,]", text):
         second = range(timeline.index_at(typed_us - 1) + 1, timeline.index_at(typed_us + 999_999) + 1)
     return next((it for it in chain(second, range(position, 0, -1)) if not skips(it)), position)

@@ -251,13 +251,53 @@ def test_no_flipped_bit_changes_the_commands_without_a_note(tmp_path: Path) -> N
         writes, notes = read_writes([path])
         keys = [line.split()[3] for it in writes for line in it.lines() if not line.startswith("#")]
 
-        assert keys == ["a", "b", "c"] or (notes and not keys), bit
+        assert keys == ["a", "b", "c"] or (notes and keys in ([], ["a"])), bit
 
 
-def test_a_packed_wal_can_be_named_by_its_folder_or_its_file(tmp_path: Path) -> None:
+def _three_segments(folder: Path) -> list[Path]:
     wal = Writer()
-    wal.put(1, 1, b"k")
-    (tmp_path / "0.wal.gz").write_bytes(gzip.compress(wal.segments[0]))
+    wal.put(1, 1, b"replaced")
+    for index, key in enumerate((b"a", b"b"), 1):
+        wal.cut(index, 2, 0, 0)
+        wal.put(index, 2, key)
+    return wal.write(folder)
 
-    for path in (tmp_path, tmp_path / "0.wal.gz"):
-        assert "etcdctl put -- k v" in CliRunner().invoke(main, ["etcd", "writes", str(path)]).output
+
+def _keys(folder: Path) -> list[str]:
+    output = CliRunner().invoke(main, ["etcd", "writes", str(folder)]).output
+    return [it.split()[3] for it in output.splitlines() if it.startswith("etcdctl")]
+
+
+def test_packed_and_plain_segments_are_read_once_and_in_order(tmp_path: Path) -> None:
+    _, *later = _three_segments(tmp_path)
+    for path in later:
+        Path(f"{path}.gz").write_bytes(gzip.compress(path.read_bytes()))
+    later[0].unlink()
+
+    assert _keys(tmp_path) == ["a", "b"]
+
+
+def test_a_missing_segment_counts_as_damage(tmp_path: Path) -> None:
+    _three_segments(tmp_path)[1].unlink()
+
+    assert _keys(tmp_path) == []
+
+
+def test_a_copy_of_a_segment_is_named_but_not_read(tmp_path: Path) -> None:
+    first, *_ = _three_segments(tmp_path)
+    (copy := Path(f"{first}.bak.wal")).write_bytes(first.read_bytes())
+
+    assert _keys(tmp_path) == ["a", "b"]
+    assert f"doesn't read {copy.name}" in CliRunner().invoke(main, ["etcd", "writes", str(tmp_path)]).output
+    assert "is a file" in CliRunner().invoke(main, ["etcd", "writes", str(copy)]).output
+
+
+def test_a_cut_last_record_leaves_the_committed_writes_as_commands(tmp_path: Path) -> None:
+    wal = Writer()
+    for index, key in enumerate((b"committed", b"waiting", b"cut in the middle"), 1):
+        wal.put(index, 1, key)
+        wal.state(1, 0, 1)
+    wal.segments[0] = wal.segments[0][: wal.segments[0].index(b"middle")]
+    wal.write(tmp_path)
+
+    assert _keys(tmp_path) == ["committed"]

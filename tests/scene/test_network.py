@@ -1,11 +1,14 @@
 """If the rows can't show all broken links, a map shows the whole network."""
 
+from pathlib import Path
+
 import pytest
 
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.network import draw_network
-from raftlab.scene.shapes import Path
+from raftlab.scene.shapes import Path as Line
+from raftlab.scene.show import Show
 from tests.scene.shows import show
 
 
@@ -24,7 +27,7 @@ def test_each_beat_after_the_fault_has_a_map_only_if_it_needs_one(name: str, lin
     for number in range(len(beats)):
         shapes = draw_network(Drawing(DARK).painting(show(name).act(number).end))
 
-        assert sorted(it.key[-5:] for it in shapes if isinstance(it, Path)) == (links if number >= fault else [])
+        assert sorted(it.key[-5:] for it in shapes if isinstance(it, Line)) == (links if number >= fault else [])
 
 
 def test_a_crashed_node_has_no_working_link() -> None:
@@ -32,7 +35,7 @@ def test_a_crashed_node_has_no_working_link() -> None:
 
     shapes = draw_network(Drawing(DARK).painting(story.act(len(story.beats) - 1).end))
 
-    assert [it.key[-5:] for it in shapes if isinstance(it, Path)] == ["n2 n5", "n3 n5", "n4 n5"]
+    assert [it.key[-5:] for it in shapes if isinstance(it, Line)] == ["n2 n5", "n3 n5", "n4 n5"]
 
 
 @pytest.mark.parametrize("name", ["bridge-partition", "star-partition"])
@@ -40,3 +43,22 @@ def test_the_map_stays_in_one_place(name: str) -> None:
     pictures = (show(name).act(number).end for number in range(1, len(show(name).beats)))
 
     assert len({draw_network(Drawing(DARK).painting(it))[0] for it in pictures}) == 1
+
+
+def _with_triangle_cut(path: Path, nodes: str, more: str = "") -> Show:
+    cuts = [f"{{at: 0s, link: {{from: n{a}, to: n{b}, both: true, cut: true}}}}" for a, b in ("12", "13", "23")]
+    path.write_text(f"{{{nodes}, until: 1s, script: [{', '.join(cuts)}, {more}]}}")
+    return show(str(path))
+
+
+def test_a_link_that_loses_all_messages_does_not_work(tmp_path: Path) -> None:
+    loss = "{at: 0s, link: {from: n4, to: n5, both: true, loss: 100%}}"
+    story = _with_triangle_cut(tmp_path / "a.yaml", "nodes: 5", loss)
+
+    assert len(story.act(len(story.beats) - 1).end.on_map) == 6
+
+
+def test_a_learner_that_reaches_all_voters_is_no_possible_winner(tmp_path: Path) -> None:
+    story = _with_triangle_cut(tmp_path / "a.yaml", "nodes: 4, learners: [n4]")
+
+    assert story.beats[-1].reason.startswith("No voter reaches a majority")

@@ -1331,7 +1331,7 @@ def test_the_message_at_the_end_leaves_the_summary_on_the_screen() -> None:
     ("name", "step", "node", "reason"),
     [
         (BUSY_BRIDGE, 3, "1", "Only n2 and n5 reach a majority, but their logs are too old to win."),
-        ("star-partition", 6, "3", "No node reaches a majority, so nobody can win an election."),
+        ("star-partition", 6, "3", "No voter reaches a majority, so nobody can win an election."),
         ("constrained-election", -1, "2", "Only n5 reaches a majority, but its log is too old to win."),
     ],
 )
@@ -1343,7 +1343,7 @@ def test_a_what_if_keeps_the_map_and_says_why_nobody_leads(name: str, step: int,
 
     show = it.player.show
     assert (show.beats[-1].caption, show.beats[-1].reason) == ("There is no leader.", reason)
-    assert all(show.act(number).end.network for number in range(len(show.beats)))
+    assert all(show.act(number).end.on_map for number in range(len(show.beats)))
 
 
 def test_the_map_moves_to_the_middle_if_both_corners_are_taken() -> None:

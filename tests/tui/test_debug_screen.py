@@ -522,3 +522,11 @@ def test_a_time_without_a_fraction_leads_to_the_first_event_in_that_second() -> 
     position = parse_place("11:16:38", timeline)
 
     assert timeline.time_of(position - 1) // 1_000_000 % 60 < 38 == timeline.time_of(position) // 1_000_000 % 60
+
+
+def test_each_place_that_the_screen_shows_can_be_typed() -> None:
+    timeline = open_traces([str(ETCD[0].parents[1] / "part_leader3-zap")]).timeline
+
+    for text in ("19:50:40.214", "19:50:40,214"):
+        assert timeline.time_of(parse_place(text, timeline)) // 1000 % 60_000 == 40_214
+    assert timeline.origin(parse_place("n3.log:183", timeline)).line == 183

@@ -296,14 +296,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
       reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again. Then start the clients.
     - text: "If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
-      reason: "Don't start a node without `.wal` files: it can create an empty WAL, and only look repaired. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
+      reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
     - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
       - &compare-files
         text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Then choose the file with the highest revision."
         command: etcdutl snapshot status DB -w table
-        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node had all data until the outage, prefer its database to older files.
+        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node kept its data and worked until the outage, prefer its database to older files.
       - <<: *compare-files
-        text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, take the newest file of the version that your clients need most."
+        text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
         risk: "Risk: a file with a higher revision can lack the keys of the other version. Keep all files."
     - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps."
       wipes: true
@@ -337,7 +337,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             @sh "etcdctl --endpoints=CLIENT_URL put -- \(.key | @base64d)"
           ' keys.json > put.sh
         risk: "Risk: a line can overwrite a newer value, or bring back a deleted key. The keys lose their leases."
-        reason: Use a node of the repaired cluster. The newest changes are at the end of the script. A line with an empty value fails, so write that key by hand.
+        reason: CLIENT_URL must belong to the repaired cluster. The newest changes are at the end of the script. A line with an empty value fails, so write that key by hand.
       - &same-hashes
         text: If you have restored the nodes, check that they have the same hash. Then start the clients.
         command: etcdctl endpoint hashkv --cluster

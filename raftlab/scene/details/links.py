@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
+from raftlab.scene.reach import loses_all
 from raftlab.view.quorum import uncounted_voters
 
 if TYPE_CHECKING:
@@ -70,12 +71,16 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
 
 def with_network(picture: Picture, timeline: Timeline) -> Picture:
     """Return the picture with a map of the network, if partition lines leave more than two broken links unexplained."""
-    is_cut, side = timeline.state(picture.position).is_cut, picture.sides()
+    cluster, side = timeline.state(picture.position), picture.sides()
+
+    def is_cut(one: str, other: str) -> bool:
+        return loses_all(cluster.link(one, other))
+
     links = list(combinations(side, 2))
     if len(side) > 7 or any(is_cut(a, b) != is_cut(b, a) for a, b in links):  # The map is small, and has no arrows.
         return picture
     unexplained = [(a, b) for a, b in links if is_cut(a, b) and side[a] == side[b]]
-    return replace(picture, network=tuple(it for it in links if not is_cut(*it))) if len(unexplained) > 2 else picture
+    return replace(picture, on_map=tuple(it for it in links if not is_cut(*it))) if len(unexplained) > 2 else picture
 
 
 def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:

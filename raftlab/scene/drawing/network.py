@@ -21,7 +21,7 @@ _TOPS: Final = (734, 210, 472)
 def draw_network(layout: Layout) -> list[Shape]:
     """Draw the nodes in a ring, with a line for each working link. Draw nothing if the left side has no room."""
     picture, places, theme = layout.picture, layout.places, layout.theme
-    if not picture.network or picture.is_asked or places.bars_on_top or places.bar_width < _WIDTH:
+    if not picture.on_map or picture.is_asked or places.bars_on_top or places.bar_width < _WIDTH:
         return []
     free, room = layout.free_place(places.bottom, beside_nodes=True)
     top = next((it for it in _TOPS if free <= it <= free + room - _HEIGHT), None)
@@ -32,7 +32,7 @@ def draw_network(layout: Layout) -> list[Shape]:
     running = {row.name for row in picture.rows if row.status != "crashed"}
     found: list[Shape] = [Box("ground", 1, 0, 0, _WIDTH, _HEIGHT, 20, theme.lane)]
     found.append(draw_label("title", _WIDTH / 2, 40, tr("links that work"), 36, theme.muted))
-    found += (Path(f"{a} {b}", 1, (*at[a], *at[b]), theme.ink, 4) for a, b in picture.network if {a, b} <= running)
+    found += (Path(f"{a} {b}", 1, (*at[a], *at[b]), theme.ink, 4) for a, b in picture.on_map if {a, b} <= running)
     for row in picture.rows:
         rim = theme.bad if row.status == "crashed" else theme.ring if row.role == "leader" else theme.muted
         x, y = at[row.name]

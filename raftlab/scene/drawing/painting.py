@@ -220,7 +220,7 @@ def _cut_and_refusal(layout: Layout, row: Row, y: float) -> list[Shape]:
     found: list[Shape] = []
     has_arrow = any(it.voter == row.name for it in layout.picture.arrows())
     # The beat isn't about a pale leader or candidate, so the map is enough for its links.
-    is_on_map = layout.picture.network and all(it.is_dim for it in layout.picture.rows if it.role != "follower")
+    is_on_map = layout.picture.on_map and all(it.is_dim for it in layout.picture.rows if it.role != "follower")
     # Dashes across a request would say that it is lost.
     if layout.picture.is_cut(row) and not (has_arrow or layout.picture.working or is_on_map):
         other = next(it for it in layout.picture.rows if it.role != "follower")

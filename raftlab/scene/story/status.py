@@ -10,6 +10,7 @@ from raftlab.scene.reach import (
     config_of,
     conflicting_logs,
     has_majority,
+    is_voter,
     longer_logs,
     members,
     reached,
@@ -149,9 +150,10 @@ def why_nobody_wins(cluster: Cluster) -> str:
     if cluster.off or cluster.leader():
         return ""
     ends = {name: (it.log.last_term, it.log.last_index) for name, it in cluster.nodes.items() if runs(cluster, name)}
-    connected = [name for name in ends if is_quorum(config_of(cluster, name), reached(cluster, name))]
+    voters = [name for name in ends if is_voter(cluster, name)]
+    connected = [name for name in voters if is_quorum(config_of(cluster, name), reached(cluster, name))]
     if not connected:
-        return tr("No node reaches a majority, so nobody can win an election.")
+        return tr("No voter reaches a majority, so nobody can win an election.")
     for name in connected:
         if is_quorum(config_of(cluster, name), [it for it in reached(cluster, name) if ends[it] <= ends[name]]):
             return ""

@@ -92,7 +92,7 @@ class Frames:
                 if not self._skips_damage:
                     raise trouble from None
                 self._crc = None
-                yield from (trouble, Record(self._number, DAMAGED, b""))
+                yield trouble
             if progress is not None:
                 progress(len(self._segments) - self.unread, len(self._segments))
 

@@ -31,14 +31,14 @@ _NO_COMMAND: Final = tr("raftlab has no command for this write.")
 class Write(NamedTuple):
     """An entry that can change keys. `data` is its request. With `needs_rights`, etcd has perhaps refused it.
 
-    With `is_near_damage`, the WAL has a damaged record. That record has perhaps replaced this write.
+    With `has_damaged_wal`, the WAL has a damaged record. That record has perhaps replaced this write.
     With `is_replaced`, a snapshot from the leader has replaced the entry before this node committed it.
     """
 
     entry: int
     data: bytes
     needs_rights: bool = False
-    is_near_damage: bool = False
+    has_damaged_wal: bool = False
     is_replaced: bool = False
 
     def lines(self) -> list[str]:
@@ -55,7 +55,7 @@ class Write(NamedTuple):
 
     def _doubts(self, request: Fields, *, has_commands: bool) -> Iterator[str]:
         """Yield the reasons why a command can do something else than this write did."""
-        if self.is_near_damage:
+        if self.has_damaged_wal:
             yield tr("This WAL is damaged. So perhaps etcd has never applied this write.")
         if self.is_replaced:
             yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
@@ -84,7 +84,7 @@ def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
         if log.damaged == _MOST_DAMAGED:
             log.notes.append(tr("raftlab stops after {count} damaged records", count=log.damaged))
             break
-    writes = [it._replace(is_near_damage=log.damaged > 0) for it in log.writes]
+    writes = [it._replace(has_damaged_wal=log.damaged > 0 and it.entry > log.certain_up_to) for it in log.writes]
     # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
     if log.has_users:
         writes = [it._replace(needs_rights=_user(message(it.data)) != b"root") for it in writes]
@@ -92,18 +92,22 @@ def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
 
 
 class _Log:
-    """Collects the writes from a WAL's records. `damaged` is the number of damaged records."""
+    """Collects the writes from a WAL's records. `damaged` is the number of damaged records.
+
+    A crash often damages only the last record. Then the writes up to the index `certain_up_to` are still certain.
+    """
 
     def __init__(self) -> None:
         self.writes: list[Write] = []
         self.notes: list[str] = []
         self.has_users = False
-        self.damaged = self._last_index = self._commit_index = 0
+        self.damaged = self.certain_up_to = self._last_index = self._commit_index = 0
         self._terms: dict[int, int] = {}
 
     def read(self, record: Record | Trouble) -> None:
         """Take the next record of the WAL."""
         if isinstance(record, Trouble):
+            self.damaged, self.certain_up_to = self.damaged + 1, 0
             self.notes.append(shown(record.text))
             return
         try:
@@ -119,6 +123,7 @@ class _Log:
             self._skip()
 
     def _skip(self) -> None:
+        self.certain_up_to = 0 if self.damaged else self._commit_index
         self.damaged += 1
         self.notes.append(tr("raftlab skips a damaged record after entry {index}", index=self._last_index))
 
@@ -127,6 +132,7 @@ class _Log:
         before, self._last_index, self._terms[index] = self._last_index, index, term
         if before and index > before + 1:
             self.notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
+        self.certain_up_to = 0
         self.has_users = self.has_users or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
         while self.writes and self.writes[-1].entry >= index and not self.damaged:
