@@ -61,9 +61,9 @@ def test_dissertation_9_6_who_asks_first_raises_no_term() -> None:
 
 def test_november_2020_a_leader_without_a_quorum_is_in_the_way() -> None:
     true, wrong = (played("no-check-quorum", off) for off in (False, True))
-    assert [name for name, _ in true.leaders()] == ["n1", "n5"]
+    assert [name for name, _ in true.leaders()] == ["n1", "n3"]
     assert [name for name, _ in wrong.leaders()] == ["n1"]
-    assert wrong.all(e.VoteRefused, node="n5", reason="lease"), "it hears the old leader, and helps nobody else"
+    assert wrong.all(e.VoteRefused, node="n3", reason="lease"), "it hears the old leader, and helps nobody else"
 
 
 def test_4_2_3_a_removed_server_is_not_listened_to() -> None:

@@ -10,7 +10,6 @@ from raftlab.scene.reach import (
     config_of,
     conflicting_logs,
     has_majority,
-    is_voter,
     longer_logs,
     members,
     reached,
@@ -150,7 +149,7 @@ def why_nobody_wins(cluster: Cluster) -> str:
     if cluster.off or cluster.leader():
         return ""
     ends = {name: (it.log.last_term, it.log.last_index) for name, it in cluster.nodes.items() if runs(cluster, name)}
-    voters = [name for name in ends if is_voter(cluster, name)]
+    voters = [name for name in ends if name not in config_of(cluster, name).learners]
     connected = [name for name in voters if is_quorum(config_of(cluster, name), reached(cluster, name))]
     if not connected:
         return tr("No voter reaches a majority, so nobody can win an election.")

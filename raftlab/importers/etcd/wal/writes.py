@@ -123,7 +123,8 @@ class _Log:
             self._skip()
 
     def _skip(self) -> None:
-        self.certain_up_to = 0 if self.damaged else self._commit_index
+        if not self.damaged:
+            self.certain_up_to = self._commit_index
         self.damaged += 1
         self.notes.append(tr("raftlab skips a damaged record after entry {index}", index=self._last_index))
 
