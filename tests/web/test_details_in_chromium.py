@@ -490,7 +490,7 @@ def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
     page.get_by_label("Votes that n4 can get").click()
     page.keyboard.type("4\n")
 
-    page.get_by_text("The lock opens.").wait_for(timeout=20_000)
+    page.get_by_text("The door opens.").wait_for(timeout=20_000)
 
 
 @pytest.mark.parametrize("title", ["A leader that is cut off", "An entry that an old leader left"])
