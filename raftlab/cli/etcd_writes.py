@@ -51,7 +51,8 @@ def _files(directory: Path) -> tuple[list[Path], list[str]]:
     if directory.is_file():  # A later file can replace the entries of this one.
         raise RaftlabError(tr("{file} is a file. Name the folder with all files of the WAL", file=directory))
     for folder in (directory / "member/wal", directory / "wal", directory):
-        files = sorted(it for it in folder.glob("*.wal*") if it.is_file())
+        paths = folder.iterdir() if folder.is_dir() else ()  # `glob` would hide a missing permission.
+        files = sorted(it for it in paths if ".wal" in it.name and (it.is_file() or not it.exists()))
         named = [it for it in files if re.fullmatch(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?", it.name)]
         if segments := [it for it in named if it.with_suffix("") not in named]:  # Skip a packed copy of a plain file.
             return segments, [it.name for it in files if it not in named]

@@ -18,8 +18,8 @@ if TYPE_CHECKING:
 
 _LINE: Final = re.compile(r"(?i)(?:line|第) *(\d{1,12}) *行?")
 """Matches "line 7", in English or in Chinese."""
-_FILE_AND_LINE: Final = re.compile(r"(?i)(.*[^\d:]|.*\.[a-z].*): *(\d{1,12}) *行?")
-"""Matches "run.jsonl:7" and "run.jsonl.1:7", but not a time such as "19:50"."""
+_FILE_AND_LINE: Final = re.compile(r"(?i)(.*[^\d:]|.*\.[a-z].*|[a-z][\w-]*): *(\d{1,12}) *行?")
+"""Matches "run.jsonl:7", "run.jsonl.1:7" and "n1:7", but not a time such as "19:50"."""
 
 
 def parse_place(text: str, timeline: Timeline) -> int:
@@ -41,6 +41,8 @@ def parse_place(text: str, timeline: Timeline) -> int:
     if unit == "step":
         raise RaftlabError(sentences(tr("These logs have no times. Type the number of an event."), line_advice))
     if (position := position_at(text, timeline)) is not None:
+        if position < 0 and ":" in text:
+            raise RaftlabError(tr("This time of day is before the first event. Type a later time."))
         return position
     advice = tr("Type the number of an event, or a time such as 2.5s or 250ms.")
     if unit == "clock":
@@ -54,10 +56,10 @@ def _position_of_line(file: str, line: int, timeline: Timeline) -> int:
     files = {it.file for it in origins.values()}
     exact = [it for it in files if Path(it) == Path(file)]
     named = exact or [it for it in files if not file or f"/{it}".endswith(f"/{Path(file)}")]
+    named = named or [it for it in files if Path(it).name.partition(".")[0] == file]
     if len(named) != 1:
-        raise RaftlabError(
-            tr("Type a file and a line, such as `{file}:{line}`.", file=min(files, default=""), line=line)
-        )
+        advice = tr("Type a file and a line, such as `{file}:{line}`.", file=max(files, default=""), line=line)
+        raise RaftlabError(sentences("" if named else tr("No event comes from a file with this name."), advice))
     earlier = ((it.line, at) for at, it in origins.items() if it.file == named[0] and it.line <= line)
     return max(earlier, default=(0, -1))[1]
 

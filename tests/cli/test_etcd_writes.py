@@ -301,3 +301,12 @@ def test_a_cut_last_record_leaves_the_committed_writes_as_commands(tmp_path: Pat
     wal.write(tmp_path)
 
     assert _keys(tmp_path) == ["committed"]
+
+
+@pytest.mark.parametrize("is_link", [False, True])
+def test_a_last_segment_that_is_empty_or_a_broken_link_counts_as_damage(is_link: bool, tmp_path: Path) -> None:
+    *_, last = _three_segments(tmp_path)
+    last.unlink()
+    last.symlink_to("nowhere") if is_link else last.touch()
+
+    assert _keys(tmp_path) == []

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from textual.events import Key
 
-from raftlab.core.errors import TraceError
+from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced
 from raftlab.session import open_traces
 from raftlab.session.debug.view import words_of
@@ -530,3 +530,6 @@ def test_each_place_that_the_screen_shows_can_be_typed() -> None:
     for text in ("19:50:40.214", "19:50:40,214"):
         assert timeline.time_of(parse_place(text, timeline)) // 1000 % 60_000 == 40_214
     assert timeline.origin(parse_place("n3.log:183", timeline)).line == 183
+    assert parse_place("n3.log:183", timeline) == parse_place("n3:183", timeline)
+    with pytest.raises(RaftlabError, match="before the first event"):
+        parse_place("19:40", timeline)

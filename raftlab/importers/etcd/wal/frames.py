@@ -147,7 +147,7 @@ class Frames:
             frame = data[found.end() : found.end() + int.from_bytes(found[1], "little")]
             yield (record := self._checked(frame, file))
             start = found.end() + (0 if record.kind == DAMAGED else len(frame))
-        if end - start >= 8:
+        if end - start >= 8 or not start:  # Each segment has at least one record.
             yield Record(self._number, DAMAGED, b"")
 
     def _segment(self, file: BufferedIOBase) -> Iterator[Record | Trouble]:
