@@ -193,6 +193,7 @@ def test_the_restarted_nodes_lack_the_entry_however_late_the_leader_has_crashed(
 
     nodes = play.session.lanes[0].state().nodes
     assert nodes["n2"].leader in ("n2", "n3")
+    assert nodes["n2"].commit_index == nodes["n3"].commit_index == 1
 
 
 def results(show: LessonShow) -> Iterator[None]:
@@ -1395,7 +1396,7 @@ def test_a_waiting_confirmation_is_not_mistaken_for_a_vote() -> None:
 
 
 def test_the_caption_names_the_leaders_list_if_other_nodes_have_an_old_list() -> None:
-    sentence = at("joint-consensus", 6).labelled_scene(0).sentence
+    sentence = at("joint-consensus", 11).labelled_scene(0).sentence
     assert sentence == "n3 leads, and all voters in its list have the same log."
 
 
