@@ -62,7 +62,8 @@ def words(show: LessonShow) -> str:
         (
             "voters: [n1, n2]",
             "{partition: [[n1], [n2, n3]]}, {members: [n1, n2]}",
-            "n1 counts old n1 n2 n3, new n1 n2 reaches 1 of 3 old, 1 of 2 new n2 counts n1 n2 n3 reaches 2 of 3",
+            "n1 voters: old n1 n2 n3, new n1 n2 it reaches 1 of 3 old, 1 of 2 new "
+            "n2 its voters: n1 n2 n3 it reaches 2 of 3",
         ),
         (
             "hears: [n1, n2, n3]",
@@ -170,8 +171,8 @@ def watched(lesson: str, step: str) -> LessonShow:
     [
         ("reads", "old-answer", "entry.commit", "Alice x=2 → n2 waits"),
         ("reads", "old-answer", "read.ask", "Bob read x → n1 waits"),
-        ("joint-consensus", "swap", "conf.joint", "counts old n1 n2 n3, new n3 n4 n5"),
-        ("joint-consensus", "swap", "conf.new", "counts old n1 n2 n3, new n3 n4 n5"),
+        ("joint-consensus", "swap", "conf.joint", "voters: old n1 n2 n3, new n3 n4 n5"),
+        ("joint-consensus", "swap", "conf.new", "voters: old n1 n2 n3, new n3 n4 n5"),
     ],
 )
 def test_a_table_shows_the_first_picture_of_a_beat(lesson: str, step: str, kind: str, expected: str) -> None:

@@ -280,7 +280,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
     [
         ("why-logs", 1, "enter n", "┆tea=2┆"),
         ("log-replication", 11, "s n", "its old log t1 t1 t1 t1 × t1 × t1"),
-        ("single-server-changes", 5, "s enter enter enter", "n1 counts n1 n2 n3 n4"),
+        ("single-server-changes", 5, "s enter enter enter", "n1 its voters: n1 n2 n3 n4"),
         ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· gone"),
         ("joint-consensus", 9, "s n", "(n4)"),

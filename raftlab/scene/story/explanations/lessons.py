@@ -60,13 +60,13 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
 
 
 def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
-    """In a split vote, explain the ring of a node that is still a candidate in a lower term."""
+    """In a split vote, name each node that is still a candidate in a lower term."""
     for beat in (it for it in beats if it.is_about("elect.two", "elect.split") and not it.wording.is_written):
         candidates = (it for it in timeline.state(beat.position).nodes.values() if it.role is CANDIDATE)
         if old := [it.name for it in candidates if it.current_term < beat.term]:
             text = tr_count(
-                "{nodes} has a ring because of its earlier election.",
-                "{nodes} have rings because of their earlier elections.",
+                "{nodes} is still a candidate in a lower term.",
+                "{nodes} are still candidates in a lower term.",
                 len(old),
                 nodes=listed(old),
             )
