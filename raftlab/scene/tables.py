@@ -300,7 +300,7 @@ def _result(request: _Request, now_us: int, timeout_us: int | None) -> Box:
 
 _IN_ONE_ROW: Final = {
     "timers": tr("time left"), "disks": tr("disks"), "round-trips": tr("round trips"), "commits": tr("commit index"),
-    "clocks": tr("time since the heartbeat"),
+    "clocks": tr("since the heartbeat was sent"),
 }  # fmt: skip
 """On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {
