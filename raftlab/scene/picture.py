@@ -61,6 +61,7 @@ class Cell(Struct, frozen=True):
     command: str = ""
     was_committed: bool = False  # Only a broken rule lets a node lose a committed entry.
     effects: tuple[str, ...] = ()  # If `command` is too long, a terminal tries these ever shorter labels before `text`.
+    is_skipped: bool = False  # If true, the node has skipped this repeated request. `text` begins with "✗".
 
     def crossed_out(self) -> Cell:
         """Return the entry with the state "lost"."""

@@ -13,7 +13,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
 from raftlab.language import sentences, tr
-from raftlab.scene.details.commits import with_commit_news
+from raftlab.scene.details.commits import with_commit_news, with_message_name
 from raftlab.scene.scene import LETTERS
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite, tell
@@ -194,6 +194,7 @@ def _lecture_part(plan: LecturePart, path: Path) -> Part:
         show = Show(recite(lane.timeline, lines), is_lecture=True, hidden=plan.hide, cuts=plan.cuts)
         if plan.commit_news:
             show.add_detail(with_commit_news)
+            show.add_detail(with_message_name)
         if plan.rule:
             show.show_all_nodes(len(show.beats) - 1)
         return Player(lane, show, is_live=plan.is_live)

@@ -159,7 +159,7 @@ def test_a_wrong_match_index_is_marked_before_its_commit() -> None:
 
 
 @pytest.mark.sample
-@pytest.mark.parametrize("words", ["n4 says no: it still hears from a leader.", "starts no election", "0 of 30"])
+@pytest.mark.parametrize("words", ["n4 says no: it heard from a leader a moment ago.", "starts no election", "0 of 30"])
 def test_the_story_without_check_quorum_gives_each_fact_once(words: str) -> None:
     timeline = breaks("no-check-quorum").timeline
     assert timeline is not None

@@ -1565,7 +1565,7 @@ def test_a_repeated_request_looks_skipped_after_its_commit() -> None:
     (lesson := at("exactly-once", 4)).solve()
     lesson.finish()
 
-    assert [it.text for it in lesson.players[0].scene().after.rows[1].log[1:]] == ["#1 add x 1", "#1 skipped"]
+    assert [it.text for it in lesson.players[0].scene().after.rows[1].log[1:]] == ["#1 add x 1", "✗#1 add x 1"]
 
 
 def test_with_two_candidates_each_follower_shows_its_vote() -> None:
@@ -1664,7 +1664,7 @@ def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
 
 
 def test_a_skipped_request_has_its_label_without_a_table_of_sessions() -> None:
-    assert "#2 skipped" in repr(last_scenes("exactly-once", 8))
+    assert "✗#2 " in repr(last_scenes("exactly-once", 8))
 
 
 def test_entries_have_no_request_numbers_before_the_lesson_explains_them() -> None:

@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from raftlab.core.events import ClientAsked
 from raftlab.core.widths import cut
-from raftlab.language import tr_as
 from raftlab.scene.acts.director import Act
 from raftlab.scene.story.explanations.lessons import outcomes_in
 from raftlab.scene.words import is_person
@@ -17,6 +16,7 @@ from raftlab.scene.words import is_person
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from raftlab.core.model import Node
     from raftlab.scene.picture import Cell, Row
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
@@ -35,17 +35,20 @@ def repeated_key(timeline: Timeline) -> str:
 
 
 def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Return the animation in which each entry of a session begins with its request number, such as "#1"."""
+    """Return the animation in which each entry of a session begins with its request number, such as "#1".
+
+    When a node has skipped a repeated request, this node's entry gets a "✗".
+    """
     nodes = (node for it in (act.start, act.end) for node in timeline.state(it.position).nodes.values())
     numbers = {(it.index, it.term): f"#{it.sequence} " for node in nodes for it in node.log if it.client}
     outcomes = outcomes_in(timeline)
 
-    def labelled(cell: Cell) -> Cell:
-        is_skipped = cell.state == "committed" and outcomes.get(cell.index) == "repeated"
-        text = numbers.get((cell.index, cell.term), "") + (tr_as("entry", "skipped") if is_skipped else cell.command)
-        return replace(cell, text=cut(text, _LONGEST_LABEL), command=text)
+    def labelled(cell: Cell, node: Node) -> Cell:
+        is_skipped = cell.index <= node.last_applied and outcomes.get(cell.index) == "repeated"
+        text = ("✗" if is_skipped else "") + numbers.get((cell.index, cell.term), "") + cell.command
+        return replace(cell, text=cut(text, _LONGEST_LABEL), command=text, is_skipped=is_skipped)
 
-    return _with_labels(act, labelled)
+    return _with_labels(act, timeline, labelled)
 
 
 def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -55,7 +58,7 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """
     outcomes = outcomes_in(timeline)
 
-    def labelled(cell: Cell) -> Cell:
+    def labelled(cell: Cell, node: Node) -> Cell:
         text, is_committed = re.sub(r"^lease | @\w+$", "", cell.command), cell.state == "committed"  # not translated
         effects: tuple[str, ...] = ()
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
@@ -73,13 +76,16 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
             text = f"✓{text}"
         return replace(cell, text=cut(text, _LONGEST_LABEL), effects=effects)
 
-    return _with_labels(act, labelled)
+    return _with_labels(act, timeline, labelled)
 
 
-def _with_labels(act: Act, labelled: Callable[[Cell], Cell]) -> Act:
+def _with_labels(act: Act, timeline: Timeline, labelled: Callable[[Cell, Node], Cell]) -> Act:
     """Return the animation with new labels for the entries of clients, and with wide boxes."""
 
-    def relabelled(row: Row) -> Row:
-        return replace(row, log=tuple(labelled(it) if it.command else it for it in row.log))
+    def relabelled(row: Row, position: int) -> Row:
+        nodes = timeline.state(position).nodes
+        return replace(row, log=tuple(labelled(it, nodes[row.name]) if it.command else it for it in row.log))
 
-    return act.changed(lambda it: replace(it.with_each_row(relabelled), longest=_LONGEST_LABEL))
+    return act.changed(
+        lambda it: replace(it.with_each_row(lambda row: relabelled(row, it.position)), longest=_LONGEST_LABEL)
+    )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
@@ -17,6 +17,8 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Cell
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
+
+_REGULAR: Final = tr_as("flight", "regular message")
 
 
 def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -68,9 +70,15 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
     removes_label = any(old.remark and not new.remark for old, new in zip(start.rows, end.rows, strict=False))
     if beat.is_about("message") and removes_label:
         # The message brings the news of a commit. Its check would distract from this news.
-        flights = tuple(replace(it, text=tr_as("flight", "regular message"), stays=True) for it in act.flights)
+        flights = tuple(replace(it, text=_REGULAR, stays=True) for it in act.flights)
         return Act(replace(start, check=None), replace(end, check=None), flights)
     return Act(start, end, act.flights)
+
+
+def with_message_name(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Give the "regular message" of `with_commit_news` its name from the paper."""
+    name = "AppendEntries"  # not translated
+    return replace(act, flights=tuple(replace(it, text=name) if it.text == _REGULAR else it for it in act.flights))
 
 
 def _as_each_node_knows(picture: Picture, timeline: Timeline) -> Picture:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
-from raftlab.language import tr
+from raftlab.language import tr, tr_as
 from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on_term
 from raftlab.scene.drawing.layout import ENTRY_GAP, WITH_STRIPE, Layout
 from raftlab.scene.drawing.parts import draw_label, draw_snapshot_lines, inner_edges
@@ -43,11 +43,15 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     if layout.shows_only_terms:
         return [box, draw_label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
     found: list[Shape] = [box]
+    if cell.is_skipped and not layout.are_rows_close:  # Inside the box, a small "✗" looks like the key x.
+        cell, words = replace(cell, text=cell.text.removeprefix("✗")), tr_as("entry", "skipped")
+        size = size_to_fit(words, 34, width, bold=True)
+        found.append(draw_label(f"{key} skipped", x + width / 2, top - 12, words, size, theme.ink))
     notch, inset = 0.0, 0 if cell.state == "committed" else 4
     needs_two_lines = _two_lines(cell.text) and size_to_fit(cell.text, 36, width - 26, mono=True) < 30
     if height >= WITH_STRIPE and not needs_two_lines and layout.picture.names_terms:
         stripe, left, above = _draw_stripe(layout, key, term, x, top, height, inset, ink)
-        return [box, *stripe, *_cell_text(layout, key, cell, x + left, y + above / 2, width - left, ink)]
+        return [*found, *stripe, *_cell_text(layout, key, cell, x + left, y + above / 2, width - left, ink)]
     is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
     is_first = cell.starts_term or cell.index == layout.columns[0]
     is_short = layout.places.bars_on_top and 0 < len(cell.command) <= 3  # A phone has room for this entry's term.

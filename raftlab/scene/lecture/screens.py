@@ -52,6 +52,7 @@ class LectureScreen(Struct, frozen=True):
     heading: str = ""
     is_rule: bool = False
     is_modified: bool = False
+    lacks_only_check_quorum: bool = False  # CheckQuorum is an extra rule, so the label doesn't say "modified Raft".
     black: bool = False
     titles: tuple[str, ...] = ()
     pictures: tuple[Scene, ...] = ()
@@ -109,7 +110,7 @@ class LectureDrawing:
             covered = ("beat", "clock", "sentence") if len(view.keys) > _KEYS_IN_LINE else ("beat", "clock")
             moving = [shape for shape in moving if not shape.key.startswith(covered)] + self._keys(view)
         if view.is_modified and not view.is_rule:  # The label would cover the rule's frame.
-            moving = [*moving, *self._modified_label()]
+            moving = [*moving, *self._modified_label(names_check_quorum=view.lacks_only_check_quorum)]
         if view.is_rule:
             moving = [*self._rule_frame(view.scene), *moving]
         if view.heading:
@@ -144,8 +145,8 @@ class LectureDrawing:
             Text("title", 1, MARGIN, 52, tr("Remember this rule"), 34, self.theme.gold, bold=True),
         ]
 
-    def _modified_label(self) -> list[Shape]:
-        text = tr("modified Raft: a rule is off")
+    def _modified_label(self, *, names_check_quorum: bool = False) -> list[Shape]:
+        text = tr("CheckQuorum is off") if names_check_quorum else tr("modified Raft: a rule is off")
         width = width_of(text, 34, bold=True) + 40
         return [
             Box("title modified", 1, 1872 - width, 20, width, 42, 12, self.theme.bad),  # A projector can crop the edge.

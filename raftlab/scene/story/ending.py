@@ -16,7 +16,9 @@ from raftlab.scene.story.status import (
     status,
     why_it_leads,
     why_logs_differ,
+    why_nobody_takes_over,
     why_nobody_wins,
+    why_request_waits,
 )
 from raftlab.scene.words import first_sentence_and_rest
 
@@ -47,7 +49,8 @@ def last_beat(timeline: Timeline, observed: Observed, teaches: str, *, is_lectur
     if timeline.header.is_live_etcd:
         because = why_it_leads(cluster)
     elif not teaches and timeline.header.is_simulation:
-        because = no_majority(cluster) or why_nobody_wins(cluster) or why_logs_differ(cluster)
+        because = why_nobody_takes_over(cluster) or no_majority(cluster) or why_nobody_wins(cluster)
+        because = because or why_logs_differ(cluster) or ("" if is_lecture else why_request_waits(cluster))
     beat.draft = Draft(text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text), because)
     return beat
 

@@ -185,6 +185,27 @@ def why_logs_differ(cluster: Cluster) -> str:
     return text.format(leader=leader.name, entries=entries, nodes=list_or_count(longer))
 
 
+def why_request_waits(cluster: Cluster) -> str:
+    """If the leader can't apply a client's request because it has no entry of its own term, say so, or return ""."""
+    leader = cluster.leader()
+    if cluster.off or leader is None or leader.log.last_term == leader.current_term:
+        return ""
+    waiting = [it.index for it in leader.log if it.client and it.index > leader.commit_index]
+    text = tr("{leader} hasn't applied entry {index} yet. It must first commit a new entry of its own term.")
+    return text.format(leader=leader.name, index=waiting[0]) if waiting else ""
+
+
+def why_nobody_takes_over(cluster: Cluster) -> str:
+    """If a leader without a majority keeps followers that reach one, say so. Otherwise return ""."""
+    leader, rules = cluster.leader(), cluster.parameters
+    if cluster.off or leader is None or rules.check_quorum or not rules.pre_vote or not weak_leader(cluster):
+        return ""
+    followers = (it for it in reached(cluster, leader.name) if cluster.nodes[it].current_term == leader.current_term)
+    connected = [it for it in followers if is_quorum(config_of(cluster, it), reached(cluster, it))]
+    text = tr("Leader {leader} reaches no majority. But CheckQuorum is off, so {node} keeps following {leader}.")
+    return text.format(leader=leader.name, node=connected[0]) if connected else ""
+
+
 def why_it_leads(cluster: Cluster) -> str:
     """Return a text that explains why the leader can or can't lead. Return "" if there is no simple explanation."""
     leader = cluster.leader()

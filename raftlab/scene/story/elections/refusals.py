@@ -115,8 +115,8 @@ def why_pre_vote_fails(election: Election, timeline: Timeline) -> str:
     if not with_leader:
         return tr("This is PreVote: a node starts a new term only if a majority says yes.")
     return tr_count(
-        "This PreVote needs a majority. {nodes} says no: it still hears from a leader.",
-        "This PreVote needs a majority. {nodes} say no: they still hear from a leader.",
+        "This PreVote needs a majority. {nodes} says no: it heard from a leader a moment ago.",
+        "This PreVote needs a majority. {nodes} say no: they heard from a leader a moment ago.",
         len(with_leader),
         nodes=list_or_count(with_leader),
     )

@@ -89,7 +89,8 @@ def _running_or_all(cluster: Cluster, names: list[str]) -> list[str]:
 
 def _cut_off(cluster: Cluster, away: list[str], rest: list[str]) -> str:
     """Return the sentence for a partition that separates the nodes `away` from the `rest`."""
-    named, parts = _running_or_all(cluster, away), len(sides(cluster))
+    parts = len(sides(cluster))
+    named = away if parts == 2 else _running_or_all(cluster, away)
     if len(named) > 1 and parts > 2:
         return tr("{nodes} are cut off from the others, and from each other.", nodes=list_or_count(named))
     if len(away) == len(rest) and parts == 2:

@@ -1,0 +1,54 @@
+"""A teacher interrupts a scenario, and the captions and labels stay true."""
+
+import pytest
+
+from raftlab.scene.scene import Scene
+from raftlab.session.parts import scenario_part
+from raftlab.session.presenter import Presenter
+
+
+def scene_after(name: str, caption: str, keys: str) -> Scene:
+    """Go to the step with this caption, and press the keys. ">" is PageDown."""
+    presenter = Presenter([scenario_part(name)])
+    presenter.show_title()
+
+    def press(key: str) -> None:
+        presenter.press("pagedown" if key == ">" else key)
+        presenter.player.finish()
+        presenter._reaction_left_ms = 0
+
+    for _ in range(20):
+        if caption not in presenter.player.scene().sentence:
+            press(">")
+    for key in keys.split():
+        press(key)
+    return presenter.player.scene()
+
+
+def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
+    rows = scene_after("exactly-once", "skips entry 3", "").after.rows
+
+    assert [it.log[2].text for it in rows[1:]] == ["✗#1 add x 1", "#1 add x 1"]
+
+
+@pytest.mark.parametrize(
+    ("name", "caption", "keys", "words"),
+    [
+        ("exactly-once", "skips entry 3", "2 c > 1 r > > > >", "n3 hasn't applied entry 2 yet."),
+        ("bridge-partition", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
+        ("bridge-partition", "still leads", "4 c > >", "CheckQuorum is off"),
+        ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),
+    ],
+)
+def test_the_caption_explains_the_new_state(name: str, caption: str, keys: str, words: str) -> None:
+    scene = scene_after(name, caption, keys)
+
+    assert words in f"{scene.sentence} {scene.reason}"
+
+
+def test_the_label_names_check_quorum_because_it_is_an_extra_rule() -> None:
+    presenter = Presenter([scenario_part("star-partition")])
+
+    presenter.press("o")
+
+    assert presenter.view().lacks_only_check_quorum
