@@ -56,6 +56,11 @@ def with_changes(known: Evidence, finding: Finding, case: Case) -> Finding:
     events = {it.event for it in finding.steps}
     shown_us = [it.at_us for name in _COMMAND_SIGNS for it in known.history.all(name) if it.position in events]
     new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in shown_us)]
+    new = [
+        it
+        for it in new
+        if not any(it.text == own.text and abs(it.at_us - own.at_us) <= 2 * MOMENT for own in finding.steps)
+    ]
     # The first change is more important than the finding's own steps. A repeated error is the least important step.
     first_change, other_changes = new[:1], new[1:]
     ranked = [*first_change, *finding.steps, *other_changes]

@@ -85,7 +85,7 @@ def test_after_a_swap_the_answer_names_the_third_node_that_is_down(tmp_path: Pat
     found = diagnosed(tmp_path / "x")
 
     assert found.ending.endswith("no leader has a majority. a is down.")
-    assert [it.text[:12] for it in found.findings[0].do_first[3::2]] == ["Do this step", "Start a with"]
+    assert [it.text[:12] for it in found.findings[0].do_first[3:6:2]] == ["Do this step", "Start a with"]
 
 
 def test_a_cluster_that_has_a_leader_again_needs_no_forced_start() -> None:
@@ -137,10 +137,10 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("newips-35", "If there is no leader after 5 minutes, rebuild the cluster."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once."),
         ("emptyrepair-35", "2. Keep n2 stopped."),
-        ("forcenew-35", "to its cluster one by one. The command below adds the first node. Send it to n3.\n"),
-        ("forcenew-35", " member add n1 --peer-urls=http://"),
+        ("forcenew-35", "Restore each node from this snapshot, including n3.\n"),
+        ("forcenew-35", " snapshot restore chosen.db "),
         ("swaponefile-35", "are swapped. Then stop both nodes, start each with its own data, and skip all later"),
-        ("forcenew-35", "before you add the next one.\n  5b. Or, if you choose the old cluster"),
+        ("forcenew-35", "still look healthy.\n  5b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
         ("forcenew-35", "Risk: you give up one cluster. You lose the changes"),
@@ -459,8 +459,8 @@ def test_the_trouble_has_ended_after_all_nodes_have_joined_the_forced_cluster() 
 
 
 def test_the_advice_warns_that_the_first_added_node_is_needed_for_the_majority() -> None:
-    advice = diagnosed(OUTAGES / "force-34").findings[0].do_first
-    (add,) = (it for it in advice if it.text.startswith("If you choose"))
+    advice = diagnosed(OUTAGES / "cid-34").findings[0].do_first
+    (add,) = (it for it in advice if it.purpose == "add-node")
 
     assert "nobody can write until the added node runs" in add.risk
 
@@ -678,4 +678,5 @@ def test_each_restore_compares_all_nodes_first_and_keeps_the_hash_check() -> Non
     for kind in advice.keys() - {"restored-too-few"}:  # This advice only completes a restore, with the same file.
         for place, action in enumerate(advice[kind]):
             assert "--skip-hash-check" not in action.command
-            assert "snapshot restore" not in action.command or all(it in advice[kind][:place] for it in rule), kind
+            is_chosen = "snapshot save chosen.db" in action.text or all(it in advice[kind][:place] for it in rule)
+            assert "snapshot restore" not in action.command or is_chosen, kind

@@ -7,6 +7,7 @@ from msgspec.structs import replace
 from raftlab.diagnose.advice.choice import fitting, with_own_commands
 from raftlab.diagnose.advice.commands import filled, with_endpoints, with_right_tool
 from raftlab.diagnose.advice.membership import (
+    with_forced_start_warning,
     with_other_voters_first,
     with_removals,
     with_third_voter,
@@ -16,7 +17,6 @@ from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_a_c
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.language import sentences, tr
 
@@ -27,10 +27,10 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     main = with_removals(known, with_start_after_a_crash(known, findings))
     others = [without_second_repair(it, main) for it in findings[1:]]
     main = _with_leader_check(known, _with_earlier_error(known, main, others))
-    main = _with_old_keys(known, _with_rebuild(known, main))
+    main = _with_old_keys(known, _with_rebuild(known, main, others))
     # The later passes add no commands.
     findings = tuple(with_right_tool(known, with_endpoints(known, it)) for it in (main, *others))
-    ordered = (with_other_voters_first(known, it, findings) for it in findings)
+    ordered = (with_other_voters_first(known, with_forced_start_warning(known, it), findings) for it in findings)
     return tuple(with_safe_stops(known, it, findings) for it in ordered)
 
 
@@ -49,13 +49,16 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
     return main.with_action(0, replace(first, reason=reason, repair_first=main.nodes))
 
 
-def _with_rebuild(known: Evidence, main: Finding) -> Finding:
-    """If the majority needs a node that is unreachable or has ended without a signal, add the advice for lost disks."""
-    stops = (known.history.final_stop(it) for it in known.ending.down)
-    vanished = {it.node for it in stops if it and not it.is_signal and it.position not in known.history.commanded}
-    vanished.update(known.unreached_old_voters() if known.ending.no_leader else ())
-    is_needed = vanished and not is_majority(known.voters - vanished, known.voters)
-    if main.kind not in ("majority-lost", "no-majority") or not is_needed:
+def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Finding:
+    """If the files end without a majority, add the advice for lost disks. Even a clean stop can be for ever."""
+    ending, history = known.ending, known.history
+    is_about_majority = main.kind in ("majority-lost", "no-majority", "needed-voter-removed")
+    is_lost = ending.cannot_commit or ending.voters_lost or (is_about_majority and ending.no_leader)
+    stops = [history.final_stop(it) for it in ending.down]
+    is_experiment = stops and all(it and it.position in history.commanded for it in stops)
+    has_disks = is_experiment or (ending.shutdown and not is_about_majority)
+    is_offered = any(it.purpose == "new-cluster" for finding in (main, *others) for it in finding.do_first)
+    if not is_lost or has_disks or is_offered:
         return main
     rebuild = fitting(known, known.system.advice.get("disks-lost", ()), {"two_versions": known.can_have_two_versions()})
     return replace(main, do_first=(*main.do_first, *rebuild))

@@ -82,6 +82,25 @@ def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[F
     return finding
 
 
+def with_forced_start_warning(known: Evidence, finding: Finding) -> Finding:
+    """If the advice can add a node to a cluster that `--force-new-cluster` has made, advise a restore instead.
+
+    The flag can delete entries that the database already has. An added node reads only the log, so it lacks them.
+    """
+    # The advice for a forced start adds nodes only to the old cluster. But an earlier start can have made that one.
+    own_starts = 1 if finding.kind == "forced-new-cluster" and not known.two_remain() else 0
+    if len(known.history.all("forced-new-cluster")) <= own_starts or known.ending.all_restored:
+        return finding
+    warning = tr(
+        "If `--force-new-cluster` has made this cluster, don't add a node: it can lack confirmed keys. "
+        "Instead, save a snapshot, stop all nodes, and restore each node from this snapshot."
+    )
+    actions = (
+        replace(it, risk=sentences(it.risk, warning)) if it.purpose == "add-node" else it for it in finding.do_first
+    )
+    return replace(finding, do_first=tuple(actions))
+
+
 def _adds_a_node(finding: Finding) -> bool:
     return any(it.purpose == "add-node" for it in finding.do_first)
 

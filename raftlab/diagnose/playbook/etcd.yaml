@@ -324,10 +324,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: raftlab etcd writes OLD_DIR
         risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
         reason: Use the node with the newest data of the version that you have restored. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
-      - text: "{?two_versions}If you also need keys of the other version, restore its file as a separate cluster of one node. Start this node, and save its keys in a file."
+      - text: "{?two_versions}If you also need keys of another version of the data, restore its file as a separate cluster of one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-        reason: Give this node its own ports.
+        reason: Give this node its own ports. Do this step and the next one for each version that you need.
       - &put-keys
         text: "{?two_versions}If you have saved the other version in `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
         wipes: true
@@ -693,16 +693,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Then start all nodes with empty data directories, and skip the next steps.
     - text: "{?defaults}If {node} has lost only its settings, stop the etcd process with the name `{defaults}`. Start {node} with its old settings and data, and skip the next steps."
       reason: One possible cause is `--config-file`. With this flag, etcd ignores all other flags and all `ETCD_` variables.
-    - text: Choose the cluster whose data you need. Stop each node outside this cluster, and keep a copy of its data.
+    - text: Choose the cluster whose data you need. Stop the clients. Stop each node outside this cluster, and keep a copy of its data.
+      risk: &other-keys "Risk: you lose the keys that the chosen cluster doesn't have, even confirmed ones, unless you copy them."
       wipes: true
-    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one.
+    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. To copy their old keys, continue with the steps about `keys.json`.
       wipes: true
       purpose: add-node
       command: |-
         etcdctl member remove ID
         etcdctl member add NAME --peer-urls=PEER_URL
-      reason: &start-one "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
-      risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
+      reason: "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
+      risk: "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
     - <<: *stop-all
       text: "If the chosen cluster can't get a majority, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
@@ -731,12 +732,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       command: *save-keys
       reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports. After a crash, this etcd can lack the last writes. To list them, run `raftlab etcd writes .` in the same directory.
-    - text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs and still has your keys. Then add the other nodes to its cluster one by one. The command below adds the first node. Send it to {node}."
+    - &restore-forced
+      text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
       wipes: true
-      purpose: add-node
-      command: etcdctl --endpoints={client_url} member add {next_name} --peer-urls={next_url}
-      reason: *start-one
-      risk: *start-one-risk
+      purpose: new-cluster
+      command: |-
+        etcdutl snapshot restore chosen.db --name NAME --data-dir NEW_DIR \
+          --initial-cluster ALL --initial-cluster-token NEW \
+          --initial-advertise-peer-urls PEER_URL
+      risk: "Risk: nobody can write until a majority of the restored nodes runs."
+      reason: HOST:PORT is the client address of the chosen cluster. Copy `chosen.db` to each node before the restore. Don't add the nodes to the cluster instead. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
     - text: "{?only_one}{?!old_side}{?!empty}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
@@ -760,12 +765,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
-    - text: "{?!only_one}Choose the cluster whose data you want to keep. Stop the other nodes, and add them to this cluster one by one."
-      wipes: true
-      purpose: add-node
-      command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
-      reason: *start-one
-      risk: *start-one-risk
+    - <<: *restore-forced
+      text: "{?!only_one}Choose the cluster whose data you want to keep, and save one snapshot with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot."
+      risk: *other-keys
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
       reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."

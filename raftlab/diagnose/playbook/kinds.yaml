@@ -964,6 +964,7 @@ majority-lost:
     - "{?is_untimed}This began at {time} or later. Nobody could write until at least {back.time}."
     - "{?is_untimed}This began at {time} or later."
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
+    - "{?back_by_force}From about {time} on, nobody could write. {back} started its own cluster {length} later."
     - "{?stays_without_leader}{?back}From about {time} on, nobody could write. Enough nodes ran again {length} later, but the files show no new leader."
     - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
     - "{?unseen}This began at {time} or earlier. Since then, nobody can write."

@@ -179,18 +179,11 @@ class RepairFacts:
         return self.raft_port.isdigit() and not self.is_raft_port
 
     @property
-    def next_name(self) -> str:
-        """Another old voter whose name and peer URL are known. After a forced start, the user adds it first."""
-        history, case = self._history, self._case
-        skipped = {case.node, *(it.peer for it in history.all("address-updated"))}
-        voters = (it for it in history.voters(case.node, case.start_us - 1) if it not in skipped)
-        named = (it for it in voters if not (is_etcd_id(it) or it.startswith(UNNAMED)))
-        return next((it for it in named if _last_url(history, it) not in ("", DEFAULT_PEER_URL)), "")
-
-    @property
-    def next_url(self) -> str:
-        """The peer URL of `next_name`."""
-        return _last_url(self._history, self.next_name) if self.next_name else ""
+    def back_by_force(self) -> bool:
+        """The start that ends the trouble uses `--force-new-cluster`."""
+        back = self._case.marks.get("back")
+        forced = back and self._history.first("forced-new-cluster", back.node, self._case.start_us)
+        return bool(back and forced and forced.at_us <= back.at_us)
 
     @property
     def also_url(self) -> str:

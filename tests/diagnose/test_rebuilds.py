@@ -1,0 +1,31 @@
+"""The advice offers a rebuild when it can be the only safe repair."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.diagnose import as_text
+from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed
+
+
+@pytest.mark.parametrize("name", ANSWERS)
+def test_each_lost_majority_offers_the_rebuild(name: str) -> None:
+    found = diagnosed(OUTAGES / name)
+
+    if "nobody can write:" in as_text(found, 5000):
+        assert any(it.has_command("snapshot restore") for it in found.findings)
+
+
+@pytest.mark.parametrize("name", ["force-34", "forcenew-35", "twoleaders-35"])
+def test_a_forced_cluster_gets_its_other_nodes_from_a_snapshot(name: str) -> None:
+    main = diagnosed(OUTAGES / name).findings[0]
+
+    assert any("snapshot save" in it.text for it in main.do_first)
+    assert main.has_command("snapshot restore")
+    assert all("if you choose the old cluster" in it.text for it in main.do_first if it.purpose == "add-node")
+
+
+def test_the_choice_between_two_clusters_warns_of_lost_keys() -> None:
+    actions = diagnosed(OUTAGES / "cid-34").findings[0].do_first
+
+    assert "you lose the keys" in next(it.risk for it in actions if it.text.startswith("Choose"))
