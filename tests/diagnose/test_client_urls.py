@@ -50,7 +50,7 @@ def test_if_the_user_must_choose_the_data_no_command_has_chosen_a_node() -> None
     # A step that begins with "If you choose n2's cluster" can name n2.
     later = {name: re.sub(r"(?s)If you choose \w+'s cluster.*?Or, if", "", it) for name, it in texts.items()}
     assert [name for name, text in later.items() if "--endpoints=http" in text.partition("Choose ")[2]] == []
-    assert re.search(r"--endpoints=http\S+ member add n2", texts["force-34"])
+    assert "--endpoints=HOST:PORT snapshot save" in texts["force-34"]
 
 
 def test_a_loopback_url_is_no_help_if_other_nodes_have_other_machines() -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from raftlab.diagnose import as_text
@@ -12,7 +14,8 @@ from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed
 def test_each_lost_majority_offers_the_rebuild(name: str) -> None:
     found = diagnosed(OUTAGES / name)
 
-    if "nobody can write:" in as_text(found, 5000):
+    # If only the leader is down, a majority still runs.
+    if re.search("nobody can write: (?!leader )", as_text(found, 5000)):
         assert any(it.has_command("snapshot restore") for it in found.findings)
 
 

@@ -56,7 +56,7 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     is_lost = ending.cannot_commit or ending.voters_lost or (is_about_majority and ending.no_leader)
     stops = [history.final_stop(it) for it in ending.down]
     is_experiment = stops and all(it and it.position in history.commanded for it in stops)
-    has_disks = is_experiment or (ending.shutdown and not is_about_majority)
+    has_disks = is_experiment or main.kind == "spare-file-gone" or (ending.shutdown and not is_about_majority)
     is_offered = any(it.purpose == "new-cluster" for finding in (main, *others) for it in finding.do_first)
     if not is_lost or has_disks or is_offered:
         return main
