@@ -291,7 +291,7 @@ class Presenter:
         view = self.top.view()
         if view.scene is None or view.rules:
             return view
-        view = replace(view, lacks_only_check_quorum=set(self.player.state().off) == {"no-check-quorum"})
+        view = replace(view, lacks_only_check_quorum=self.player.show.timeline.header.modified == ("no-check-quorum",))
         return replace(view, is_modified=self.player.has_modified_label(self.player.beat))
 
     def upcoming(self) -> tuple[str, str]:
