@@ -35,6 +35,15 @@ def command(directory: Path, last: int) -> None:
         notes.append(
             tr("raftlab shows the last {last} of {all} writes. For more, use --last", last=last, all=len(writes))
         )
+    if hidden := [at for at, it in enumerate(writes[:-last]) if it.is_dropped]:
+        notes.append(
+            tr(
+                "`--force-new-cluster` has dropped the write in entry {index}. "
+                "To see all dropped writes, use --last {last}",
+                index=writes[hidden[0]].entry,
+                last=len(writes) - hidden[0],
+            )
+        )
     printed = [it.lines() for it in writes[-last:]]
     if count := sum(all(line.startswith("#") for line in it) for it in printed):
         notes.append(

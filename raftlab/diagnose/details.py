@@ -82,8 +82,6 @@ class SeparateClusters(Struct):
     refusals: list[Sign] = []  # In these events, a node of the old cluster restarts and must stop again.
     no_later_start: bool = False  # The node hasn't restarted after the forced start.
     ahead: str = ""  # This node of the old cluster has committed entries that the node lacks.
-    old_commit: int = 0  # The commit index of `ahead`.
-    own_commit: int = 0  # The node's commit index at the forced start.
 
 
 class Membership(Struct):

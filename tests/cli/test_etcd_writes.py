@@ -96,7 +96,8 @@ def test_replaced_entries_and_membership_changes_are_no_writes(tmp_path: Path) -
     wal = Writer()
     for index, key in enumerate((b"first", b"second", b"last", b"replaced"), 7):
         wal.put(index, 1, key)
-    wal.record(2, number(1, 1) + number(2, 2) + number(3, 10) + octets(4, octets(4, PUT)))
+    wal.entry(10, 2)
+    wal.entry(11, 2, octets(4, PUT), kind=1)
 
     assert _commands(wal, tmp_path, "--last", "2") == [
         "etcdctl put -- second v",
@@ -310,3 +311,17 @@ def test_a_last_segment_that_is_empty_or_a_broken_link_counts_as_damage(is_link:
     last.symlink_to("nowhere") if is_link else last.touch()
 
     assert _keys(tmp_path) == []
+
+
+def test_the_writes_that_a_forced_start_has_dropped_are_comments_and_get_a_note(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"a")
+    wal.put(2, 1, b"b")
+    wal.entry(1, 1, kind=1)
+    wal.entry(2, 2)
+    wal.put(3, 2, b"c")
+    why = "# `--force-new-cluster` has dropped this write. Perhaps etcd had already confirmed it."
+    note = "`--force-new-cluster` has dropped the write in entry 1. To see all dropped writes, use --last 3"
+
+    assert _commands(wal, tmp_path)[:4] == [why, "# etcdctl put -- a v", why, "# etcdctl put -- b v"]
+    assert note in " ".join(_commands(wal, tmp_path, "--last", "1"))

@@ -493,7 +493,7 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 @pytest.mark.parametrize(
     ("name", "numbers"),
     [
-        ("forcenew-35", "1 2 3 4 5a 5b 6 7"),
+        ("forcenew-35", "1 2 3 4 5a 5b 6 7 8"),
         ("torn-35", "1 2 3a 3b 4 5 6 7 8 9 10 11"),
         ("addstop-35", "1 2 3 4 5 6 7 8 9 10 11"),
     ],

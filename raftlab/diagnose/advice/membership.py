@@ -92,7 +92,8 @@ def with_forced_start_warning(known: Evidence, finding: Finding) -> Finding:
     if len(known.history.all("forced-new-cluster")) <= own_starts or known.ending.all_restored:
         return finding
     warning = tr(
-        "If `--force-new-cluster` has made this cluster, don't add a node: it can lack confirmed keys. "
+        "The files show an earlier start with `--force-new-cluster`. "
+        "If that start has made this cluster, an added node can lack confirmed keys. In that case, don't add a node. "
         "Instead, save a snapshot, stop all nodes, and restore each node from this snapshot."
     )
     actions = (

@@ -133,7 +133,7 @@ def add_newer_commits(case: Case) -> None:
     # A node with another term can have its entries from another cluster.
     older = (it for it in starts if it.term == own.term and it.commit > own.commit)
     if best := max(older, key=lambda it: it.commit, default=None):
-        case.clusters.ahead, case.clusters.old_commit, case.clusters.own_commit = best.node, best.commit, own.commit
+        case.clusters.ahead = best.node
 
 
 def add_later_start_without_data(case: Case) -> None:

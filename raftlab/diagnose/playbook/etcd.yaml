@@ -318,16 +318,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-advertise-peer-urls PEER_URL
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
         reason: Don't skip the hash check for a saved snapshot. This check finds damage in the file. A node's database can lack the last confirmed writes, even if its WAL has them.
-      - &last-writes
-        text: If you have restored the nodes, list the last writes in the old WAL. Repeat them in order, from the first missing one on.
-        wipes: true
-        command: raftlab etcd writes OLD_DIR
-        risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
-        reason: Use the node with the newest data of the version that you have restored. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
       - text: "{?two_versions}If you also need keys of another version of the data, restore its file as a separate cluster of one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-        reason: Give this node its own ports. Do this step and the next one for each version that you need.
+        reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is this version's backup or `member/snap/db`. For `member/snap/db`, add `--skip-hash-check`. Then start one etcd with `--data-dir separate` and its own ports. Do this step and the next one for each version that you need.
       - &put-keys
         text: "{?two_versions}If you have saved the other version in `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
         wipes: true
@@ -338,6 +332,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           ' keys.json > put.sh
         risk: "Risk: a line can overwrite a newer value, or bring back a deleted key. The keys lose their leases."
         reason: CLIENT_URL must belong to the repaired cluster. The newest changes are at the end of the script. A line with an empty value fails, so write that key by hand.
+      - &last-writes  # These writes can be newer than the copied keys, so they come later.
+        text: If you have restored the nodes, list the last writes in the old WAL of every node. Repeat the writes that you need in order, from the first missing one on.
+        wipes: true
+        command: raftlab etcd writes OLD_DIR
+        risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
+        reason: Each WAL can have confirmed writes that no database has. Also read the printed comments. Skip a write if its key already has a newer value. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
       - &same-hashes
         text: If you have restored the nodes, check that they have the same hash. Then start the clients.
         command: etcdctl endpoint hashkv --cluster
@@ -348,7 +348,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   empty-majority:
     - &keep-stopped
       text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
-      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key.
+      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key. If it is 0, look for the key in the WAL with `raftlab etcd writes .`.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
@@ -629,7 +629,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: For example, `--auto-compaction-retention=1h` deletes history that is older than one hour. Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
   each-alone:
     - &keep-all
-      text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
+      text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes. If a node has the flag `--force-new-cluster`, remove this flag."
       reason: "Each cluster can have keys that the other clusters don't have."
     - *one-version
   restored-differently:
@@ -696,7 +696,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Choose the cluster whose data you need. Stop the clients. Stop each node outside this cluster, and keep a copy of its data.
       risk: &other-keys "Risk: you lose the keys that the chosen cluster doesn't have, even confirmed ones, unless you copy them."
       wipes: true
-    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. To copy their old keys, continue with the steps about `keys.json`.
+    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. To copy their old keys, continue with the steps about `keys.json`. Then also do the step about the old WAL.
       wipes: true
       purpose: add-node
       command: |-
@@ -727,11 +727,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even confirmed ones, unless you copy them."
     - <<: *choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
-      reason: "The old cluster doesn't have the changes that {node} has made since {time}. And {node} lacks committed entries of the old cluster. {node} started with commit index {own_commit}, but {ahead} started with {old_commit}."
-    - text: "{?only_one}{?!old_side}{?!empty}Save the keys of the cluster that you give up. If it doesn't answer, don't start its nodes. Read a copy of its newest data directory instead."
+      reason: "The old cluster doesn't have the changes that {node} has made since {time}. And {node} lacks committed entries of the old cluster. {ahead} started with a higher commit index than {node}."
+    - &save-other-keys
+      text: "{?only_one}{?!old_side}{?!empty}Save the keys of the cluster that you give up. If it doesn't answer, don't start its nodes. Read a copy of its newest data directory instead."
       wipes: true
       command: *save-keys
-      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports. After a crash, this etcd can lack the last writes. To list them, run `raftlab etcd writes .` in the same directory.
+      reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports.
     - &restore-forced
       text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
       wipes: true
@@ -765,11 +766,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
+    - <<: *save-other-keys
+      text: "{?!only_one}Choose the cluster whose data you want to keep. Save the keys of each other cluster in its own folder. If a cluster doesn't answer, read a copy of its newest data directory."
     - <<: *restore-forced
-      text: "{?!only_one}Choose the cluster whose data you want to keep, and save one snapshot with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot."
+      text: "{?!only_one}Save one snapshot of the chosen cluster with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot."
       risk: *other-keys
+    - <<: *put-keys
+      text: "{?!only_one}Copy the missing changes from each `keys.json` to the repaired cluster. Make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
+    - <<: *last-writes
+      text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. So list the last writes in the old WAL of every node. Repeat the writes that you need in order, from the first missing one on."
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
-      reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory.
+      reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes .` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}

@@ -11,7 +11,7 @@ from raftlab.diagnose.evidence import Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.outcome import undoing
 from raftlab.diagnose.playbook import kinds_with
-from raftlab.diagnose.windows import EVER, REPORT_DELAY, SECOND, SLACK
+from raftlab.diagnose.windows import EVER, REPORT_DELAY, SECOND, SLACK, START_TIME
 from raftlab.language import tr, tr_count
 
 
@@ -63,6 +63,8 @@ class CaseFacts:
         case, history = self._case, self._history
         if not (new := case.first if case.first.name == "new-leader" else case.marks.get("new_leader")):
             return ""
+        if history.first("forced-new-cluster", new.node, new.at_us - START_TIME, new.at_us):
+            return ""  # The leader of another cluster replaces nobody.
         old, _ = history.leaders_around(new)
         skips_a_term = old and old.term and new.term and new.term > old.term + 1
         sees_all = history.simulated or (case.voters and {*case.voters} <= {*history.files, self.node, new.node})

@@ -33,6 +33,7 @@ class Write(NamedTuple):
 
     With `has_damaged_wal`, the WAL has a damaged record. That record has perhaps replaced this write.
     With `is_replaced`, a snapshot from the leader has replaced the entry before this node committed it.
+    With `is_dropped`, a start with `--force-new-cluster` has replaced the entry.
     """
 
     entry: int
@@ -40,6 +41,7 @@ class Write(NamedTuple):
     needs_rights: bool = False
     has_damaged_wal: bool = False
     is_replaced: bool = False
+    is_dropped: bool = False
 
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
@@ -57,7 +59,9 @@ class Write(NamedTuple):
         """Yield the reasons why a command can do something else than this write did."""
         if self.has_damaged_wal:
             yield tr("This WAL is damaged. So perhaps etcd has never applied this write.")
-        if self.is_replaced:
+        if self.is_dropped:
+            yield tr("`--force-new-cluster` has dropped this write. Perhaps etcd had already confirmed it.")
+        elif self.is_replaced:
             yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
         if self.needs_rights and (user := _user(request)):
             yield tr(
@@ -136,14 +140,26 @@ class _Log:
         self.certain_up_to = 0
         self.has_users = self.has_users or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
-        while self.writes and self.writes[-1].entry >= index and not self.damaged:
-            self.writes.pop()
+        if not self.damaged:
+            self._replace_from(index, by_membership_entry=bool(integer(entry, 1)))
         if octets(request, _ALARM).startswith(_ACTIVATE):
             self.notes.append(
                 tr("this WAL has a request that turns an alarm on. During an alarm, etcd can refuse writes")
             )
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
             self.writes.append(Write(index, data))
+
+    def _replace_from(self, index: int, *, by_membership_entry: bool) -> None:
+        """Forget the writes that a leader has replaced, but keep those that `--force-new-cluster` has dropped.
+
+        A leader's first conflicting entry is an empty one, except after a snapshot. The flag writes membership entries.
+        In a cluster of one node, the flag writes no entry. So raftlab can't see what it has dropped there.
+        """
+        old = []
+        while self.writes and self.writes[-1].entry >= index and not self.writes[-1].is_dropped:
+            old.append(self.writes.pop())
+        if by_membership_entry:
+            self.writes += (it._replace(is_dropped=True) for it in reversed(old) if not it.is_replaced)
 
     def _snapshot(self, snapshot: Fields) -> None:
         """Mark the uncommitted writes, unless the snapshot's term proves that it continues this log."""
