@@ -46,8 +46,7 @@ _PLACEHOLDERS: Final = {
     "NEXT_NAME": tr("NEXT_NAME is the `--name` of the node that you add."),
     "NEXT_URL": tr("NEXT_URL is the URL at which other nodes reach the node that you add."),
     "OLD_DIR": tr(
-        "OLD_DIR is a node's data directory from before the repair. If you have moved or changed it, also try its "
-        "copy."
+        "OLD_DIR is a node's data directory from before the repair. If you have moved or changed it, also try its copy."
     ),
     "OLD_WAL": tr("OLD_WAL is the earlier value of `--wal-dir`."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),

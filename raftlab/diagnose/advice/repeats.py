@@ -18,7 +18,8 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
     """
     if not (finding.do_first and finding.waits_for(main)):
         return finding
-    if (finding.kind, main.kind) == ("forced-new-cluster", "each-alone") and any(it.purpose == "new-cluster" for it in main.do_first):
+    restores = any(it.purpose == "new-cluster" for it in main.do_first)
+    if restores and (finding.kind, main.kind) == ("forced-new-cluster", "each-alone"):
         return replace(finding, do_first=main.do_first)  # The main advice removes the flag, and restores all nodes.
     in_main = {it.text for it in main.do_first}
     left = [new for it in finding.do_first if (new := _rest_of(it, main))]
