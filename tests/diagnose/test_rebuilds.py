@@ -39,3 +39,10 @@ def test_the_choice_between_two_clusters_warns_of_lost_keys() -> None:
 @pytest.mark.parametrize("name", ALL_RUNNING)
 def test_a_slow_network_or_a_wrong_flag_needs_no_rebuild(name: str) -> None:
     assert not any(it.has_command("snapshot restore") for it in diagnosed(OUTAGES / name).findings)
+
+
+def test_an_added_node_that_a_second_forced_start_shuts_out_has_no_old_id() -> None:
+    kinds = [it.kind for it in diagnosed(OUTAGES.parent / "rebuilds" / "flag-left-on").findings]
+
+    assert kinds[0] == "forced-new-cluster"
+    assert "old-id" not in kinds

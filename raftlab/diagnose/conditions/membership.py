@@ -161,6 +161,8 @@ def find_new_id(case: Case) -> bool:
     asked = history.first("wrong-id", case.node, case.start_us - START_TIME, case.end_us + SLACK)
     if not asked or (asked.peer != case.node and asked.peer in history.files):
         return False
+    if any(case.marks["start"].at_us <= it.at_us <= asked.at_us for it in history.all("forced-new-cluster")):
+        return False  # The forced node applies its old entries again, so it asks for an older ID.
     case.mark("new_id_expected", asked)
     case.mark("empty", history.last("wiped", case.node, case.start_us - START_TIME, case.end_us))
     # Look only after the next start, because the old process can still hear the leader for a moment.

@@ -43,7 +43,8 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     if layout.shows_only_terms:
         return [box, draw_label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
     found: list[Shape] = [box]
-    if cell.is_skipped and not layout.are_rows_close:  # Inside the box, a small "✗" looks like the key x.
+    has_room_above = not (layout.are_rows_close or layout.places.bars_on_top)
+    if cell.is_skipped and has_room_above:  # Inside the box, a small "✗" looks like the key x.
         cell, words = replace(cell, text=cell.text.removeprefix("✗")), tr_as("entry", "skipped")
         size = size_to_fit(words, 34, width, bold=True)
         found.append(draw_label(f"{key} skipped", x + width / 2, top - 12, words, size, theme.ink))
