@@ -1046,6 +1046,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
     - <<: *same-hashes
+      risk: "Risk: the restored data can lack the last confirmed writes. Before you start the clients, run `raftlab etcd writes` on each old data directory."
       reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database.
     - *watchers
   revision-back: [*watchers]
