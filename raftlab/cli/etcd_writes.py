@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 import click
@@ -10,7 +9,6 @@ import click
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number
 from raftlab.cli.output import say, say_note
-from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 
 
@@ -26,9 +24,9 @@ def command(directory: Path, last: int) -> None:
     raftlab prints some commands as comments, and says why. For example, it does this for transactions, for keys with a
     lease, and for a damaged WAL.
     """
-    from raftlab.importers.etcd.wal.writes import read_writes
+    from raftlab.importers.etcd.wal.writes import read_writes, wal_files
 
-    segments, others = _files(directory)
+    segments, others = wal_files(directory)
     writes, notes = read_writes(segments)
     notes += (tr("raftlab doesn't read {file}, because etcd gives WAL files other names", file=it) for it in others)
     if len(writes) > last:
@@ -53,16 +51,3 @@ def command(directory: Path, last: int) -> None:
         say(*lines)
     for note in notes if writes else (*notes, tr("raftlab found no writes in this WAL")):
         say_note(note)
-
-
-def _files(directory: Path) -> tuple[list[Path], list[str]]:
-    """Return the files of a WAL in their order, and the names of other files that look like a part of it."""
-    if directory.is_file():  # A later file can replace the entries of this one.
-        raise RaftlabError(tr("{file} is a file. Name the folder with all files of the WAL", file=directory))
-    for folder in (directory / "member/wal", directory / "wal", directory):
-        paths = folder.iterdir() if folder.is_dir() else ()  # `glob` would hide a missing permission.
-        files = sorted(it for it in paths if ".wal" in it.name and (it.is_file() or not it.exists()))
-        named = [it for it in files if re.fullmatch(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?", it.name)]
-        if segments := [it for it in named if it.with_suffix("") not in named]:  # Skip a packed copy of a plain file.
-            return segments, [it.name for it in files if it not in named]
-    raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))

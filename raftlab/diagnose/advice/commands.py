@@ -43,8 +43,6 @@ _PLACEHOLDERS: Final = {
         "and without `--wal-dir`."
     ),
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
-    "NEXT_NAME": tr("NEXT_NAME is the `--name` of the node that you add."),
-    "NEXT_URL": tr("NEXT_URL is the URL at which other nodes reach the node that you add."),
     "OLD_DIR": tr(
         "OLD_DIR is a node's data directory from before the repair. If you have moved or changed it, also try its copy."
     ),

@@ -89,10 +89,8 @@ class DataFacts:
     @property
     def too_damaged(self) -> list[str]:
         """The voters with a damaged database or a damaged record in their WAL, if the other voters are no majority."""
-        errors = (it for it in self._history.all("damaged-files") if it.logged.wal or it.logged.database)
-        damaged = {
-            it.node for it in errors if it.logged.bad_sum or it.logged.bad_length or it.logged.database
-        } & self._bad
+        errors = ((it.node, it.logged) for it in self._history.all("damaged-files") if it.node in self._bad)
+        damaged = {node for node, it in errors if it.database or (it.wal and (it.bad_sum or it.bad_length))}
         return [] if is_majority({*self._voters} - damaged, self._voters) else sorted(damaged & {*self._voters})
 
     @cached_property

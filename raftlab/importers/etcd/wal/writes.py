@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 from base64 import b64encode
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from raftlab.core.errors import RaftlabError
 from raftlab.importers.etcd.wal.frames import CRC, ENTRY, HARD_STATE, METADATA, SNAPSHOT, Frames, Record, Trouble
 from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages, octets
 from raftlab.importers.etcd.wal.requests import describe
@@ -78,6 +80,19 @@ class Write(NamedTuple):
             yield _NO_COMMAND
         elif any(map(_has_lease, messages(request, _PUT))):
             yield tr("This key had a lease. With this command, the key would never expire.")
+
+
+def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
+    """Return the files of a WAL in their order, and the names of other files that look like a part of it."""
+    if directory.is_file():  # A later file can replace the entries of this one.
+        raise RaftlabError(tr("{file} is a file. Name the folder with all files of the WAL", file=directory))
+    for folder in (directory / "member/wal", directory / "wal", directory):
+        paths = folder.iterdir() if folder.is_dir() else ()  # `glob` would hide a missing permission.
+        files = sorted(it for it in paths if ".wal" in it.name and (it.is_file() or not it.exists()))
+        named = [it for it in files if re.fullmatch(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?", it.name)]
+        if segments := [it for it in named if it.with_suffix("") not in named]:  # Skip a packed copy of a plain file.
+            return segments, [it.name for it in files if it not in named]
+    raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))
 
 
 def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:

@@ -71,10 +71,9 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
             _explain_shorter_log(timeline, beat)
         elif beat.is_about("elect.start"):
             beat.reason = _why_term_is_old(timeline.state(beat.position), beat.node, beat.term) or beat.reason
-        elif beat.is_about("down.quorum") and _is_repaired(
-            timeline.state(action), timeline.state(beat.position), beat.node
-        ):
-            beat.reason = sentences(beat.reason, tr("The repair came too late."))
+        elif beat.is_about("down.quorum"):
+            if _is_repaired(timeline.state(action), timeline.state(beat.position), beat.node):
+                beat.reason = sentences(beat.reason, tr("The repair came too late."))
         elif beat.is_about("fault"):
             _explain_unknown_commit(timeline, beat)
         elif isinstance(beat, Commit) and beat.is_about("entry.commit", "entry.can"):
