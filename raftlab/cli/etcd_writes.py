@@ -28,7 +28,7 @@ def command(directory: Path, last: int) -> None:
 
     segments, others = wal_files(directory)
     writes, notes = read_writes(segments)
-    notes += (tr("raftlab doesn't read {file}, because etcd gives WAL files other names", file=it) for it in others)
+    notes += (tr("raftlab doesn't read {file}, because this isn't the name of a WAL file", file=it) for it in others)
     if len(writes) > last:
         notes.append(
             tr("raftlab shows the last {last} of {all} writes. For more, use --last", last=last, all=len(writes))

@@ -178,7 +178,7 @@ class MachineHistory:
     def put_simple(self, entries: Iterator[Entry], revision: int) -> tuple[Entry | None, int]:
         """Apply simple writes such as `x=3`, faster than `execute` and `write`. The caller must have the lock.
 
-        Stop at the first other entry. Return this entry, or None at the end. Also return the new revision.
+        Stop at the first entry that isn't simple. Return this entry, or None at the end. Also return the new revision.
         """
         all_versions, sizes, results, size = self.versions, self.sizes, self.results, self.sizes[-1]
         for entry in entries:

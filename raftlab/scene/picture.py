@@ -307,7 +307,7 @@ class Picture(Struct, frozen=True):
         voter_lists: These labels name the old and the new voters of a membership change in a lecture.
         deleted: Each pair is a node and an entry that this node has just deleted.
         broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
-        one_way: These pairs of `broken` or `working` are broken or work only from the first to the second node.
+        one_way: For these pairs, `broken` or `working` means only the direction from the first to the second node.
         working: The links between these pairs of nodes work. If it has pairs, all other links are broken.
         intact: These links work. The window and the site draw them in addition to the broken link.
         on_map: This is like `working`, but the links appear on a small map beside the rows.

@@ -30,7 +30,7 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
     advice = system.advice.get(case.kind, system.advice["other"])
     last_wipe = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
     rest = (it for at, it in enumerate(advice) if at > last_wipe or it.outlasts_restart)
-    # After a restore, nobody must start the silent voters with their old data.
+    # After a restore, the user must not start the silent voters with their old data.
     is_restored = any(it.restored and it.at_us > case.last.at_us for it in known.history.all("started"))
     if outcome.works_again or (case.kind == "no-majority" and is_restored and known.ending.all_restored):
         advice = (*system.advice["works-again"], *rest)

@@ -50,7 +50,7 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
 
 
 def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Finding:
-    """If the files end without a majority, add the advice for lost disks. Even a clean stop can be for ever."""
+    """If the files end without a majority, add the advice for lost disks. A stopped node can be lost, too."""
     ending, history = known.ending, known.history
     is_about_majority = main.kind in ("majority-lost", "no-majority", "needed-voter-removed")
     is_lost = ending.cannot_commit or ending.voters_lost or (is_about_majority and ending.no_leader)

@@ -72,7 +72,7 @@ Purpose = Literal[
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
-    "prepare-restore",  # Like "prepare-rebuild", but without the step that starts each node to update its database.
+    "prepare-restore",  # The action stops all nodes. The restore then uses their databases as they are.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
     "save-snapshot",  # The command saves a snapshot, before a risky step.
     "start-if-down",  # The text only says: if these nodes are still down, start them with their old data.

@@ -26,7 +26,7 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Like `with_broken_links`. But if few links work, always draw these, so that a line keeps its meaning."""
+    """Return the animation with its broken links. If few links work, draw the working links instead."""
 
     def linked(picture: Picture) -> Picture:
         cluster = timeline.state(picture.position)
