@@ -130,6 +130,12 @@ def changes_before(history: ClusterHistory, start_us: int, end_us: int) -> list[
     return sorted(found, key=lambda it: -it.sign.at_us)
 
 
+def is_added(history: ClusterHistory, node: str, start_us: int, end_us: int) -> bool:
+    """Return whether somebody added the node between these times."""
+    added = (it for it in _commands(history) if it.kind in ("new-voter", "new-learner") and it.node == node)
+    return any(start_us <= it.sign.at_us <= end_us for it in added)
+
+
 def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: int) -> bool:
     """Return whether somebody removed the node, and then added it again between these times."""
     found = (it for it in _commands(history) if it.is_membership and it.node == node and it.sign.at_us <= end_us)
@@ -142,8 +148,8 @@ def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: in
 
 def never_answered(history: ClusterHistory, node: str) -> bool:
     """Return whether somebody added the node as a voter, and the files show no connection to it."""
-    is_added = any(it.kind == "new-voter" and it.node == node for it in _commands(history))
-    return is_added and not history.about("connected", node)
+    is_new = any(it.kind == "new-voter" and it.node == node for it in _commands(history))
+    return is_new and not history.about("connected", node)
 
 
 def has_returned(history: ClusterHistory, node: str) -> bool:

@@ -7,7 +7,7 @@ from typing import Final
 
 from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.changes import changes_before, is_added
 from raftlab.diagnose.history import ANY_NODE, is_majority
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
 from raftlab.view.quorum import majority
@@ -59,9 +59,9 @@ def find_empty_start_after_add(case: Case) -> bool:
 
 
 def add_refused_member(case: Case) -> None:
-    """Add the last `member add` that etcd has refused shortly before the trouble."""
+    """Add the last `member add` that etcd has refused shortly before the trouble, unless a later one has worked."""
     for sign in case.history.all("member-change-refused", ANY_NODE, case.start_us - RECENT_CHANGE, case.start_us):
-        if sign.logged.add:
+        if sign.logged.add and not is_added(case.history, case.node, sign.at_us, case.start_us):
             case.mark("refusal", sign)
 
 

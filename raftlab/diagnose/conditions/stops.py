@@ -131,9 +131,9 @@ def _until_a_majority_runs(case: Case) -> Sign:
 
 
 def _stop_of_a_silent_voter(case: Case, at_us: int) -> Sign | None:
-    """Return the stop of a voter that logs nothing from this time until it begins a start that never ends."""
+    """Return the stop of a voter that logs nothing from this time until the files show that it is down."""
     history = case.history
-    stops = (history.final_stop(it) for it in case.voters if history.unfinished_start(it))
+    stops = (history.final_stop(it) for it in case.voters if it in history.files)
     later = (it for it in stops if it and it.unseen and it.at_us > at_us)
     return next((it for it in later if not history.first("line", it.node, at_us, it.at_us - MOMENT)), None)
 

@@ -6,6 +6,7 @@ from itertools import pairwise
 from operator import attrgetter
 from typing import Final
 
+from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, SECOND
 
@@ -34,7 +35,9 @@ def without_effects_of_removals(signs: list[Sign]) -> list[Sign]:
         if sign.name == "connection-broke" and sign.node in gone_us and any(restarts):
             return peer_is_gone
         if sign.name == "wrong-id":  # A node that applies old entries can try the old ID of a replaced node.
-            return sign.node.startswith(f"{sign.peer}+") and peer_is_gone
+            # The new ID can still lack a name. Then we trust it only if its node has a leader again.
+            has_joined = is_etcd_id(sign.node) and back_us.get(sign.node, EVER) < EVER
+            return peer_is_gone and (has_joined or sign.node.startswith(f"{sign.peer}+"))
         if sign.name in ("connection-broke", "unreachable"):
             return node_is_gone or peer_is_gone
         return sign.name in ("ended", "fatal", "error") and node_is_gone

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Sequence
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import is_added_again
+from raftlab.diagnose.changes import is_added, is_added_again
 from raftlab.diagnose.evidence import Evidence, has_whole_seconds
 from raftlab.diagnose.filling import node_words
 from raftlab.diagnose.outcome import undoing
@@ -258,6 +258,9 @@ class CaseFacts:
     def added_again(self) -> bool:
         """Before the trouble ends, somebody removes the node and adds it again."""
         back = self._case.marks.get("back")
+        alive = self._case.marks.get("alive")
+        if back and alive and back.has_no_data and is_added(self._history, self.node, alive.at_us, back.at_us):
+            return True  # `--force-new-cluster` removes a node without a command.
         return back is not None and is_added_again(self._history, self.node, self._case.first.at_us, back.at_us)
 
     @property

@@ -253,7 +253,7 @@ password-34:
 - etcd refused clients, because of a failed login, an invalid token or a missing permission.
 forceback-35:
 - n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
-- n3 crashed or was killed, and then restarted.
+- n3 probably crashed or was killed.
 - etcd refused a membership change, to protect the cluster's majority.
 addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 tried to connect to it at 127.0.0.1:24782.
