@@ -78,7 +78,7 @@ class Numbers(Answers):
 
     def __init__(self, controls: LessonControls) -> None:
         super().__init__(controls)
-        self._labels = self._labels or [tr("Your answer:")]
+        self._labels = self._labels or [tr("Answer:")]
         self._values = (controls.play.chosen or "").split() or [""] * len(self._labels)
         self._first_empty, self._checks = -1, 0  # After each check, the first empty field gets the focus.
 

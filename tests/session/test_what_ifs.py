@@ -26,7 +26,7 @@ def scene_after(name: str, caption: str, keys: str) -> Scene:
 
 
 def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
-    rows = scene_after("exactly-once", "runs only entry 2", "").after.rows
+    rows = scene_after("exactly-once", "applies only entry 2", "").after.rows
 
     assert [it.log[2].text for it in rows[1:]] == ["✗#1 add x 1", "#1 add x 1"]
 
@@ -34,7 +34,7 @@ def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
 @pytest.mark.parametrize(
     ("name", "caption", "keys", "words"),
     [
-        ("exactly-once", "runs only entry 2", "2 c > 1 r > > > >", "n3 hasn't applied entry 2 yet."),
+        ("exactly-once", "applies only entry 2", "2 c > 1 r > > > >", "n3 hasn't applied entry 2 yet."),
         ("bridge-partition", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
         ("bridge-partition", "still leads", "4 c > >", "CheckQuorum is off"),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),

@@ -134,7 +134,7 @@ class LessonStep(Struct, frozen=True, kw_only=True):
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         """Return the lines that show a typed answer, in Markdown. `labels` has the text of each option."""
-        return [tr("Your answer: {typed}{cursor}", typed=bold(typed), cursor=cursor)]
+        return [tr("Answer: {typed}{cursor}", typed=bold(typed), cursor=cursor)]
 
     @property
     def spoken_answer(self) -> str:
