@@ -220,7 +220,7 @@ def _log_not_before(row: Row, old: Row, last: Row) -> tuple[Cell, ...]:
     for it in old.log:
         own = cells.get(it.index)
         would_flicker = own is None and (it.index, it.term) in staying
-        was_committed = own and own.term == it.term and it.state == "committed"
+        was_committed = own and own.term == it.term and it.state == "committed" and not own.is_skipped
         if would_flicker or was_committed:
             cells[it.index] = it
     terms = {index: it.term for index, it in cells.items()}

@@ -1763,3 +1763,8 @@ def test_a_commit_of_two_terms_is_told_as_the_commit_of_the_new_entry() -> None:
     show.solve()
 
     assert [it.sentence for it in show.players[0].show.beats if it.kind == "entry.commit"] == ["n5 commits `x=2`."]
+
+
+@pytest.mark.parametrize(("step", "running_nodes"), [(4, 2), (8, 3)])
+def test_in_the_end_each_running_node_has_skipped_the_repeated_request(step: int, running_nodes: int) -> None:
+    assert pictures("exactly-once", step)[-1].count("✗#") == running_nodes
