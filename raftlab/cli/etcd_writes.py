@@ -26,9 +26,9 @@ def command(directory: Path, last: int) -> None:
     """
     from raftlab.importers.etcd.wal.writes import read_writes, wal_files
 
-    segments, others = wal_files(directory)
+    segments, file_notes = wal_files(directory)
     writes, notes = read_writes(segments)
-    notes += (tr("raftlab doesn't read {file}, because this isn't the name of a WAL file", file=it) for it in others)
+    notes += file_notes
     if len(writes) > last:
         notes.append(
             tr("raftlab shows the last {last} of {all} writes. For more, use --last", last=last, all=len(writes))
@@ -36,7 +36,7 @@ def command(directory: Path, last: int) -> None:
     if hidden := [at for at, it in enumerate(writes[:-last]) if it.is_dropped]:
         notes.append(
             tr(
-                "`--force-new-cluster` has dropped the write in entry {index}. "
+                "`--force-new-cluster` has dropped the write in entry {index} from the log. "
                 "To see all dropped writes, use --last {last}",
                 index=writes[hidden[0]].entry,
                 last=len(writes) - hidden[0],

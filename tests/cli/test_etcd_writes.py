@@ -320,8 +320,32 @@ def test_the_writes_that_a_forced_start_has_dropped_are_comments_and_get_a_note(
     wal.entry(1, 1, kind=1)
     wal.entry(2, 2)
     wal.put(3, 2, b"c")
-    why = "# `--force-new-cluster` has dropped this write. Perhaps etcd had already confirmed it."
-    note = "`--force-new-cluster` has dropped the write in entry 1. To see all dropped writes, use --last 3"
+    why = "# `--force-new-cluster` has dropped this write from the log. Check whether the database has it."
+    note = (
+        "`--force-new-cluster` has dropped the write in entry 1 from the log. To see all dropped writes, use --last 3"
+    )
 
     assert _commands(wal, tmp_path)[:4] == [why, "# etcdctl put -- a v", why, "# etcdctl put -- b v"]
     assert note in " ".join(_commands(wal, tmp_path, "--last", "1"))
+
+
+def test_a_cut_packed_file_still_shows_its_writes(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"k")
+    [path] = wal.write(tmp_path)
+    path.write_bytes(gzip.compress(path.read_bytes())[:-4])
+
+    [write], [note] = read_writes([path])
+
+    assert write.lines()[1:] == [DAMAGE, "# etcdctl put -- k v"]
+    assert "can't be read to its end" in note
+
+
+@pytest.mark.parametrize(("read", "skipped"), [("", ".gz"), (".gz", ".zst")])
+def test_a_second_file_of_a_segment_is_named_but_not_read(read: str, skipped: str, tmp_path: Path) -> None:
+    *_, last = _three_segments(tmp_path)
+    Path(f"{last}{skipped}").write_bytes(last.read_bytes())
+    last.rename(f"{last}{read}")
+
+    assert _keys(tmp_path) == ["a", "b"]
+    assert last.name + skipped in CliRunner().invoke(main, ["etcd", "writes", str(tmp_path)]).output

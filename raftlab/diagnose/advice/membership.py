@@ -93,8 +93,9 @@ def with_forced_start_warning(known: Evidence, finding: Finding) -> Finding:
         return finding
     warning = tr(
         "The files show an earlier start with `--force-new-cluster`. "
-        "If that start has made this cluster, an added node can lack confirmed keys. In that case, don't add a node. "
-        "Instead, save a snapshot, stop all nodes, and restore each node from this snapshot."
+        "If this cluster was created with that flag, an added node can lack confirmed keys. "
+        "In that case, don't add a node. Instead, save a snapshot, if possible of the node that had the flag. "
+        "Then stop all nodes, and restore each node from this snapshot."
     )
     actions = (
         replace(it, risk=sentences(it.risk, warning)) if it.purpose == "add-node" else it for it in finding.do_first

@@ -321,7 +321,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?two_versions}If you also need keys of another version of the data, restore its file as a separate cluster of one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-        reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is this version's backup or `member/snap/db`. For `member/snap/db`, add `--skip-hash-check`. Then start one etcd with `--data-dir separate` and its own ports. Do this step and the next one for each version that you need.
+        reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is this version's backup or `member/snap/db`. For `member/snap/db`, add `--skip-hash-check`. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. For each further version, repeat this step and the next one in a new folder.
       - &put-keys
         text: "{?two_versions}If you have saved the other version in `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
         wipes: true
@@ -333,13 +333,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: "Risk: a line can overwrite a newer value, or bring back a deleted key. The keys lose their leases."
         reason: CLIENT_URL must belong to the repaired cluster. The newest changes are at the end of the script. A line with an empty value fails, so write that key by hand.
       - &last-writes  # These writes can be newer than the copied keys, so they come later.
-        text: If you have restored the nodes, list the last writes in the old WAL of every node. Repeat the writes that you need in order, from the first missing one on.
+        text: If you have restored or added nodes, list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order.
         wipes: true
         command: raftlab etcd writes OLD_DIR
         risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
-        reason: Each WAL can have confirmed writes that no database has. Also read the printed comments. Skip a write if its key already has a newer value. If even the first write is missing, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
+        reason: Each WAL can have confirmed writes that no database has. Also read the printed comments. Skip a write if its key already has a newer value. If the cluster lacks even the first printed write, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
       - &same-hashes
-        text: If you have restored the nodes, check that they have the same hash. Then start the clients.
+        text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
         command: etcdctl endpoint hashkv --cluster
         reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database.
       - &watchers
@@ -348,7 +348,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   empty-majority:
     - &keep-stopped
       text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
-      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key. If it is 0, look for the key in the WAL with `raftlab etcd writes .`.
+      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key. If it is 0, look for the key in the WAL with `raftlab etcd writes . --last 100000 | grep -F OLD_KEY`.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
@@ -767,14 +767,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
       risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
     - <<: *save-other-keys
-      text: "{?!only_one}Choose the cluster whose data you want to keep. Save the keys of each other cluster in its own folder. If a cluster doesn't answer, read a copy of its newest data directory."
+      text: "{?!only_one}Choose the cluster whose data you want to keep. Save the keys of the other clusters. Use a new folder for each `keys.json`. If a cluster doesn't answer, read a copy of its newest data directory."
     - <<: *restore-forced
       text: "{?!only_one}Save one snapshot of the chosen cluster with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot."
       risk: *other-keys
     - <<: *put-keys
       text: "{?!only_one}Copy the missing changes from each `keys.json` to the repaired cluster. Make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
     - <<: *last-writes
-      text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. So list the last writes in the old WAL of every node. Repeat the writes that you need in order, from the first missing one on."
+      text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. So list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
       reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes .` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
@@ -1046,7 +1046,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
     - <<: *same-hashes
-      risk: "Risk: the restored data can lack the last confirmed writes. Before you start the clients, run `raftlab etcd writes` on each old data directory."
+      risk: "Risk: the restored data can lack the last confirmed writes. Before you start the clients, run `raftlab etcd writes` on each old data directory. Repeat the missing writes that you need."
       reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database.
     - *watchers
   revision-back: [*watchers]

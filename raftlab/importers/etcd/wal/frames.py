@@ -8,13 +8,12 @@ ends the segment. A record has a type, a checksum and data. The checksum covers 
 from __future__ import annotations
 
 import re
-import zlib
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from raftlab.importers.compressed import open_unpacked
+from raftlab.importers.compressed import READ_ERRORS, open_unpacked
 from raftlab.importers.etcd.wal.crc32c import fastest_extend
 from raftlab.importers.etcd.wal.proto import integer, message, octets
 from raftlab.language import stored
@@ -86,7 +85,7 @@ class Frames:
             try:
                 with open_unpacked(path) as file:
                     yield from self._searched(file) if self._skips_damage else self._segment(file)
-            except (OSError, EOFError, zlib.error, ValueError) as error:
+            except (*READ_ERRORS, ValueError) as error:
                 text = stored("{name} can't be read to its end: {error}", name=path.name, error=error)
                 trouble = Trouble(stored("the file can't be read to its end"), text)
                 if not self._skips_damage:
@@ -138,8 +137,19 @@ class Frames:
             self._offset += 8 + len(frame)
 
     def _searched(self, file: BufferedIOBase) -> Iterator[Record]:
+        """Yield the records in the readable part of a file. Raise a read error only after these records."""
+        data = bytearray()
+        try:
+            for chunk in _chunks(file, 2 * _SEGMENT_BYTES):
+                data += chunk
+        except READ_ERRORS:
+            if data:
+                yield from self._found_in(bytes(data), file)
+            raise
+        yield from self._found_in(bytes(data), file)
+
+    def _found_in(self, data: bytes, file: BufferedIOBase) -> Iterator[Record]:
         """Search for the start of each frame. So a damaged length can't hide the later records."""
-        data = b"".join(_chunks(file, 2 * _SEGMENT_BYTES))
         start, end = 0, len(data.rstrip(b"\0"))
         while found := _FRAME_START.search(data, start, end):
             if found.start() - start >= 8:  # Padding has at most 7 bytes.
@@ -188,6 +198,6 @@ class Frames:
 
 def _chunks(file: BufferedIOBase, count: int) -> Iterator[bytes]:
     """Yield up to `count` bytes in pieces, so that a damaged, huge `count` doesn't use up the memory."""
-    while count and (chunk := file.read(min(count, _CHUNK_BYTES))):
+    while count and (chunk := file.read1(min(count, _CHUNK_BYTES))):  # On an error, `read` would lose good bytes.
         count -= len(chunk)
         yield chunk

@@ -62,7 +62,7 @@ class Write(NamedTuple):
         if self.has_damaged_wal:
             yield tr("This WAL is damaged. So perhaps etcd has never applied this write.")
         if self.is_dropped:
-            yield tr("`--force-new-cluster` has dropped this write. Perhaps etcd had already confirmed it.")
+            yield tr("`--force-new-cluster` has dropped this write from the log. Check whether the database has it.")
         elif self.is_replaced:
             yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
         if self.needs_rights and (user := _user(request)):
@@ -83,16 +83,31 @@ class Write(NamedTuple):
 
 
 def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
-    """Return the files of a WAL in their order, and the names of other files that look like a part of it."""
+    """Return the files of a WAL in their order, and a note for each other file that looks like a part of it."""
     if directory.is_file():  # A later file can replace the entries of this one.
         raise RaftlabError(tr("{file} is a file. Name the folder with all files of the WAL", file=directory))
     for folder in (directory / "member/wal", directory / "wal", directory):
         paths = folder.iterdir() if folder.is_dir() else ()  # `glob` would hide a missing permission.
-        files = sorted(it for it in paths if ".wal" in it.name and (it.is_file() or not it.exists()))
-        named = [it for it in files if re.fullmatch(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?", it.name)]
-        if segments := [it for it in named if it.with_suffix("") not in named]:  # Skip a packed copy of a plain file.
-            return segments, [it.name for it in files if it not in named]
-    raise RaftlabError(tr("there is no WAL in {directory}. Name a node's data directory", directory=directory))
+        segments: dict[str, Path] = {}
+        notes = []
+        for path in sorted(it for it in paths if ".wal" in it.name and (it.is_file() or not it.exists())):
+            if not (name := re.fullmatch(r"([0-9a-f]{16}-[0-9a-f]{16})\.wal(\.gz|\.zst)?", path.name)):
+                notes.append(
+                    tr("raftlab doesn't read {file}, because this isn't the name of a WAL file", file=path.name)
+                )
+            elif (first := segments.setdefault(name[1], path)) != path:
+                notes.append(
+                    tr(
+                        "raftlab skips {copy}. To read this copy, move {file} to another folder",
+                        copy=path.name,
+                        file=first.name,
+                    )
+                )
+        if segments:
+            return [*segments.values()], notes
+    raise RaftlabError(
+        tr("there is no WAL in {directory}. Name a node's data directory, or its `--wal-dir`", directory=directory)
+    )
 
 
 def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
@@ -152,7 +167,7 @@ class _Log:
         before, self._last_index, self._terms[index] = self._last_index, index, term
         if before and index > before + 1:
             self.notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
-        self.certain_up_to = 0
+        self.certain_up_to = 0  # If an entry follows the damage, a crash is not the only possible cause.
         self.has_users = self.has_users or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
         if not self.damaged:
