@@ -1079,3 +1079,14 @@ def test_the_same_advice_about_one_node_and_about_two_shares_a_command() -> None
     Path("two").write_text(recording(f"{ELECTED}; a log=111; c term=1"))
 
     assert "A hint like this appears for one and two" in raftlab("check bug one two").stdout
+
+
+def test_a_failed_run_is_shown_if_another_run_of_the_same_test_breaks_a_rule() -> None:
+    record("in/a", "S1", "S2")
+    record("in/b", "S1")
+
+    ran = raftlab("check -n 2 -j 1 -- sh -c", 'set in/*; mv $1 "$RAFTLAB"; echo IndexError; test $1 = in/a')
+
+    failure, broken = ran.stdout.split("Another run breaks a rule:")
+    assert "IndexError" in failure
+    assert "votes twice" in broken

@@ -659,7 +659,7 @@ def test_diagnose_says_what_the_unused_lines_are(path):
         (
             f"{SECOND}; b log=12; a log=11; b commit=2",
             [10, 12, 13, 14],
-            "a stores entry 2 from term 1, not from term 2",
+            "a stores entry 2 from term 1. It still has this entry when a different entry 2 (term 2)",
         ),
     ],
 )
@@ -1541,9 +1541,7 @@ def test_a_wrong_commit_points_to_the_conflict_first_if_no_node_ever_deletes(pat
 def test_the_proof_of_a_different_entry_describes_its_own_line(path):
     text = said(path, f"{CONFLICT}; {FOLLOWS}; b commit=2")
 
-    assert (
-        "a term 1 leader a stores entry 2 from term 1, not from term 2. At the commit, a still has this entry" in text
-    )
+    assert "a term 1 leader a stores entry 2 from term 1. It still has this entry when a different entry 2" in text
 
 
 @pytest.mark.parametrize(("first", "is_behind"), [(2, True), (3, False)])
@@ -1798,3 +1796,12 @@ def test_a_kept_vote_comes_before_the_doubt_that_it_causes(path):
 
     assert "keeps this vote" in hint
     assert "doesn't show every change" in doubt
+
+
+def test_a_follower_that_changes_an_entrys_term_is_blamed_for_that_and_not_for_the_repair(path):
+    leads_again = "a term=2 role=candidate; b term=2 vote=a; a role=leader"
+
+    text = said(path, f"{ELECTED}; a log=1; {leads_again}; b log=2; b log=1; a term=3 role=follower vote=none")
+
+    assert "b creates entry 1, but it is not the leader." in text
+    assert "Current Leader" not in text

@@ -61,7 +61,11 @@ class Logs:
     def leader_has(self, term: int, entry: Entry) -> bool:
         """Return whether the recording proves that the leader of a term has an entry."""
         leader = self._elections.leaders.get(term)
-        return entry.term == term or (leader is not None and leader.log.term_at(entry.index) == entry.term)
+        if leader is None:
+            return entry.term == term
+        if entry.index < leader.log.snapshot_index:
+            return entry.term == term == (leader.log.snapshot_term or term)
+        return entry.term == (leader.log.term_at(entry.index) or term)
 
     def last_deletion(self, node: str, entry: Entry) -> State | None:
         """Return the last state so far in which a node loses this entry, or None."""
@@ -283,8 +287,16 @@ class Logs:
             return
         # The leader may have sent the entry just before it wrote its line. But then its next line has the entry.
         later = next((it for it in self._found.next_states(state) if it.node == winner), None)
-        if later is None or later.term > term or later.restarted:
-            return  # The leader may have lost the entry before its next line.
+        if later is None:
+            return
+        if later.term > term or later.restarted:
+            # The leader may have lost the entry before its next line, unless this index was already in use.
+            leader = self._elections.leaders.get(term)
+            own = leader.log.entry(index) if leader and term not in self._elections.terms_with_two_leaders else None
+            if leader and own and leader.node == winner and leader.lacks(entry) and original.entry.index == index:
+                proofs = _leads_and_has(leader, own), stores(state, entry)
+                self._found.add("Leader Creates Entries", creates, *proofs, needs=needs, index=index)
+            return
         copy = later.log.entry(index)
         if not later.lacks(entry) and (copy is None or not commands_differ(copy.text, entry.text)):
             return
