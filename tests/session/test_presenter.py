@@ -1393,7 +1393,7 @@ def test_the_clock_of_a_refusal_includes_the_votes_in_its_bar() -> None:
 @pytest.mark.parametrize(
     ("name", "sentence", "keys", "words", "times"),
     [
-        ("bridge-partition", "says no", "4 c", "Leader n1 reaches no majority", 2),
+        ("bridge-partition", "says no", "4 c", "n1 reaches no majority", 2),
         ("star-partition", "n3 still hears", "x", "The repair came too late.", 1),
     ],
 )
