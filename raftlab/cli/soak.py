@@ -103,8 +103,8 @@ def command(
         hours = simulated_us / 3.6e9
         say(
             tr_count(
-                "{count} run, {events:,} events, {hours:.1f} simulated hours in {seconds:.0f} s: {failed} failed",
-                "{count} runs, {events:,} events, {hours:.1f} simulated hours in {seconds:.0f} s: {failed} failed",
+                "{count} run, {events:,} events, {hours:.2f} simulated hours in {seconds:.0f} s: {failed} failed",
+                "{count} runs, {events:,} events, {hours:.2f} simulated hours in {seconds:.0f} s: {failed} failed",
                 done,
                 events=events,
                 hours=hours,

@@ -48,10 +48,10 @@ class Arrays:
         """Return the successors of a batch, or None if a successor breaks a guarantee."""
         raise NotImplementedError
 
-    def _cache(self, results: int, read: Callable[[Any, int], tuple[int, ...]]) -> Cache:
-        """Return a cache for `read`, which takes an object and an integer. `results` counts the integers it returns."""
+    def _cache(self, read: Callable[[Any, int], tuple[int, ...]], columns: int = 1) -> Cache:
+        """Return a cache for `read`, which takes an object and an integer. `columns` counts the integers it returns."""
         objects = self._objects
-        return Cache(self._caches, results, lambda key: read(objects[key >> BITS], key & FIELD))
+        return Cache(self._caches, columns, lambda key: read(objects[key >> BITS], key & FIELD))
 
     def _number(self, it: object) -> int:
         """Return the number of an object. An unknown object gets the next free number."""

@@ -59,21 +59,30 @@ class ClusterArrays(Arrays):
         number, listed = self._number, self._listed
         self._all_own, self._all_losses = self._always(model.tables.own), self._always(model.tables.losses)
         self._all_nodes, self._all_pasts = self._always(model.nodes.nodes), self._always(model.tables.pasts.key)
+        # Each cache lets us call a function of the model for a whole array. The function runs once for each new key.
         # A cache `_list_…` gives the number and the size of a list. A cache `…_at` reads one item of such a list.
-        self._is_broken = self._cache(1, lambda pasts, past: (type(pasts[past]) is Broken,))
-        self._own_table = self._cache(1, lambda table, past: (number(table(past)),))
-        self._list_actors = self._cache(2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
-        self._actor_at = self._cache(2, self._read_actor)
-        self._list_moves = self._cache(2, lambda table, node: listed(table(node)))
-        self._move_at = self._cache(len(_Moves._fields), self._read_move)
-        self._exchange_at = self._cache(3, self._read_exchange)
-        self._deliver = self._cache(2, self._read_delivery)
-        self._take_reply = self._cache(3, lambda table, node: self._read_effect(*table(node) or (0, None, None)))
-        self._remember = self._cache(1, lambda table, past: (table(past),))
-        self._send = self._cache(1, lambda table, network: (table(network << BITS) >> BITS if table else 0,))
-        self._list_losses = self._cache(2, lambda table, network: listed(table(network << BITS)))
-        self._loss_at = self._cache(1, lambda losses, place: (losses[place] >> BITS,))
-        self._leader_rank = self._cache(1, lambda nodes, node: (_rank(nodes[node]),))
+
+        # These caches find the possible moves (steps 1 and 2).
+        self._own_table = self._cache(lambda table, past: (number(table(past)),))
+        self._list_actors = self._cache(cache(self._read_actors), columns=2)
+        self._actor_at = self._cache(self._read_actor, columns=2)
+        self._list_moves = self._cache(lambda table, node: listed(table(node)), columns=2)
+        self._move_at = self._cache(self._read_move, columns=len(_Moves._fields))
+        self._leader_rank = self._cache(lambda nodes, node: (_rank(nodes[node]),))
+
+        # These caches say how a move changes the past and the network (step 3).
+        self._remember = self._cache(lambda table, past: (table(past),))
+        self._send = self._cache(lambda table, network: (table(network << BITS) >> BITS if table else 0,))
+        self._is_broken = self._cache(lambda pasts, past: (type(pasts[past]) is Broken,))
+
+        # These caches deliver a message and its reply (step 4).
+        self._exchange_at = self._cache(self._read_exchange, columns=3)
+        self._deliver = self._cache(self._read_delivery, columns=2)
+        self._take_reply = self._cache(self._read_reply, columns=3)
+
+        # These caches lose the extra messages (step 5).
+        self._list_losses = self._cache(lambda table, network: listed(table(network << BITS)), columns=2)
+        self._loss_at = self._cache(lambda losses, place: (losses[place] >> BITS,))
 
     def expand(self, batch: Integers) -> Steps | None:
         origins, rows = self._successors(batch)
@@ -151,6 +160,9 @@ class ClusterArrays(Arrays):
 
     # -- methods that turn the model's objects into integers ------------------------------------------------------
 
+    def _read_actors(self, own: Moves, network: int) -> tuple[int, ...]:
+        return self._listed(self._model.actors(own, network << BITS))
+
     def _read_actor(self, actors: list[tuple[int, Moves]], place: int) -> tuple[int, ...]:
         shift, moves = actors[place]
         return shift // BITS, self._number(moves)
@@ -167,6 +179,9 @@ class ClusterArrays(Arrays):
     def _read_delivery(self, deliveries: Table[tuple[int, Answers]], node: int) -> tuple[int, ...]:
         difference, answers = deliveries(node)
         return in_its_field(difference), self._number(answers)
+
+    def _read_reply(self, answers: Answers, node: int) -> tuple[int, ...]:
+        return self._read_effect(*answers(node) or (0, None, None))
 
     def _read_effect(self, difference: int, remembering: Differences, sending: Differences) -> tuple[int, ...]:
         return in_its_field(difference), self._number(remembering), self._number(sending)

@@ -25,10 +25,10 @@ class ReferenceArrays(Arrays):
     def __init__(self, caches: Caches, model: ReferenceModel) -> None:
         super().__init__(caches)
         self._all_steps, self._all_verdicts = self._always(model.steps), self._always(model.verdicts)
-        self._table_at = self._cache(1, self._read_table)
-        self._list_steps = self._cache(3, self._read_steps)
-        self._step_at = self._cache(3, self._read_step)
-        self._look_up = self._cache(1, lambda table, key: (self._number(table[key]),))
+        self._table_at = self._cache(self._read_table)
+        self._list_steps = self._cache(self._read_steps, columns=3)
+        self._step_at = self._cache(self._read_step, columns=3)
+        self._look_up = self._cache(lambda table, key: (self._number(table[key]),))
 
     def expand(self, batch: Integers) -> Steps | None:
         nodes, states = batch.shape[1] - 1, np.arange(len(batch))

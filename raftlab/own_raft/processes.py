@@ -21,10 +21,14 @@ SHOWN_BYTES: Final = 4000
 _MOST_OUTPUT_BYTES: Final = 1 << 30
 _STACKS_S: Final = 3
 """After its timeout, a Go test has this much time to print its goroutines."""
-_GUARD: Final = (
-    "import os, select; select.select([0], [], [], {timeout_s}); os.killpg({group}, {first:d}); "  # not translated
-    "{first:d} == 9 or (os.read(0, 1), os.killpg({group}, 9))"  # not translated
-)
+_GUARD: Final = """# not translated
+import os, select
+select.select([0], [], [], {timeout_s})  # Wait for the timeout, or until raftlab's end closes our input.
+os.killpg({group}, {first:d})
+if {first:d} != 9:  # The command is only paused. Kill it when our input closes.
+    os.read(0, 1)
+    os.killpg({group}, 9)
+"""
 """After `kill -9` or Ctrl+Z, raftlab can't stop a command. This program stops it at the timeout, or if raftlab ends."""
 
 

@@ -42,7 +42,7 @@ def parse_place(text: str, timeline: Timeline) -> int:
         raise RaftlabError(sentences(tr("These logs have no times. Type the number of an event."), line_advice))
     if (position := position_at(text, timeline)) is not None:
         if position < 0 and ":" in text:
-            raise RaftlabError(tr("This time of day is before the first event. Type a later time."))
+            raise RaftlabError(tr("This time is before the first event. Check the date and the time zone."))
         return position
     advice = tr("Type the number of an event, or a time such as 2.5s or 250ms.")
     if unit == "clock":

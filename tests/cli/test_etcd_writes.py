@@ -278,6 +278,13 @@ def test_packed_and_plain_segments_are_read_once_and_in_order(tmp_path: Path) ->
     assert _keys(tmp_path) == ["a", "b"]
 
 
+def test_a_renamed_last_segment_is_read(tmp_path: Path) -> None:
+    *_, last = _three_segments(tmp_path)
+    last.rename(f"{last}.broken")
+
+    assert _keys(tmp_path) == ["a", "b"]
+
+
 def test_a_missing_segment_counts_as_damage(tmp_path: Path) -> None:
     _three_segments(tmp_path)[1].unlink()
 

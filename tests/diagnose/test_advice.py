@@ -515,7 +515,7 @@ def test_alternatives_share_one_number(name: str, numbers: str) -> None:
         ("twodamaged-34", "Do this first: Copy the data directory of e2 to a safe place. Do this step for e3, too."),
         ("twodamaged-34", "snapshot restore DB --name NAME"),
         ("torn-35", "etcdctl member add n2 --peer-urls="),
-        ("oneway-35", "Run this command on n1."),
+        ("oneway-35", "Run this command on the machine of n1."),
     ],
 )
 def test_the_answer_names_the_nodes_and_commands_that_it_knows(name: str, words: str) -> None:

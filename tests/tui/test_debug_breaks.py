@@ -39,6 +39,15 @@ async def type_in(pilot: Pilot[None], key: str, text: str) -> None:
     await pilot.pause()
 
 
+async def search_for(pilot: Pilot[None], text: str) -> None:
+    """Search to the end. On a busy machine, a search needs several steps."""
+    await type_in(pilot, "slash", text)
+    searches = pilot.app.screen.searches
+    while searches.search:
+        searches.step()
+    await pilot.pause()
+
+
 def hits(kind: type) -> list[int]:
     return [at for at, event in enumerate(recorded()) if isinstance(event, kind)]
 
@@ -62,8 +71,7 @@ async def test_over_and_back_over_go_from_step_to_step() -> None:
 
 async def test_a_search_without_a_match_says_what_it_searches() -> None:
     async with showing(debugger) as (app, pilot):
-        await pilot.press("slash", *"jobs", "enter")
-        await pilot.pause()
+        await search_for(pilot, "jobs")
         assert "only the event sentences" in words_in(app, "#keys")
 
 
@@ -72,9 +80,7 @@ async def test_a_search_finds_the_words_of_a_log_line() -> None:
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
         screen = screen_of(app)
         screen.seek(0)
-        await type_in(pilot, "slash", "became leader at term")
-        while screen.searches.search:
-            screen.searches.step()
+        await search_for(pilot, "became leader at term")
         origin = opened.timeline.origin(screen.session.position)
         assert origin is not None
         assert "became leader at term" in line_of(origin.file, origin.line)

@@ -301,3 +301,9 @@ def test_a_run_of_modified_raft_says_so_when_it_begins() -> None:
     assert at(e.ClusterCreated, ("n1", "n2"), 0, ("commit_any_term",), node=None).endswith(
         "The nodes run Raft with changed rules: commit_any_term."
     )
+
+
+def test_an_answer_that_confirms_no_entry_is_not_called_ok() -> None:
+    answer = e.MessageSent(40, "n1", None, None, "n3", m.AppendEntriesReply(6, success=True))
+
+    assert describe(answer) == 'n1 answers n3: "I got your message (my term is 6)".'

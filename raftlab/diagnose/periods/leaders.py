@@ -36,14 +36,12 @@ class Leadership:
         self.leads = _leads(history, findings, end_us)
         self.unsure: list[Period] = []
         self._extend_the_first()
-        ends = [(lead, end) for lead in self.leads if (end := _end_of_support(history, lead))]
-        for lead, end in ends:
-            if end.name not in _STOPS:
-                lead.to_us = end.at_us
+        stops = self._cut_at_lost_support()
         self.gaps = [*_first_gap(history, findings, self.leads), *_gaps(self.leads, history.end_us)]
-        for lead, end in ends:
-            if end.name in _STOPS:  # The stop of a follower doesn't show that its leader has stopped.
-                self._make_unsure(lead, end.at_us)
+
+        # The next passes find times in which a leader perhaps still leads. So they must come after `_gaps`.
+        for lead, stop_us in stops:
+            self._make_unsure(lead, stop_us)
         self._cut_at_unseen_stops()
         self._cut_at_silences(pauses)
         for pause in measured_pauses(findings):
@@ -53,6 +51,20 @@ class Leadership:
                 self._make_unsure(lead, history.last_us[lead.node])
         self.unsure[:0] = _before_the_file(history, findings, self.leads)
         self.old = list(_old_leaders(self.leads))
+
+    def _cut_at_lost_support(self) -> list[tuple[Period, int]]:
+        """End the period of a leader without a log file when this leader loses its last follower.
+
+        The stop of a follower doesn't show that its leader has stopped. So return such periods uncut, with this time.
+        """
+        stops = []
+        for lead in self.leads:
+            end = _end_of_support(self._history, lead)
+            if end and end.name in _STOPS:
+                stops.append((lead, end.at_us))
+            elif end:
+                lead.to_us = end.at_us
+        return stops
 
     def _make_unsure(self, lead: Period, from_us: int) -> None:
         """End the leader's period at this time, and move its rest to `unsure`."""

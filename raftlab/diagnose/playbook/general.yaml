@@ -117,12 +117,12 @@ advice:
   paused-voter: *paused
   one-way-network:
     - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
-    - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on {leader}. Also check the routes and the firewall."}
+    - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on the machine of {leader}. Also check the routes and the firewall."}
     - {text: "{?!leader}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall."}
   returning-node:
     - text: "{?failed}Test the connection from {first} to {node}."
       command: *connect
-      reason: "Run this command on {first}. Also check the routes and the firewall."
+      reason: "Run this command on the machine of {first}. Also check the routes and the firewall."
     - text: "Read {node}'s log file, and find out why {node} raised its term."
     - text: "Turn on PreVote, if your system has it."
       reason: With PreVote, a node raises its term only if a majority would vote for it. So a node that is cut off doesn't raise its term. This change usually needs a restart of each node.
@@ -154,7 +154,7 @@ advice:
       reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node."
     - text: "{silent_node} didn't answer. If it is running and not paused, test the connection from {node} to {silent_node}."
       command: *connect
-      reason: "Run this command on {node}. Then test the other direction, and the connections to the other nodes."
+      reason: "Run this command on the machine of {node}. Then test the other direction, and the connections to the other nodes."
     - {<<: *network, text: "{?!silent_node}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."

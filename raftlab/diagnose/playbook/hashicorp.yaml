@@ -36,7 +36,7 @@ advice:
   no-majority:
     - {text: "List the nodes, and check on each machine that the node is running. If a node has stopped, start it with its old data.", commands: *lists, reason: "This command shows the ID and the address of each node. It doesn't show whether the node is running.", hint: "If your system is Consul, Nomad or Vault, its command `operator raft list-peers` shows the ID and the address of each node. It doesn't show whether the node is running."}
     - text: "If all nodes are running, check {node}'s network, CPU and disk at {time} and shortly before."
-    - text: Do this only if a majority is lost for ever. Stop all nodes. On each remaining node, write the same `raft/peers.json`, which lists only these nodes. For the file's format, search your system's manual for `peers.json`.
+    - text: Do this only if a majority is lost for ever. Stop all nodes. List the remaining nodes in a file `raft/peers.json`, and copy this file to each of them. For the file's format, search your system's manual for `peers.json`.
       risk: "Risk: you can lose committed entries. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."
@@ -51,7 +51,7 @@ advice:
   returning-node:
     - text: "{?failed}Test the connection from {first} to {node}."
       command: nc -vz {raft_host} {raft_port}
-      reason: "Run this command on {first}. Also check the routes and the firewall."
+      reason: "Run this command on the machine of {first}. Also check the routes and the firewall."
     - text: "Read {node}'s log file, and find out why {node} raised its term."
     - &pre-vote
       text: Use a version of your system that has PreVote.

@@ -5,7 +5,8 @@ A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there 
 1. The observer that creates a beat writes its `Beat.draft`. It knows the events, but not which beats the story keeps.
 2. An author can set the sentence or the reason directly (`story.lines`). The draft never overwrites these words.
 3. `invariants.name_evidence` and then `write_captions` adapt the drafts of the kept beats. Each becomes a caption.
-4. `story.choose.tell` adds explanations for a running etcd or a random run.
+4. `story.choose.tell` adds explanations for a running etcd or a random run. `scene.audience` adapts the words to the
+   audience of a lesson or a lecture.
 5. The screen that plays the story can rewrite the caption. Each line lists its rewrites from the first to the last:
    - a lesson: `session.lesson.playlist.adapt_beats`, then `session.lesson.details.add_details`
    - a live action: `session.action_effects.ActionEffects.show`

@@ -85,13 +85,15 @@ class Write(NamedTuple):
 def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
     """Return the files of a WAL in their order, and a note for each other file that looks like a part of it."""
     if directory.is_file():  # A later file can replace the entries of this one.
-        raise RaftlabError(tr("{file} is a file. Name the folder with all files of the WAL", file=directory))
+        raise RaftlabError(tr("{file} is a file. Give the path of the folder with all `.wal` files", file=directory))
     for folder in (directory / "member/wal", directory / "wal", directory):
         paths = folder.iterdir() if folder.is_dir() else ()  # `glob` would hide a missing permission.
         segments: dict[str, Path] = {}
         notes = []
-        for path in sorted(it for it in paths if ".wal" in it.name and (it.is_file() or not it.exists())):
-            if not (name := re.fullmatch(r"([0-9a-f]{16}-[0-9a-f]{16})\.wal(\.gz|\.zst)?", path.name)):
+        found = (it for it in paths if ".wal" in it.name and (it.is_file() or not it.exists()))
+        # When etcd repairs a file, it keeps a copy with the ending `.broken`. Prefer the repaired file.
+        for path in sorted(found, key=lambda it: (it.name.partition(".")[0], it.suffix == ".broken", it.name)):
+            if not (name := re.fullmatch(r"([0-9a-f]{16}-[0-9a-f]{16})\.wal(\.gz|\.zst|\.broken)?", path.name)):
                 notes.append(
                     tr("raftlab doesn't read {file}, because this isn't the name of a WAL file", file=path.name)
                 )
