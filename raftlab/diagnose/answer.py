@@ -134,7 +134,7 @@ def _cases_of_each_finding(outcomes: dict[Case, CaseOutcome]) -> list[list[list[
         last, outcome = cases[-1], outcomes[cases[-1]]
         headline = fill(kinds()[last.kind].together, {**last.placeholders(), "nodes": "…"})
         ends = last.is_back, *(outcome.state is it for it in (State.WORKS_AGAIN, State.UNDONE, State.NO_SIGN_OF_AN_END))
-        is_alone = not headline or last.has("other_error") or last.has("other_refusal")
+        is_alone = not headline or last.has("other_error") or last.has("other_refusal") or last.has("corrected")
         alike.setdefault(key if is_alone else (headline, *ends), []).append(cases)
     return list(alike.values())
 

@@ -12,7 +12,7 @@ from msgspec.structs import asdict, replace
 from raftlab.diagnose import details
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.names import Mark
-from raftlab.diagnose.playbook import Kind, kinds
+from raftlab.diagnose.playbook import Kind, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, ELECTION_TIMEOUT, EVER, JUST_BEFORE, MOMENT, SLACK
 from raftlab.view.quorum import majority
@@ -103,6 +103,12 @@ class Case:
     def stays_down(self) -> bool:
         """Return whether the trouble ends the node's process, and the node doesn't start again."""
         return self.has("exits") and not self.history.first("started", self.node, self.last.at_us + 1)
+
+    @property
+    def ends_before_reading(self) -> bool:
+        """Return whether the node stays down because a start fails before it reads any data."""
+        is_early = self.kind in kinds_with("only-at-a-start") or (self.kind == "no-access" and self.logged.directory)
+        return bool(is_early) and self.stays_down
 
     @property
     def stays_blocked(self) -> bool:

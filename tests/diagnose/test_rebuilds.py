@@ -10,9 +10,10 @@ from raftlab.diagnose import as_text
 from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed
 
 ALL_RUNNING = ["addnew-34", "briefleaders-35", "delayed-34", "delayedprevote-34", "farapart-34", "timeout-34"]
+NO_LOST_DISK = [*ALL_RUNNING, "porttwo-35"]
 
 
-@pytest.mark.parametrize("name", [it for it in ANSWERS if it not in ALL_RUNNING])
+@pytest.mark.parametrize("name", [it for it in ANSWERS if it not in NO_LOST_DISK])
 def test_each_lost_majority_offers_the_rebuild(name: str) -> None:
     found = diagnosed(OUTAGES / name)
 
@@ -36,8 +37,8 @@ def test_the_choice_between_two_clusters_warns_of_lost_keys() -> None:
     assert "you lose the keys" in next(it.risk for it in actions if it.text.startswith("Choose"))
 
 
-@pytest.mark.parametrize("name", ALL_RUNNING)
-def test_a_slow_network_or_a_wrong_flag_needs_no_rebuild(name: str) -> None:
+@pytest.mark.parametrize("name", NO_LOST_DISK)
+def test_a_slow_network_a_busy_port_or_a_wrong_flag_needs_no_rebuild(name: str) -> None:
     assert not any(it.has_command("snapshot restore") for it in diagnosed(OUTAGES / name).findings)
 
 

@@ -178,6 +178,7 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("two-backups", "A majority can be wrong", "Repair n1, n2 and n3"),
         ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
         ("stale-survivor", "status DB.*gives no revision.*WAL can still have.*restore DB", "FILE"),
+        ("stale-survivor", "two steps once. If there is still no revision", "two steps[.]"),
         ("hanging-starts", "n2 and n3 began to start.*n3 begins a new start.*directories are empty", "are down"),
         ("hanging-starts", "first: Check whether n2 and n3 hang", "or earlier. Too few|Start n2|Enough nodes ran"),
         ("rolled-back", "database can lack the last confirmed writes", "one at a time"),
@@ -238,3 +239,36 @@ def test_a_lost_majority_is_about_the_voters_that_do_not_answer(tmp_path: Path, 
     write_logs(story, tmp_path / "logs")
 
     assert expected in as_text(diagnosed(tmp_path / "logs"), 500)
+
+
+ALONE = "0 ab restores; 0 a voters 10; 0 b voters 11; 1 a leads 2; 2 b leads 2"
+DOWN = "healthy; 10 bc stops; 12 a gives-up 2; 20 c fails listen tcp c:1: bind: address already in use"
+NO_DATABASE = "healthy; 10 bc stops; 20 bc fails failed to find database snapshot file"
+NEW_PORT = (
+    "0 c listens 10.0.0.3:1; healthy; 10 c stops; 11 c boots; 11 c listens 10.0.0.3:2; 11 c starts 2; "
+    "20 ab is-refused-at c 10.0.0.3:1; 25 c connects a"
+)
+
+
+@pytest.mark.parametrize(
+    ("story", "right", "wrong"),
+    [
+        ("0 a restores; 700 a restores; 701 a restores", "At 02:11:40, a starts with restored data", "first start"),
+        (ALONE, "Keep all data directories from before the restore of a and b", "Also found"),
+        (ALONE.replace("0 ab restores", "0 a restores; 0 b starts 0"), "before the restore of a[.]", "Also found"),
+        ("0 ab restores; 1 a is-foreign-to b; 1 b is-foreign-to a", "before the restore of a and b", "Also found"),
+        ("healthy; 15 c stops; 20 c restores; 21 ab is-foreign-to c", "from before that restore", "Also found"),
+        (f"{NO_DATABASE}; 30 bc fails wal: file not found", "error: `wal: file not found`", "`member/snap` away on"),
+        (f"{DOWN}; 20 b fails error listing data dir: x", "b also failed to start.*Also repair b", "rebuild"),
+        (DOWN, "If too many disks are lost", "also failed"),
+        (f"{NEW_PORT}; 30 ab stores-url c 10.0.0.3:2", "corrected the stored address.*are healthy", "undo|update"),
+        (f"{NEW_PORT}; 30 ab stores-url c 10.0.0.3:7", "undo this change", "corrected"),
+        (f"{NEW_PORT}; 30 ab stores-url c 10.0.0.3:2; 31 c listens 10.0.0.3:1", "c listened at", "corrected"),
+    ],
+)
+def test_the_advice_fits_what_the_user_has_already_done(tmp_path: Path, story: str, right: str, wrong: str) -> None:
+    write_logs(story, tmp_path / "logs")
+    text = as_text(diagnosed(tmp_path / "logs"), 5000)
+
+    assert re.search(right, text, re.DOTALL)
+    assert not re.search(wrong, text)

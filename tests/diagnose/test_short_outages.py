@@ -79,6 +79,9 @@ LINES = {
     "has-no-result": FAILS + "<nil>",
     "times-out": FAILS + "read tcp {0}:1: i/o timeout",
     "is-refused": FAILS + "dial tcp {0}:1: connection refused",
+    "is-refused-at": FAILS + "dial tcp {1}: connection refused",
+    "listens": "I | embed: listening for peers on http://{0}",
+    "stores-url": "I | etcdserver/membership: updated member {0} [http://{1}] in cluster f",
     "is-late": "W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for {0})",
     "is-slow": "W | wal: sync duration of {0}, expected less than 1s",
     "ignores": RAFT + "[logterm: 2, index: 9, vote: 0] ignored MsgPreVote from {0} [logterm: 2, index: 9] at term 2: "

@@ -120,11 +120,16 @@ def find_other_address_in_flags(case: Case) -> bool:
 
 
 def _address_correction(case: Case, url: str) -> Sign | None:
+    """Return the event in which the cluster stores this URL, unless the node's last flags name another URL."""
+    flags = case.history.last("flags", case.node)
+    return None if flags and flags.logged.url != url else _working_update(case, url)
+
+
+def _working_update(case: Case, url: str) -> Sign | None:
     """Return the event in which the cluster stores the node's own URL, if no connection to the node fails later."""
     history = case.history
     updates = history.about("address-updated", case.node, case.start_us)
-    flags = history.last("flags", case.node)
-    if not updates or updates[-1].logged.url != url or (flags and flags.logged.url != url):
+    if not updates or updates[-1].logged.url != url:
         return None
     return None if history.about("unreachable", case.node, updates[-1].at_us + REPORT_DELAY) else updates[-1]
 
@@ -163,6 +168,9 @@ def add_listen_address(case: Case) -> None:
         scheme = re.match(r"https?://", earlier or addresses[-1])
         case.addresses.old_address = (scheme[0] if scheme else "") + tried["address"]
         case.addresses.url = _as_peer_url(case, addresses[-1])
+        last = case.history.settings("listen-peer-urls", case.node, case.history.end_us)[-1]
+        if case.addresses.new_address == last.logged.value:
+            case.mark("corrected", _working_update(case, case.addresses.url))
         case.mark("listens", settings[-1] if len({*addresses}) == 1 else None)  # A change has its own step.
     case.addresses.connects_itself = case.has("connected") or _connects_from_new_address(case)
 

@@ -305,7 +305,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
         risk: "Risk: a file with a higher revision can lack the keys of the other version. Keep all files."
-    - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps."
+    - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
       reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
     - &restore-chosen
@@ -631,8 +631,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &keep-all
       text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes. If a node has the flag `--force-new-cluster`, remove this flag."
       reason: "Each cluster can have keys that the other clusters don't have."
+    - &before-restore
+      text: "Keep all data directories from before the restore of {restored_nodes}. A restored node doesn't have the changes that were made after the snapshot."
+      reason: "`raftlab etcd writes` lists the writes in such a directory. Before you start the clients again, repeat the missing writes that you need."
+      outlasts_restart: true
     - *one-version
   restored-differently:
+    - *before-restore
     - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and keep a copy of its data. Then add it again with an empty directory.
       wipes: true
     - <<: *stop-all
@@ -1116,18 +1121,19 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether your team planned these restarts.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
-    - text: "{?other_port}If {node} can listen at {old_address}, use this port in its `--listen-peer-urls`. Then restart {node}."
+    - {<<: *health, text: "{?corrected}Check that all nodes are healthy."}
+    - text: "{?!corrected}{?other_port}If {node} can listen at {old_address}, use this port in its `--listen-peer-urls`. Then restart {node}."
       stops: [node]
-    - text: "{?new_address}{?!other_port}If you didn't want to change `--listen-peer-urls`, undo this change on {together}. Then restart <together:this node|these nodes one by one>."
+    - text: "{?!corrected}{?new_address}{?!other_port}If you didn't want to change `--listen-peer-urls`, undo this change on {together}. Then restart <together:this node|these nodes one by one>."
       stops: [together]
     - text: "{?can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
       starts: [voters]
-    - text: "{?!can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. So first make each node listen at the peer URL that the cluster has stored for it."
+    - text: "{?!corrected}{?!can_be_down}{?cannot_commit}{?new_address}The cluster needs a leader. So first make each node listen at the peer URL that the cluster has stored for it."
     - &keep-address  # Without a majority, this is no alternative: it needs the steps above.
-      text: "{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
+      text: "{?!corrected}{?cannot_commit}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
       command: etcdctl member update {id} --peer-urls={url}
       reason: This command needs a majority. Also put the new peer URL into the changed node's `--initial-advertise-peer-urls`.
-    - {<<: *keep-address, text: "{?enough}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL.", is_fallback: true}
+    - {<<: *keep-address, text: "{?!corrected}{?enough}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL.", is_fallback: true}
     - text: "{?!new_address}Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.

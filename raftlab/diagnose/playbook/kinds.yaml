@@ -240,6 +240,7 @@ files-gone:
   steps: *file-steps
 damaged-files:
   until: works-again
+  each: no_file
   headline:
     - "{?behind}{node} could not start: its database file `member/snap/db` was missing, or was older than the node's other data."
     - "{?wal}{?bad_sum}{node} could not start: its Raft log on disk (the WAL) had a wrong checksum."
@@ -895,7 +896,7 @@ restored-too-few:
   about: cluster
   when: [find_restored_nodes, no_leader_follows, find_too_few_restored, no_cluster_id_differs]
   headline: "{nodes} started from a restored snapshot, but could not form a majority without {other_voters}."
-  effect: "The first start with restored data is at {time}. The restored cluster has {size} voters."
+  effect: "At {time}, {first} starts with restored data. The restored cluster has {size} voters."
   steps: {first: "{first} starts with the data of the snapshot.", vote_request: "{vote_request} asks for votes."}
 restored:
   traits: [data-can-differ]
@@ -904,7 +905,7 @@ restored:
   about: cluster
   when: [find_restored_nodes]
   headline: "{nodes} started from a restored snapshot."
-  effect: "The first start with restored data is at {time}. A restored node doesn't have the changes that were made after the snapshot."
+  effect: "At {time}, {first} starts with restored data. A restored node doesn't have the changes that were made after the snapshot."
   steps: {first: "{first} starts with the data of the snapshot.", last_restored: "{last_restored} starts with the data of the snapshot."}
 
 # -- broken rules ------------------------------------------------------------------------------------------------
@@ -1096,9 +1097,10 @@ not-listening:
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
+    - "At {corrected.time}, somebody corrected the stored address."
     - "{?connects_itself}{others} could not connect to {node}, but {node} opened a connection itself. Such a node can often still get entries. But if it falls behind, it can't get a snapshot."
     - "{others} could not connect to {node}."
-  steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", still_logs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
+  steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", corrected: "The cluster stores the new address of {node}.", still_logs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   only_restart: back
   sign: down

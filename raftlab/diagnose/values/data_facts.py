@@ -49,8 +49,15 @@ class DataFacts:
 
         A memory fault counts too. Its advice first tells the user to rule out other causes.
         """
-        errors = (it for it in self._history.all("damaged-files") if it.logged.behind or it.logged.database)
+        signs = self._history.all("damaged-files")
+        lasts = {it.node: it for it in signs if it.logged.behind or it.logged.database or it.logged.no_file}
+        errors = (it for it in lasts.values() if not it.logged.no_file)  # Without all WAL files, no new database helps.
         return sorted({it.node for it in (*errors, *self._history.all("memory-fault"))} & self._bad)
+
+    @property
+    def restored_nodes(self) -> list[str]:
+        """The nodes of the case that start from a restored snapshot."""
+        return [node for node in self._case.nodes if any(it.restored for it in self._history.all("started", node))]
 
     @property
     def misplaced(self) -> list[str]:
