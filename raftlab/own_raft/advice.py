@@ -41,9 +41,9 @@ class Advice(Struct, frozen=True):
 
 
 def advice_for(facts: Facts, *, has_hints: bool = False) -> Advice:
-    """Return the first advice that fits. A hint explains a failure better, so it replaces advice that needs one."""
+    """Return the first advice that fits. A hint replaces guesses, and advice that needs a failure."""
     for find, advice in _IN_ORDER:
-        if not (has_hints and advice.needs_failure) and (text := find(facts)):
+        if not (has_hints and (advice.needs_failure or advice.is_guess)) and (text := find(facts)):
             return replace(advice, text=text, kind=find.__name__)
     return Advice()
 
@@ -66,10 +66,11 @@ def _stuck_leader(facts: Facts) -> str:
     if index <= facts.highest_commit or not _still_leads(facts):
         return ""
     return tr(
-        "A majority has entry {index} from the term of leader {leader}, but {leader} doesn't commit it. Check the "
-        "code that increases the leader's commit index. The leader must also count itself. But perhaps the followers' "
-        "answers are lost, or the test has ended too early.",
+        "A majority has the log of leader {leader} up to entry {index}, which is from the leader's own term. But the "
+        "highest commit index is only {commit}. Check the code that increases the leader's commit index. The leader "
+        "must also count itself. But perhaps the followers' answers are lost, or the test has ended too early.",
         index=index,
+        commit=facts.highest_commit,
         leader=win.node,
     )
 
@@ -117,8 +118,9 @@ def _late_commits(facts: Facts) -> str:
 
 
 def _only_leaders_commit(facts: Facts) -> str:
-    """Return advice if the last leader reaches a follower, but only leaders ever commit entries."""
-    if facts.is_replaced or not facts.commits or sum(it.last_term == facts.win.term for it in facts.logs.values()) < 2:
+    """Return advice if the last leader commits and reaches a follower, but only leaders ever commit entries."""
+    has_committed = any(it.node == facts.leader for it in facts.commits)
+    if facts.is_replaced or not has_committed or sum(it.last_term == facts.win.term for it in facts.logs.values()) < 2:
         return ""
     if any(it.rule == "follow_commit" or type(it) is e.SnapshotInstalled for it in facts.commits):
         return ""
@@ -147,13 +149,13 @@ def _follower_behind(facts: Facts) -> str:
     if not behind:
         return ""
     return tr_count(
-        "Leader {leader} stores an entry from term {term}. {node} also reaches this term. But at the end, {node}"
-        " has no entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower "
+        "{node} doesn't catch up with {leader}, the leader of term {term}. {node} reaches this term, but ends "
+        "without any entry from it. Check how the leader lowers `nextIndex` and tries again after a follower "
         "refuses entries. Also check that a new leader sets each `matchIndex` to 0. "
         "If your code uses `matchIndex` to choose what to send, a value that is too high skips entries. "
         "But perhaps the leader just can't reach {node}, or the test has ended too early.",
-        "Leader {leader} stores an entry from term {term}. {node} also reach this term. But at the end, they have no "
-        "entry from this term. Check how the leader lowers `nextIndex` and tries again after a follower refuses "
+        "{node} don't catch up with {leader}, the leader of term {term}. They reach this term, but end without any "
+        "entry from it. Check how the leader lowers `nextIndex` and tries again after a follower refuses "
         "entries. Also check that a new leader sets each `matchIndex` to 0. "
         "If your code uses `matchIndex` to choose what to send, a value that is too high skips entries. "
         "But perhaps the leader just can't reach them, or the test has ended too early.",
@@ -176,7 +178,7 @@ def _has_repaired_a_log(events: Sequence[e.Event]) -> bool:
 
 
 _IN_ORDER: Final = (
-    (elections.refused_votes, Advice()),
+    (elections.refused_votes_at_end, Advice()),
     (elections.equal_timeouts_at_end, Advice()),
     (_follower_behind, Advice()),
     (_only_leaders_commit, Advice()),

@@ -12,8 +12,9 @@ from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, tr
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
+    from raftlab.core.log import Log
     from raftlab.own_raft.facts import Facts
 
 _ALMOST_TOGETHER: Final = 0.05
@@ -37,9 +38,13 @@ def many_winners(facts: Facts) -> str:
     )
 
 
-def refused_votes(facts: Facts) -> str:
-    """Return advice if a node never votes for a candidate whose log is up to date, in the terms after the last win."""
-    events, logs, first = facts.events, facts.logs, facts.next_term
+def refused_votes_at_end(facts: Facts) -> str:
+    """Return advice about refused votes after the last win."""
+    return refused_votes(facts.events, facts.logs, facts.next_term)
+
+
+def refused_votes(events: Sequence[e.Event], logs: Mapping[str, Log], first: int) -> str:
+    """Return advice if a node never votes for a candidate whose log is up to date, from the term `first` on."""
     candidates: dict[int, list[str]] = {}
     log_changes: dict[str | None, int] = {}  # the position of each node's last change of its log
     for at, event in enumerate(events):
@@ -65,7 +70,7 @@ def refused_votes(facts: Facts) -> str:
         is_up_to_date = UNKNOWN not in (*own, *other) and own <= other
         if count >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
             return tr(
-                "In {count} terms after term {term}, {candidate} is the only candidate, "
+                "In {count} terms without a winner, {candidate} is the only candidate, "
                 "and {node} reaches the same term. "
                 "But {node} doesn't vote for {candidate}, although the log of {candidate} is not behind its own log. "
                 "Check how your code compares the logs in RequestVote. The terms of the last entries decide. "
@@ -73,7 +78,6 @@ def refused_votes(facts: Facts) -> str:
                 "An equal log is good enough for a vote, so check whether you wrote `>` instead of `>=`. "
                 "Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.",
                 count=count,
-                term=first - 1,
                 node=node,
                 candidate=candidate,
             )
@@ -127,9 +131,13 @@ def stuck_candidates_at_end(facts: Facts) -> str:
 def silent_nodes(facts: Facts) -> str:
     """Return advice if a running node does nothing during many terms without a winner."""
     later = dropwhile(lambda it: type(it) is not e.TermAdvanced or it.term <= facts.next_term, facts.events)
-    if not facts.left_behind.difference(it.node for it in later):
+    if not (silent := facts.left_behind.difference(it.node for it in later)):
         return ""
-    return tr("If your test doesn't cut off or crash nodes, look for a deadlock.")
+    return tr(
+        "During the last terms, raftlab sees no change in the state of {nodes}. "
+        "If your test doesn't cut off or crash any node, look for a deadlock in {nodes}.",
+        nodes=listed(sorted(silent)),
+    )
 
 
 def equal_timeouts_at_start(facts: Facts) -> str:

@@ -45,7 +45,7 @@ class Facts:
 
     def summary(self) -> str:
         """Return sentences about the leaders, the commits and the last logs."""
-        commit, behind = self.highest_commit, sorted(self.left_behind)
+        commit = self.highest_commit
         return sentences(
             tr_count(
                 "raftlab sees {count} election with a winner. The winner is {node}, in term {term}.",
@@ -55,7 +55,7 @@ class Facts:
                 term=self.win.term,
             ),
             _last_terms(self.next_term, self.highest_term),
-            tr("raftlab doesn't see {nodes} reach these terms.", nodes=listed(behind)) if behind else "",
+            _never_reach(sorted(self.left_behind), self.next_term) if self.left_behind else "",
             tr("The highest commit index is {index}.", index=commit)
             if commit
             else tr("raftlab sees no committed entry."),
@@ -88,6 +88,16 @@ def _last_terms(first: int, last: int) -> str:
     if last <= first:
         return tr("raftlab sees no winner in term {term}.", term=last) if last == first else ""
     return tr("raftlab sees no winner in terms {first} to {last}.", first=first, last=last)
+
+
+def _never_reach(nodes: Sequence[str], term: int) -> str:
+    return tr_count(
+        "{nodes} never reaches term {term}.",
+        "{nodes} never reach term {term}.",
+        len(nodes),
+        nodes=listed(nodes),
+        term=term,
+    )
 
 
 def _log_ends(logs: Mapping[str, Log]) -> str:

@@ -15,7 +15,7 @@ from raftlab.own_raft.processes import SHOWN_BYTES, SHOWN_LINES, last_lines
 
 _MEGABYTE: Final = 1 << 20
 _MOST_COLUMNS: Final = 300
-_MOST_LOCK_ROWS: Final = 5
+_MOST_LOCK_ROWS: Final = 8
 _MOST_OTHER_ROWS: Final = 10
 _MOST_RAW_ROWS: Final = 24
 _MOST_PANIC_ROWS: Final = 11
@@ -34,6 +34,7 @@ class Goroutine(NamedTuple):
     function: str
     state: str
     waits_for_lock: bool
+    caller: str  # If the goroutine waits for a lock, its caller can already have this lock. Otherwise this is "".
 
 
 def go_timeout(output: Path) -> tuple[str, list[Goroutine]]:
@@ -57,12 +58,11 @@ def parse_goroutines(stacks: str, *, folder: str, trimmed: str) -> list[Goroutin
         return is_here and Path(file).name != "raftlab.go"
 
     for state, stack in _STACK.findall(stacks):
-        for function, file, line in _CALL.findall(stack):
-            if is_own(file):
-                waits = bool(re.search(r"Mutex\)\.R?Lock\(", stack))
-                reason = "Lock" if waits else state  # not translated
-                found.append(Goroutine(Path(file).name, int(line), function, reason, waits))
-                break
+        if calls := [(Path(file).name, int(line), name) for name, file, line in _CALL.findall(stack) if is_own(file)]:
+            waits = bool(re.search(r"Mutex\)\.R?Lock\(", stack))
+            reason = "Lock" if waits else state  # not translated
+            caller = "{2} ({0}:{1})".format(*calls[1]) if waits and calls[1:] else ""
+            found.append(Goroutine(*calls[0], reason, waits, caller))
     return found
 
 
@@ -78,11 +78,12 @@ def _trimmed_folder() -> str:
 
 def _rows(goroutines: list[Goroutine]) -> list[str]:
     counts = Counter(goroutines)
-    # The goroutine that has a lock can be alone in its place. So a long list leaves out those that wait for a lock.
-    waiting = [it for it, _ in counts.most_common() if it.waits_for_lock]
+    # The goroutine that has a lock can be alone in its place. So a long list leaves out the crowds that wait for it.
+    waiting = sorted((it for it in counts if it.waits_for_lock), key=lambda it: counts[it])
     return [
         f"{it.file}:{it.line}  {it.function}  [{it.state}]  "
         + tr_count("{count} goroutine", "{count} goroutines", counts[it])
+        + (it.caller and "\n    " + tr("called from {caller}", caller=it.caller))
         for it in waiting[:_MOST_LOCK_ROWS] + [it for it in counts if not it.waits_for_lock][:_MOST_OTHER_ROWS]
     ]
 

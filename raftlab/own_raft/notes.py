@@ -10,7 +10,7 @@ from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.importers.own_raft.hints import ZERO_AS_NO_VOTE, can_show_elections, termless_snapshot, zero_breaks_rule
 from raftlab.language import listed, sentences, shown, tr
-from raftlab.own_raft.elections import equal_timeouts, stuck_candidates
+from raftlab.own_raft.elections import equal_timeouts, refused_votes, stuck_candidates
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -114,7 +114,9 @@ def split_list(note: str) -> list[str]:
 
 
 def _no_leader(recording: Recording, trace: Imported) -> str:
-    """Return a note with the usual causes. If the recording points to one cause, name it before the list."""
+    """Return a note with the usual causes. If the recording points to one cause, name it first."""
+    if advice := refused_votes(trace.events, {it.node: it.log for it in recording.states}, first=1):
+        return sentences(NO_LEADER, advice)
     items = [
         tr("A node must reset its vote when it sees a higher term."),
         tr("A candidate must count its own vote."),

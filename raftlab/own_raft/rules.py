@@ -49,6 +49,10 @@ _PREVIOUS: Final = tr(
     "Before the node changes its log, it needs an entry at `prevLogIndex` with the term `prevLogTerm`. "
     "Otherwise the node must refuse the request."
 )
+_HEARTBEAT: Final = tr(
+    "If the log has no entry at `prevLogIndex` with the term `prevLogTerm`, refuse the request, even a heartbeat."
+)
+_COMMIT_LIMIT: Final = tr("The new commit index must not be higher than the request's `prevLogIndex + len(entries)`.")
 _MAJORITY_SIZE: Final = tr("Check the size of the majority: it is more than half of all nodes.")
 _LATE_VOTE: Final = tr(
     "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
@@ -239,13 +243,8 @@ RULES: Final = {
         "5.4.3",
         tr("All nodes commit the same entry at each index."),
         _DIFFERENT,
-        _FOLLOWER_COMMIT,
-        tr(
-            "Each AppendEntries, even a heartbeat, brings the leader's commit index. Before the follower uses it, the "
-            "follower must check that its entry at `prevLogIndex` has the term `prevLogTerm`. The new commit index "
-            "must not be higher than the request's `prevLogIndex + len(entries)`. "
-            "Also check that a follower replaces a conflicting entry before it confirms a request."
-        ),
+        _APPEND_ENTRIES,
+        checklist=(_HEARTBEAT, _CONFLICT, _COMMIT_LIMIT),
     ),
     "Commit Within Log": RuleTexts(
         "5.3",
@@ -410,10 +409,12 @@ def _usual_texts(
         return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
     is_about_other_term = invariant in ("State Machine Safety", "Needless Truncation")
     if is_about_other_term and log is not None and _has_changed_term(log.entry(broken.index), events):
-        return replace(RULES[invariant], look_at=_APPEND_ENTRIES, advice=sentences(_KEEP_TERM, _CREATOR))
+        return replace(RULES[invariant], advice=sentences(_KEEP_TERM, _CREATOR), checklist=())
     if _may_keep_conflicts(broken, events, is_leader=is_leader):
         why = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
-        return RULES[invariant].after(_APPEND_ENTRIES, sentences(why, _CONFLICT))
+        if is_leader:
+            return RULES[invariant].after(_APPEND_ENTRIES, sentences(why, _CONFLICT))
+        return replace(RULES[invariant], advice=why, checklist=(_CONFLICT, _HEARTBEAT, _COMMIT_LIMIT))
     all_broken = (it.invariant for it in events if type(it) is InvariantBroken)
     if invariant == "Log Matching" and "Same Index" in all_broken:
         return replace(RULES[invariant], checklist=(_ONLY_NEW, _FIRST_SENT, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))

@@ -109,7 +109,7 @@ class Run(Struct):
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
         return bool(self.first or self.failed or self.error or self.restarts_empty or self.has_possible_bug)
 
-    def rank(self, runs_with_same_rule: int = 0) -> tuple[int, ...]:
+    def rank(self, runs_with_same_rule: int = 0, *, is_unusual: bool = False) -> tuple[int, ...]:
         """Return a key that sorts the most helpful run first: a short one with the most frequent broken rule."""
         notes = len(self.answer.notes) if self.answer and not self.first else 0
         lines = self.answer.lines if self.answer else 0
@@ -117,13 +117,14 @@ class Run(Struct):
         is_indirect = self.first is not None and self.first.has_earlier_cause
         # Many elections prove this hint. Advice about the end of a run is less certain.
         has_timer_hint = self.answer and any(it.kind == "timer-not-reset" for it in self.answer.hints)
-        problems = self.error, self.failed, self.is_undecided, self.has_possible_bug, has_timer_hint, self.advice
+        is_chance = is_unusual and self.advice and not (self.answer and self.answer.hints)
+        problems = self.error, self.failed, self.is_undecided, not is_chance, self.has_possible_bug, has_timer_hint
         return (
             not self.first,
             is_harmless,
             is_indirect,
             -runs_with_same_rule,
-            *(not it for it in problems),
+            *(not it for it in (*problems, self.advice)),
             -notes,
             lines,
         )
@@ -157,7 +158,16 @@ class Run(Struct):
 def ranked(runs: list[Run]) -> list[Run]:
     """Return the runs, the most helpful one first."""
     counts = Counter(it.first.invariant for it in runs if it.first)
-    return sorted(runs, key=lambda it: it.rank(counts[it.first.invariant] if it.first else 0))
+    failures = Counter(
+        (Path(it.stem).parent, it.test, it.has_possible_bug) for it in runs if it.failed and not it.first
+    )
+
+    def rank(run: Run) -> tuple[int, ...]:
+        # If a test usually fails without a possible bug, advice about the end of one run is probably a wrong lead.
+        with_bug, without = (failures[Path(run.stem).parent, run.test, it] for it in (True, False))
+        return run.rank(counts[run.first.invariant] if run.first else 0, is_unusual=with_bug < without)
+
+    return sorted(runs, key=rank)
 
 
 def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Path) -> Generator[Run, None, None]:

@@ -637,8 +637,21 @@ def test_only_a_failed_test_gets_a_hint_about_a_missing_commit(end: str, code: i
 
     ran = raftlab("check -n 1 -- sh -c", f'cp in "$RAFTLAB"; exit {code}')
 
-    assert ("A majority has entry" in ran.stdout) == has_hint
+    assert ("A majority has the log" in ran.stdout) == has_hint
     assert ("only if your test has failed" in " ".join(raftlab("check in").stdout.split())) == (end == "a")
+
+
+@pytest.mark.parametrize(("others", "is_explained"), [(1, True), (2, False)])
+def test_advice_that_fits_few_failures_of_a_test_gets_only_a_command(others: int, is_explained: bool) -> None:
+    ends = ["a commit=1", *["a commit=1; b commit=1"] * others]
+    for number, end in enumerate(ends):
+        Path(f"A.{number}.jsonl").write_text(recording(f"{STORED}; {end}"))
+    write_results([Run("A", result="failed", stem=f"A.{it}") for it in range(len(ends))], Path())
+
+    text = raftlab("check .").stdout
+
+    assert ("leaderCommit" in text) == is_explained
+    assert ("To see a possible bug: raftlab check A.0.jsonl" in text) != is_explained
 
 
 def test_a_possible_bug_that_is_not_explained_gets_a_command() -> None:
@@ -693,6 +706,8 @@ def test_goroutines_are_shown_although_their_paths_lack_this_folder(folder, show
     ran = raftlab("check -- cat stacks")
 
     assert shown in ran.stdout, ran.stderr
+    assert "didn't end in time" in ran.stdout
+    assert all(len(it) <= 80 for it in ran.stdout.splitlines() if "--timeout" in it)
     assert ("`Unlock`" in ran.stdout) == ("[Lock]" in shown)
 
 

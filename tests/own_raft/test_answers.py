@@ -700,7 +700,8 @@ def test_a_follower_is_not_blamed_for_a_changed_term_without_proof(path, command
 
     (found,) = (it for it in check(path).broken if it.invariant == "State Machine Safety")
 
-    assert "commit index" in found.rule.look_at
+    assert "commit index" in found.rule.checklist[-1]
+    assert "own term" not in found.rule.advice
 
 
 @pytest.mark.parametrize(("role", "has_hint"), [("candidate", True), ("follower", False)])
@@ -794,11 +795,12 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{ELECTED}; a commit=1", "placeholder", "leaderCommit"),
         (f"{ELECTED}; b commit=1", "leaderCommit", "placeholder"),
         (f"{STORED}; a commit=1", "leaderCommit", "nextIndex"),
+        (f"{SECOND}; a commit=1; b log=12; c log=12", "up to entry 2, which", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1", "last log index", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can have a lower", "placeholder"),
         (f"{STORED}; a commit=1; b term=2 role=candidate vote=b", "no winner", "leaderCommit"),
-        (f"{ELECTED}; a log=111; c term=1", "b and c also reach", "leaderCommit"),
-        (f"{ELECTED}; a log=111; c term=1; b down=true", "c also reaches", "b and c also"),
+        (f"{ELECTED}; a log=111; c term=1", "b and c don't catch up with a", "leaderCommit"),
+        (f"{ELECTED}; a log=111; c term=1; b down=true", "c doesn't catch up with a", "b and c don't"),
         (f"{ELECTED}; a log=11; b log=11; b commit=2; b log=1 first=2", "ignore this snapshot", "answers Append"),
         (f"{STORED}; b log=11; a commit=1", "answers AppendEntries", "creates entry"),
         (f"{SECOND}; a log=11; b log=12; b role=follower log=11", "an entry from an older leader", "doesn't have"),
@@ -928,9 +930,11 @@ _THIRD = "b log=12; b term=3 role=candidate; c term=3; b role=leader; b log=123"
         (f"{SECOND}; a log=111", "never conflict", "logs conflict"),
         (ELECTED, "all logs are empty", "last log index"),
         (ELECTED, "To step through the run: raftlab debug", "deadlock"),
-        (f"{ELECTED}; {_ALONE}", "raftlab doesn't see a and b reach these terms.", "see c"),
-        (f"{ELECTED}; {_ALONE}", "look for a deadlock", "nextIndex"),
-        (f"{ELECTED}; {_ALONE}; a log=1; b log=1", "see a and b reach these terms", "deadlock"),
+        (f"{ELECTED}; {_ALONE}", "a and b never reach term 2.", "c never"),
+        (f"{ELECTED}; {_ALONE}", "look for a deadlock in a and b.", "nextIndex"),
+        (f"{ELECTED}; b vote=none; {_ALONE}", "a possible bug", "deadlock"),
+        (STORED, "only up to its commit index", "deadlock"),
+        (f"{ELECTED}; {_ALONE}; a log=1; b log=1", "a and b never reach term 2", "deadlock"),
         (f"{ELECTED}; {_ALONE}; a down=true; b down=true", "no winner", "deadlock"),
         (f"{SECOND}; c log=1; {_THIRD}", "b 0 3", "nextIndex"),
         (f"{SECOND}; {_THIRD}", "nextIndex", "deadlock"),
@@ -1532,10 +1536,14 @@ def test_a_failed_test_gets_advice_about_a_follower_that_keeps_a_conflict(path, 
 @pytest.mark.parametrize("later", [WINS_AGAIN, f"a log=12; {WINS_AGAIN}", "a"])
 def test_a_wrong_commit_points_to_the_conflict_first_if_no_node_ever_deletes(path, commit, later):
     path.write_text(recording(f"{CONFLICT}; {FOLLOWS}; {commit}; {later}"))
-    look_at = check(path).first.rule.look_at
+    first = check(path).first
+    rule = first.rule
 
-    assert ("answers AppendEntries" in look_at) == (later == WINS_AGAIN)
-    assert look_at in run("diagnose", path).stdout
+    assert ("no node that deletes" in rule.advice) == (later == WINS_AGAIN)
+    assert ("delete the old entry" in rule.advice + rule.checklist[0]) == (later == WINS_AGAIN)
+    assert ("answers AppendEntries" in rule.look_at) == (later == WINS_AGAIN or first.invariant != "Quorum Commit")
+    assert rule.look_at not in str(rule.checklist)
+    assert rule.look_at in run("diagnose", path).stdout
 
 
 def test_the_proof_of_a_different_entry_describes_its_own_line(path):
@@ -1551,7 +1559,7 @@ def test_a_snapshot_can_have_the_entries_from_the_term_of_the_leader(path, first
     answer = check(path)
 
     assert not answer.broken
-    assert ("a has no entry from this term" in answer.advice.text) == is_behind
+    assert ("a doesn't catch up" in answer.advice.text) == is_behind
 
 
 def test_a_late_vote_comes_before_the_doubts_about_the_recorder(path):
@@ -1578,7 +1586,8 @@ def test_a_follower_that_changes_the_term_of_an_entry_is_told_to_keep_it(path, e
     first = check(path).first
 
     assert first.invariant == "State Machine Safety"
-    assert ("answers AppendEntries" in first.rule.look_at) == has_changed_term
+    assert ("keep each entry's own term" in first.rule.advice) == has_changed_term
+    assert ("even a heartbeat" in str(first.rule.checklist)) != has_changed_term
     assert any(it.marked.startswith('"log":[[1,2,') for it in first.steps) == has_changed_term
     assert first.rule.look_at in run("diagnose", path).stdout
 
@@ -1632,11 +1641,18 @@ def test_a_node_that_never_votes_for_a_good_candidate_points_to_the_log_comparis
     assert ("An equal log is good enough" in text) == has_advice
 
 
+def test_refused_votes_are_named_if_no_node_ever_wins(path):
+    term = "{1} term={0} role=candidate vote={1} ms=200; {2} term={0} role=follower vote=none"
+    text = said(path, ";".join(term.format(it, *("ab" if it % 2 else "ba")) for it in range(1, 11)))
+
+    assert "becomes the leader. In 5 terms without a winner, a is the only candidate" in text
+
+
 def test_a_longer_log_with_an_older_term_is_no_reason_to_refuse_a_vote(path):
     term = "c term={0} role=candidate vote=c ms=200; a term={0} role=follower vote=none"
     text = said(path, f"{SECOND}; a log=111; b log=12; c log=12; " + ";".join(map(term.format, range(3, 15))))
 
-    assert "In 12 terms after term 2, c is the only candidate, and a reaches" in text
+    assert "In 12 terms without a winner, c is the only candidate, and a reaches" in text
     assert "deadlock" not in text
 
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.own_raft.go_output import go_panic, parse_goroutines
+from raftlab.own_raft.go_output import go_panic, go_timeout, parse_goroutines
 
 
 @pytest.mark.parametrize(
@@ -16,6 +16,17 @@ def test_readers_and_writers_can_wait_for_a_lock(call: str, waits: bool) -> None
     (found,) = parse_goroutines(stacks, folder="/src/raft/", trimmed="raft/")
 
     assert found.waits_for_lock == waits
+
+
+def test_a_single_goroutine_that_waits_for_a_lock_comes_first_with_its_caller(tmp_path: Path) -> None:
+    stack = "goroutine 6 [semacquire]:\nsync.(*Mutex).Lock(...)\n\tsync/a.go:9\n"
+    stack += "raft.State(0x0)\n\t{0}/a.go:4\nraft.send(0x0)\n\t{0}/a.go:{1}\n\n"
+    stacks = "".join(stack.format(Path.cwd(), line) for line in [*range(10, 30), 96, *range(10, 30)])
+    (tmp_path / "out").write_text(f"SIGQUIT: quit\n\n{stacks}")
+
+    text, _ = go_timeout(tmp_path / "out")
+
+    assert text.splitlines()[1:3] == ["a.go:4  State  [Lock]  1 goroutine", "    called from send (a.go:96)"]
 
 
 @pytest.mark.parametrize("more_lines", [0, 2, 50])

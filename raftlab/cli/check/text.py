@@ -61,8 +61,9 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
         say()
     if with_facts and answer.end_table:
         say(*(f"  {it}" for it in end_lines(answer)), "")
-    if with_facts and not first:
-        _paragraph(tr("A recording doesn't show how nodes send or apply entries. So raftlab can miss bugs there."))
+    if with_facts and answer.facts:
+        limit = tr("A recording doesn't show how nodes send or apply entries. So raftlab can miss bugs there.")
+        _paragraph(sentences(limit, tr("A node must apply entries in order, and only up to its commit index.")))
         say()
     if first:
         command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
