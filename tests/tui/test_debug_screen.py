@@ -435,7 +435,7 @@ async def test_a_recording_opens_at_its_end_if_the_hint_is_about_the_end(tmp_pat
     opened = open_traces([str(tmp_path / "run.jsonl")])
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, _):
         assert app.screen.view.position == len(opened.timeline) - 1
-        assert DETAILS["diagnosis"](app.screen.view)[1][0].text.startswith("Leader a stores")
+        assert DETAILS["diagnosis"](app.screen.view)[1][0].text.startswith("b doesn't catch up")
 
 
 async def test_a_recording_explains_its_own_signs_and_each_broken_rule(tmp_path) -> None:
