@@ -452,7 +452,7 @@ async def test_a_long_text_beside_the_picture_scrolls_from_its_first_line_to_its
 
         assert "--cluster" in words_on(app)
         assert app.screen.query_one("#text").region.bottom == app.screen.query_one("#keys").region.y
-        assert "Restore every node" in at_first
+        assert "A restore makes" in at_first
 
 
 async def test_the_list_of_commands_leaves_out_what_the_step_does_not_allow() -> None:
