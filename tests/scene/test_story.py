@@ -448,6 +448,16 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
             "It isn't the leader, and no leader has confirmed this read.",
         ),
         ("leader-becomes-learner", "n1 steps down. It isn't a voter any more.", ""),
+        (
+            "read-with-lease",
+            "n1 answers the client: `x=1`.",
+            "n1's lease isn't over, so it doesn't need to ask the others.",
+        ),
+        (
+            "pre-vote-after-pre-vote",
+            "n2 asks the others for their votes.",
+            "Its timer ran out, and its PreVote succeeded. n2 needs 2 of 3 votes.",
+        ),
         ("lease-refusal", "n2 does not vote for n3.", "n2 heard from the leader a short time ago."),
         (
             "old-entry-on-every-node",

@@ -11,23 +11,23 @@ from raftlab.language import tr
 
 def configuration(cluster: EtcdCluster) -> Generator[str]:
     client, node = Client(cluster), cluster.wait_for_leader()
-    seen = next(watch(node.endpoint, "colour", client.put("colour", "red")))
+    seen = next(watch(node.endpoint, "color", client.put("color", "red")))
     yield tr(
-        "A program watches the key `colour` on {node}. The program gets the value `{value}`, with revision {revision}. "
+        "A program watches the key `color` on {node}. The program gets the value `{value}`, with revision {revision}. "
         "A **revision** is the number of a change.",
         node=node.name,
         value=seen.value,
         revision=seen.revision,
     )
     cluster.kill(node.name)
-    client.put("colour", "green")
-    client.put("colour", "blue")
+    client.put("color", "green")
+    client.put("color", "blue")
     yield tr(
         "{node} crashes, so the watch ends. A client writes `green` and `blue`. Does the program miss `green`?",
         node=node.name,
     )
     node = cluster.wait_for_leader()
-    changes = watch(node.endpoint, "colour", seen.revision + 1)
+    changes = watch(node.endpoint, "color", seen.revision + 1)
     expect(next(changes).value == "green" and any(it.value == "blue" for it in changes))
     yield tr(
         "No. The program starts a new watch on {node}, from revision {revision}. It gets `green`, and then "

@@ -148,6 +148,9 @@ class Reads:
             return tr("{node} doesn't ask other nodes. So the value could be old.", node=event.node)
         if is_behind or self._may_miss_commits(str(event.node)):
             return ""
+        cause = None if event.cause is None else self.walk.timeline.event(event.cause)
+        if isinstance(cause, e.ReadStarted) and cause.has_lease:
+            return tr("{node}'s lease isn't over, so it doesn't need to ask the others.", node=event.node)
         return tr("{node} has applied all entries that were committed when the client asked.", node=event.node)
 
     def _may_miss_commits(self, name: str) -> bool:

@@ -131,7 +131,7 @@ class Elections:
         elif not is_setup and self._is_forced(event):
             cause, is_forced = tr("We let its timer run out early."), True
         else:
-            cause = self._why_timer_ran_out(name, event)
+            cause = self._why_it_starts(name, event)
         self.end(event)
         term = walk.cluster.nodes[name].current_term
         election = Election(
@@ -158,8 +158,8 @@ class Elections:
         given = None if event.cause is None else timeline.event(event.cause)
         return isinstance(given, e.CommandGiven) and isinstance(given.command, SetTimer) and not given.command.after_us
 
-    def _why_timer_ran_out(self, name: str, event: e.Event) -> str:
-        """Return a text that says why a node has heard from no leader."""
+    def _why_it_starts(self, name: str, event: e.Event) -> str:
+        """Return a text that says why a node starts an election or a PreVote round by itself."""
         cluster, node = self.walk.cluster, self.walk.cluster.nodes[name]
         if (missed := missed_configuration(cluster, node)) and name not in missed.members():
             return tr("It doesn't know that it was removed.")
@@ -170,6 +170,10 @@ class Elections:
         if self.walk.timeline.header.is_live_etcd:  # Perhaps a user of `etcd up` doesn't know about timers.
             waited = tr("Each node waits a random time for a leader, and {node} has waited long enough.", node=name)
             return sentences(tr("It can't hear {leader}.", leader=leader), waited) if is_cut_off else waited
+        while event.cause is not None and isinstance(event, e.BecameCandidate | e.TermAdvanced):
+            event = self.walk.timeline.event(event.cause)
+        if isinstance(event, e.VoteCounted) and event.pre:
+            return tr("Its timer ran out, and its PreVote succeeded.")
         if is_cut_off:
             return tr("Its timer has run out, and it can't hear {leader}.", leader=leader)
         return tr("Its election timer has run out.")
