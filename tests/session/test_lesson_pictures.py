@@ -448,7 +448,7 @@ def test_a_follower_that_commits_too_far_ends_with_wrong_data() -> None:
     show.solve()
     show.finish()
 
-    assert show.tables()[0][1].text.split() == ["n1:", "20", "n2:", "30", "n3:", "30"]
+    assert show.tables()[0][1].text.split() == ["n1:", "7", "n2:", "9", "n3:", "9"]
 
 
 @pytest.mark.parametrize("name", lesson_names()[:6])
@@ -519,7 +519,7 @@ def test_a_lucky_guess_does_not_replace_the_search_in_a_hidden_log() -> None:
 
     show.move("send 5")
 
-    assert "you skipped the search" in show.play.verdict.words
+    assert "but you guessed" in show.play.verdict.words
 
 
 def test_a_client_finds_no_leader_during_a_handover() -> None:
@@ -1037,7 +1037,7 @@ def test_a_wrong_commit_index_of_a_follower_does_not_fill_its_entry() -> None:
     timeline = show.play.session.timeline
     deletion = timeline.postings("LogTruncated")[0]
 
-    assert [(it.text, it.was_committed) for _, it in show.players[0].scene().after.deleted] == [("x=20", False)]
+    assert [(it.text, it.was_committed) for _, it in show.players[0].scene().after.deleted] == [("x=7", False)]
     assert "No leader has committed it." in [it.reason for it in tell(timeline, start=deletion).beats]
 
 
@@ -1115,14 +1115,16 @@ def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_l
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
-    show = at("commit", 10)
+    show = at("tests/data/restarts-lesson", 3)
 
     assert show.play.session.state().nodes["n2"].log.last_index == 2
     assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
-def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("commit", 11).players[0].scene().flying] == [("n2", "n1")]
+def test_the_late_answer_is_in_the_picture_of_the_next_step() -> None:
+    show = at("tests/data/restarts-lesson", 4)
+
+    assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
@@ -1595,7 +1597,7 @@ def test_the_two_numbers_of_a_paxos_node_have_headings() -> None:
 
 
 def test_a_slow_answer_stays_in_the_picture_while_it_is_on_its_way() -> None:
-    (lesson := at("commit", 10)).solve()
+    (lesson := at("tests/data/restarts-lesson", 3)).solve()
     lesson.finish()
 
     assert "yes (term 1)" in small_picture(lesson.players[0].scene())

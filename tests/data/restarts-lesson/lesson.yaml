@@ -1,4 +1,4 @@
-# Two runs that are hard to draw: two leaders in one term, and a repair that also moves a commit index.
+# Runs that are hard to draw: two leaders in one term, a repair that also moves a commit index, and a late answer.
 minutes: 2
 log-checks: true
 
@@ -23,6 +23,23 @@ clusters:
     parameters: {election-timeout: 400ms-800ms, heartbeat-interval: 250ms}
     link: {latency: 40ms, jitter: 0ms}
     script: [{at: 0s, timer: {node: n1, after: 5ms}}]
+  # n2 confirms two entries in term 1, and this answer takes 2 s. n3 replaces both entries in term 2. n1 leads term 3.
+  old-answer:
+    nodes: 5
+    seed: 1
+    link: {latency: 40ms, jitter: 0ms}
+    parameters: {election-timeout: 4s, heartbeat-interval: 250ms}
+    script:
+      - {at: 0s, timer: {node: n1, after: 5ms}}
+      - {at: 200ms, partition: [[n1, n2], [n3, n4, n5]]}
+      - {at: 200ms, propose: "a=5"}
+      - {at: 210ms, propose: "b=6"}
+      - {at: 245ms, link: {from: n2, to: n1, latency: 2s, reorder: true}}
+      - {at: 255ms, link: {from: n2, to: n1, latency: 40ms, reorder: true}}
+      - {at: 300ms, timer: {node: n3, after: 5ms}}
+      - {at: 500ms, heal: }
+      - {at: 750ms, propose: {text: "c=8", node: n3}}
+      - {at: 1100ms, timer: {node: n1, after: 5ms}}
 
 steps:
   - predict: one-entry-two-commands
@@ -76,3 +93,13 @@ steps:
       - {at: 40ms, say: "n1 refuses the heartbeat, because its entry 2 is different.", why: "So its commit index stays 0."}
       - {at: 115ms, say: "n1 replaces `x=20` with `x=30`.", why: "Now its log matches, so it takes the commit index 2."}
       - {skip: stays}
+
+  - watch: slow-answer
+    show: [old-answer]
+    on-the-way: [n2, n1]
+    do: [{wait: 290ms}]
+    until: logs_equal and n1.leads and n1.term == 3
+    within: 2s
+
+  - read: still-on-its-way
+    on-the-way: [n2, n1]
