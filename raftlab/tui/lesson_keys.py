@@ -83,6 +83,8 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
     name = str(parameters[0]) if action == "do" else action
     if name == "solve":  # People type a unit after a single number, as in "300ms".
         return not screen.controls.typed or screen.play.step.kind in ("order", "numbers")
+    if name == "erase":
+        return bool(screen.controls.typed)
     if name == "tab":
         return screen.text.is_too_long or (screen.pictures.can_turn and not screen.show.is_playing)
     return name in ("next", "back") or screen.controls.offers.get(name, True)
@@ -121,8 +123,6 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         return "" if screen.pictures.can_turn and screen.text.with_picture and not screen.beside else None
     if action.startswith("choice"):
         return "" if screen.controls.asks and play.choices and "down" not in screen.controls.board_keys() else None
-    if action == "erase":
-        return "" if screen.controls.typed else None
     if action == "do('space')":
         if is_crowded(screen) and screen.controls.wanted_test:
             return None  # The text asks for `p`, and `t` needs the room.

@@ -47,7 +47,7 @@ def _reply(controls: LessonControls, is_tight: bool) -> list[Line]:
     if controls.is_over:
         lines += [(), *prose(_last_words(controls.play))]
     if controls.remark:
-        lines += [(), *prose(controls.remark, "gold_text")]
+        lines += [(), *prose(without_buttons(controls.remark), "gold_text")]
     return lines
 
 

@@ -350,7 +350,7 @@ def test_a_phone_gives_the_room_of_the_bars_to_the_explanation():
     assert area_of(learner)[1] == top
 
 
-@pytest.mark.parametrize(("step", "keys"), [(0, ["enter"]), (3, ["1", "enter"])])
+@pytest.mark.parametrize(("step", "keys"), [(0, ["enter"]), (3, ["1", "enter"]), (4, ["c", "3"])])
 def test_the_nodes_of_the_first_pictures_hardly_shrink_when_the_animation_begins(step, keys):
     learner = at("why-logs", Learner("why-logs").play.lesson.steps[step].id, width=1366)
     width = float(area_of(learner)[2])

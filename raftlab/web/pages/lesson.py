@@ -310,7 +310,7 @@ class LessonPage(Page):
             stage.is_still = not show.players[number].show.has_bar_or_client()
         else:
             stage.has_rows_only = False
-            stage.is_still &= self._lacks_room or step.goal is None or not has_short_logs
+            stage.is_still &= self._lacks_room or step.goal is None or not (has_short_logs or step.allow)
 
     def _board(self, board: BoardShow) -> Iterator[Child]:
         yield caption(board.sheet)
