@@ -74,8 +74,8 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
     async with showing(lambda: screen_at("joint-consensus", 7), SMALL) as (app, _):
-        assert "n4 is a candidate with" in words_on(app)
-        assert "Part 3 of 3" in words_on(app)
+        assert "use the new list" in words_on(app)
+        assert "A leader writes" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
@@ -328,7 +328,7 @@ async def test_an_accepted_ballot_is_inside_its_box() -> None:
 
 
 async def test_only_one_key_offers_to_start_an_animation() -> None:
-    async with showing(lambda: screen_at("vote-rule", 12), SMALL) as (app, _):
+    async with showing(lambda: screen_at("vote-rule", 11), SMALL) as (app, _):
         assert "enter watch" in words_in(app, "KeyLine")
         assert "space" not in words_in(app, "KeyLine")
 

@@ -242,7 +242,7 @@ async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, 
 
 @pytest.mark.parametrize("key", ["enter", "space"])
 async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
-    screen = screen_at("vote-rule", 12)
+    screen = screen_at("vote-rule", 11)
     async with showing(lambda: screen) as (_, pilot):
         for page in range(1, 5):
             await pilot.press(key)
