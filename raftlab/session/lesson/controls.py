@@ -169,7 +169,9 @@ class LessonControls:
         return self.message or self._why_it_waits()
 
     def _why_it_waits(self) -> str:
-        """Return what the simulation waits for, or "" if it isn't the learner's turn."""
+        """Return what the simulation waits for, or "" if it doesn't wait for the learner."""
+        if self.show.is_playing and self.show.paused:
+            return tr("The animation is paused.")
         if not self.show.learners_turn:
             return ""
         if self.show.stops_early:
