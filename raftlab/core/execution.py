@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.core.history import NOTHING, Change, LeaseChange, Result
 from raftlab.core.operations import (
     Add,
     Compact,
@@ -29,6 +28,7 @@ from raftlab.core.operations import (
     parse,
     plain_put,
 )
+from raftlab.core.store import NOTHING, Change, LeaseChange, Result
 from raftlab.language import stored
 
 if TYPE_CHECKING:

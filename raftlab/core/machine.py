@@ -21,8 +21,8 @@ import msgspec
 from msgspec import Struct
 
 from raftlab.core.execution import execute
-from raftlab.core.history import NOTHING, Change, KeyValue, LeaseChange, MachineHistory, Result
 from raftlab.core.log import Entry
+from raftlab.core.store import NOTHING, Change, KeyValue, LeaseChange, MachineHistory, Result
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -9,13 +9,13 @@ from typing import Any, Final
 
 from msgspec.structs import asdict, replace
 
+from raftlab.core.quorum import majority
 from raftlab.diagnose import details
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.names import Mark
 from raftlab.diagnose.playbook import Kind, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, ELECTION_TIMEOUT, EVER, JUST_BEFORE, MOMENT, SLACK
-from raftlab.view.quorum import majority
 
 _FAILED_AT_A_PLACE: Final = re.compile(r"(fail|cannot|could not|unable).*([\s\"]/\w|\w:\d{2,5}\b)")
 _LONGEST_WARNING: Final = 500

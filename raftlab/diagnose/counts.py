@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterable
 from itertools import pairwise
 from typing import Final
 
+from raftlab.core.quorum import majority
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, MOMENT
-from raftlab.view.quorum import majority
 
 OFTEN: Final = 3
 """A healthy cluster can lose an election or a connection once or twice. From this number on, we call it trouble."""

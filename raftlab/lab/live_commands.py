@@ -15,12 +15,12 @@ from raftlab.core.errors import CommandError
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP, Cluster, LinkModel
 from raftlab.core.operations import Delete, Put, parse
+from raftlab.core.quorum import configuration
 from raftlab.lab.cluster import EtcdCluster, wait_for
 from raftlab.lab.endpoint import encode
 from raftlab.lab.proxy import LinkSetting
 from raftlab.language import tr
 from raftlab.sim.command_checks import check
-from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
+from raftlab.core.quorum import majority
 from raftlab.language import listed, tr
 
 if TYPE_CHECKING:
@@ -178,4 +179,4 @@ def _close_elections(starts: Iterable[e.BecameCandidate], nodes: int) -> int:
 
 def _rivals(nodes: int) -> int:
     """Return how many candidates block an election: a majority, but at least two."""
-    return max(2, nodes // 2 + 1)
+    return max(2, majority(nodes))

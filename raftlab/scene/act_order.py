@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
+from raftlab.core.quorum import configuration
 from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, landed, with_old_logs
 from raftlab.scene.acts.messages import ROUND_TRIP_MS
@@ -20,7 +21,6 @@ from raftlab.scene.kinds import KINDS
 from raftlab.scene.picture import ASK, PRE_ASK
 from raftlab.scene.reach import messages_on_their_way, runs
 from raftlab.scene.story.beat_families import Commit, WaitingEntries
-from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -11,11 +11,11 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
+from raftlab.core.quorum import majority
 from raftlab.language import tr
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import EMPTY_LOG, UNTOLD, Bar, LogEnd, Picture
 from raftlab.scene.reach import share_of
-from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.core.model import Node

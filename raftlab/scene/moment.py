@@ -15,6 +15,7 @@ from raftlab.core import messages as m
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, PRE_CANDIDATE, REMOVED, UP, original_name
+from raftlab.core.quorum import committed_index, counted_voters, voters_of
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.evidence import evidence, first_proven, given_votes, kept_vote
@@ -24,7 +25,6 @@ from raftlab.scene.row_order import side_by_side
 from raftlab.scene.scene import Flying, Scene
 from raftlab.scene.stage import FEWEST_COLUMNS, Stage
 from raftlab.view.new_ids import id_label
-from raftlab.view.quorum import committed_index, counted_voters, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

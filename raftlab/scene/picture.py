@@ -8,10 +8,10 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.log import UNKNOWN
+from raftlab.core.quorum import majority
 from raftlab.language import tr, tr_as
 from raftlab.scene.marks import Marks
 from raftlab.scene.reach import share_of
-from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

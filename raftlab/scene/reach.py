@@ -9,8 +9,8 @@ from msgspec.structs import replace
 from raftlab.core.events import MessageSent
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, REMOVED, UP
+from raftlab.core.quorum import configuration, is_quorum, majority, voters_of
 from raftlab.language import listed, tr_as
-from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

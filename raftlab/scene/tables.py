@@ -15,11 +15,11 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.machine import Machine
 from raftlab.core.model import CRASHED, PAUSED, REMOVED
+from raftlab.core.quorum import lease_age_us
 from raftlab.core.widths import cells
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.reach import config_of, groups, reached, runs, share_of
 from raftlab.scene.sheet import Box, Rows
-from raftlab.view.quorum import lease_age_us
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

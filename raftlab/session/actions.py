@@ -29,10 +29,10 @@ from raftlab.core.commands import (
 from raftlab.core.errors import CommandError
 from raftlab.core.model import LEADER, REMOVED, UP
 from raftlab.core.operations import Put, parse
+from raftlab.core.quorum import configuration
 from raftlab.language import tr, tr_as
 from raftlab.session.changes import typed_duration_us
 from raftlab.sim.command_checks import check, resolve
-from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.commands import Crash, Heal, Partition, Propose, Read, Restart
 from raftlab.core.model import CRASHED, LEADER
+from raftlab.core.quorum import majority
 from raftlab.language import listed, shown, tr
 from raftlab.scene.reach import config_of, members, reached, runs, sides, weakest
 from raftlab.view.describe import describe
-from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster

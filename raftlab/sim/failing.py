@@ -18,12 +18,12 @@ from msgspec.structs import replace
 from raftlab.core.commands import SetParameters
 from raftlab.core.invariants import Checker
 from raftlab.core.model import UP
+from raftlab.core.quorum import is_quorum
 from raftlab.language import tr
 from raftlab.sim import campaign
 from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, TOO_MANY_EVENTS, Calm, leaders_in, run_calm, run_until
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink
 from raftlab.sim.simulation import Simulation
-from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event

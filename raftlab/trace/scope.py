@@ -12,6 +12,7 @@ from typing import Any, Final
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN, Log
 from raftlab.core.model import CRASHED, LEADER, REMOVED, UP, Cluster
+from raftlab.core.quorum import majority
 from raftlab.trace.node_view import NodeView
 from raftlab.trace.terms import event_terms, message_type
 
@@ -167,7 +168,7 @@ _OF_CLUSTER: Final[dict[str, Callable[[Cluster], object]]] = {
     "leaders": _leaders,
     "term": lambda cluster: _highest(node.current_term for node in cluster.nodes.values()),
     "commit": lambda cluster: _highest(node.commit_index for node in cluster.nodes.values()),
-    "quorum": lambda cluster: len(_voters(cluster)) // 2 + 1,
+    "quorum": lambda cluster: majority(len(_voters(cluster))),
     "seconds": lambda cluster: cluster.now_us / _SECOND_US,
     "at": lambda cluster: cluster.now_us / _SECOND_US,
     "cut": lambda cluster: any(link.cut for ways in cluster.links.values() for link in ways.values()),

@@ -22,10 +22,10 @@ from raftlab.core.events import (
     VoteCounted,
     VoteGranted,
 )
-from raftlab.core.history import Change, Result
 from raftlab.core.invariants import Broken, Checker
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Config, Entry, Parameters
+from raftlab.core.store import Change, Result
 
 CREATED = ClusterCreated(0, None, None, None, ("n1", "n2", "n3"))
 IMPORTED = ClusterCreated(0, None, None, None)

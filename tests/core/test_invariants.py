@@ -21,9 +21,9 @@ from raftlab.core.events import (
     PeerForgotten,
     SnapshotInstalled,
 )
-from raftlab.core.history import NOTHING, Change, Result
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import FOLLOWER, LEADER, Entry, Parameters
+from raftlab.core.store import NOTHING, Change, Result
 from tests.core.invariant_histories import (
     IMPORTED,
     acknowledges,

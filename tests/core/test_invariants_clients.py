@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from raftlab.core.events import ClientAnswered, ClientAsked, EntryAppended, Event, ReadAnswered
-from raftlab.core.history import NOTHING, LeaseChange, Result
 from raftlab.core.invariants.machines import MOST_REQUESTS
 from raftlab.core.invariants.reads import MOST_READS
 from raftlab.core.model import Entry
+from raftlab.core.store import NOTHING, LeaseChange, Result
 from tests.core.invariant_histories import IMPORTED, appends, applies, applies_all, broken, check, crashes, put
 
 WRITTEN = [appends("n1", 1, 1, "x=1"), appends("n1", 2, 1, "x=2"), applies_all("n1", 1, put(2), put(3))]

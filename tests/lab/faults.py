@@ -16,13 +16,13 @@ from raftlab.core.errors import CommandError
 from raftlab.core.invariants import Checker
 from raftlab.core.messages import AppendEntries
 from raftlab.core.model import REMOVED, UP, Cluster
+from raftlab.core.quorum import configuration
 from raftlab.importers.etcd.names import Names
 from raftlab.lab.cluster import installed_etcds, wait_for
 from raftlab.lab.live import LiveEtcd
 from raftlab.lab.node_files import NodeFiles
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
-from raftlab.view.quorum import configuration
 from tests.lab.polls import check_polls, keeping_polls
 
 FAST = ("--heartbeat-interval=50", "--election-timeout=400", "--strict-reconfig-check=false")

@@ -9,9 +9,9 @@ from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.errors import CommandError, TraceError
-from raftlab.core.history import Result
 from raftlab.core.log import UNKNOWN
 from raftlab.core.settings import LinkModel
+from raftlab.core.store import Result
 from raftlab.scene.picture import snapshot_text
 from raftlab.scene.story import tell
 from raftlab.session import Lane, open_scenario

@@ -7,7 +7,7 @@ import pytest
 from raftlab.core import events as e
 from raftlab.core.log import Entry
 from raftlab.core.model import Cluster
-from raftlab.view.quorum import committed_index
+from raftlab.core.quorum import committed_index
 from tests.view.test_describe import cluster_of
 
 

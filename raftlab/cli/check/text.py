@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from raftlab.cli.output import role_word, say, say_styled, styled, table
+from raftlab.core.quorum import majority
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import limits
 from raftlab.own_raft.facts import END_HEADING
 from raftlab.own_raft.notes import split_list
-from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

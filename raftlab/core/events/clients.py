@@ -100,7 +100,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
 
     For `del` and `lease revoke`, the answer is the number of deleted keys. `deleted` then has this number, too.
     A session keeps only its newest answer. For a repeated older request, the answer is lost and `forgotten` is set.
-    `result` is the outcome of the applied entry, such as "else" or "error" (see `core.history.Result`).
+    `result` is the outcome of the applied entry, such as "else" or "error" (see `core.store.Result`).
     A repeated request gets the same `result` and `answer` as the first time.
     """
 

@@ -19,11 +19,11 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.events import EntriesApplied, EntryApplied, SnapshotInstalled
-    from raftlab.core.history import Result
     from raftlab.core.invariants.branches import Forest
     from raftlab.core.invariants.broken import Report
     from raftlab.core.invariants.mirror import Mirror, Mirrors
     from raftlab.core.log import Entry
+    from raftlab.core.store import Result
 
 MOST_REQUESTS: Final = 4096
 """The checker remembers at most this many requests of each client. Clients don't repeat older requests."""

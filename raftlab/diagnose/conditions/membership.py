@@ -6,11 +6,11 @@ import re
 from typing import Final
 
 from raftlab.core.model import is_etcd_id
+from raftlab.core.quorum import majority
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before, is_added
 from raftlab.diagnose.history import ANY_NODE, is_majority
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
-from raftlab.view.quorum import majority
 
 _CHANGE_TO_STEP_DOWN: Final = 30 * SECOND
 """If a membership change costs the leader its majority, we expect the leader to step down within this time."""

@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import Final
 
 from raftlab.core.model import original_name
+from raftlab.core.quorum import majority
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
-from raftlab.view.quorum import majority
 
 _SHORTEST_OUTAGE: Final = SECOND // 2
 """In a rolling restart, the times of two real stops can seem to overlap by this much."""

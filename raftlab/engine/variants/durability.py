@@ -10,9 +10,9 @@ from raftlab.core.messages import RequestVoteReply
 from raftlab.engine import durability, replication
 
 if TYPE_CHECKING:
-    from raftlab.core.history import Result
     from raftlab.core.messages import Message
     from raftlab.core.model import Entry, Node
+    from raftlab.core.store import Result
     from raftlab.engine.rules import Variants
     from raftlab.engine.step import Step
 

@@ -12,10 +12,10 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, PRE_CANDIDATE
+from raftlab.core.quorum import configuration, counted_voters
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import HAS_VOTED, LONGEST, NEWER_LOG, NO, Bar, Picture
 from raftlab.scene.reach import config_of, groups, share_of
-from raftlab.view.quorum import configuration, counted_voters
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Sequence

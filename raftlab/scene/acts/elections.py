@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
+from raftlab.core.quorum import counted_voters, majority, voters_of
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, asking, majority_bars, with_changed_rows, with_old_logs, with_roles
 from raftlab.scene.acts.general import leader_bars
@@ -15,7 +16,6 @@ from raftlab.scene.acts.messages import APART_MS, ROUND_TRIP_MS, SOON_US, answer
 from raftlab.scene.picture import ASK, NEWER_LOG, NO, PRE_ASK, Bar
 from raftlab.scene.reach import config_of, confirmed_by, reached, runs
 from raftlab.scene.words import names_node
-from raftlab.view.quorum import counted_voters, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection

@@ -10,13 +10,13 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
+from raftlab.core.quorum import counted_voters, is_quorum
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act, majority_bars
 from raftlab.scene.acts.messages import HEARTBEAT, is_back, look_of
 from raftlab.scene.picture import PRE_ASK, Bar, Client
 from raftlab.scene.reach import config_of, confirmed_by, own_copy, reached
 from raftlab.scene.words import is_person
-from raftlab.view.quorum import counted_voters, is_quorum
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster

@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.core.quorum import majority
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, majority_bars, with_copied_log
 from raftlab.scene.acts.messages import SOON_US, answer_flights
 from raftlab.scene.picture import JOINT, Bar
 from raftlab.scene.reach import commits_lists_first, own_copy
-from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.scene.acts.director import Director

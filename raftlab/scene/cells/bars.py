@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.quorum import majority
 from raftlab.core.widths import cells
 from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD
@@ -12,7 +13,6 @@ from raftlab.scene.cells.palette import DIM, hue
 from raftlab.scene.cells.places import MARGIN
 from raftlab.scene.reach import share_of
 from raftlab.scene.short_names import short_name
-from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.canvas import Canvas

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.core.quorum import uncounted_voters
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.reach import loses_all
-from raftlab.view.quorum import uncounted_voters
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.model import CANDIDATE, LEADER
+from raftlab.core.quorum import lease_age_us, voters_of
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
-from raftlab.view.quorum import lease_age_us, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.core.quorum import majority
 from raftlab.language import tr
 from raftlab.scene.colours import mix, term_colour, term_line
 from raftlab.scene.drawing.layout import SMALLEST, Layout
@@ -15,7 +16,6 @@ from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.shapes import DASHED, DOTTED, Box, Circle, Path, Shape, Text, faded, moved
 from raftlab.scene.short_names import short_name
-from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Bar, Client

@@ -9,12 +9,12 @@ from msgspec.structs import replace
 from raftlab.core.commands import ChangeMembers
 from raftlab.core.events import CommandGiven, TimerFired
 from raftlab.core.messages import AppendEntries
+from raftlab.core.quorum import configuration, voters_of
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import config_of, messages_on_their_way, reached, runs
 from raftlab.scene.words import is_person, names_node
-from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

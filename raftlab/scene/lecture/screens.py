@@ -8,6 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.model import Config
+from raftlab.core.quorum import is_quorum
 from raftlab.language import tr, tr_count
 from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.lecture.slide_drawing import SlideDrawing
@@ -15,7 +16,6 @@ from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.places import MARGIN, TEXT_WIDTH, WIDTH
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Shape, Text, moved
-from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme

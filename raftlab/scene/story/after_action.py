@@ -6,11 +6,11 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import ClientAsked
+from raftlab.core.quorum import is_quorum
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
 from raftlab.scene.story.beat_families import Commit
 from raftlab.scene.words import is_person, off_screen, tight
-from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from raftlab.core.commands import Propose

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import Config
+from raftlab.core.quorum import count_words, voters_of
 from raftlab.scene.story.beat import Beat
-from raftlab.view.quorum import count_words, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

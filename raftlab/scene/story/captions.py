@@ -26,6 +26,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.quorum import is_quorum
 from raftlab.language import tr
 from raftlab.scene.story.beat_families import (
     ClientBeat,
@@ -37,7 +38,6 @@ from raftlab.scene.story.beat_families import (
 )
 from raftlab.scene.story.recordings import recorded_draft
 from raftlab.scene.words import as_sentence, tight
-from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from collections.abc import Collection

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
+from raftlab.core.quorum import majority
 from raftlab.language import tr
 from raftlab.scene.reach import runs
 from raftlab.scene.story.beat import Beat, Draft
@@ -31,7 +32,6 @@ from raftlab.scene.story.members.new_nodes import FutureVoters
 from raftlab.scene.story.reads import Reads
 from raftlab.scene.story.recordings import NOT_RECORDED
 from raftlab.scene.story.walk import Walk
-from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, NamedTuple
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
+from raftlab.core.quorum import is_quorum
 from raftlab.language import tr, tr_as
 from raftlab.scene.reach import config_of, has_stopped_leading, runs
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import ClientBeat, EntryBeat, Exchange, Read, WaitingEntries
-from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster

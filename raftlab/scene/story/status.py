@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.log import UNKNOWN
+from raftlab.core.quorum import configuration, is_quorum, majority, voters_of
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import (
     config_of,
@@ -19,7 +20,6 @@ from raftlab.scene.reach import (
 )
 from raftlab.scene.story.faults.majority import no_part, weak_leader
 from raftlab.scene.words import entry_name, list_or_count
-from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar, cast
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Cluster, Config
+from raftlab.core.quorum import configuration, voters_of
 from raftlab.scene.kinds import KINDS
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import ClientBeat
-from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.events import MessageDropped
 from raftlab.core.messages import RequestVote
+from raftlab.core.quorum import count_words, is_quorum, need_words, voters_of
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import both_shares, enough, messages_on_their_way
 from raftlab.scene.story.beat import Draft, Wording
@@ -16,7 +17,6 @@ from raftlab.scene.story.elections.losses import add_loss
 from raftlab.scene.story.elections.records import close_us, win_beat
 from raftlab.scene.story.elections.refusals import why_refused
 from raftlab.scene.words import list_or_count
-from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
 if TYPE_CHECKING:
     from raftlab.scene.story.beat import Beat

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
+from raftlab.core.quorum import is_quorum, voters_of
 from raftlab.language import listed, tr, tr_count
 from raftlab.scene.reach import config_of, loses_all, reached, runs, share_in_words, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import WaitingEntries
 from raftlab.scene.words import entry_name, list_or_count
-from raftlab.view.quorum import is_quorum, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

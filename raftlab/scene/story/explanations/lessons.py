@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE
+from raftlab.core.quorum import uncounted_voters
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.story.beat_families import Answers, Commit
 from raftlab.scene.words import as_sentence
-from raftlab.view.quorum import uncounted_voters
 
 if TYPE_CHECKING:
     from raftlab.scene.story.beat import Beat

@@ -9,6 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE, CRASHED
+from raftlab.core.quorum import is_quorum
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
@@ -18,7 +19,6 @@ from raftlab.scene.story.beat_families import Commit, ElectionResult
 from raftlab.scene.story.explanations.lost_terms import won_terms
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.describe.phrases import capital
-from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

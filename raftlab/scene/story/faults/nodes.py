@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Config
+from raftlab.core.quorum import voters_of
 from raftlab.language import tr, tr_count
 from raftlab.scene.reach import config_of, runs
 from raftlab.scene.story.faults.group import RETURNS, STOPS
 from raftlab.scene.story.faults.majority import who_is_left
 from raftlab.scene.words import list_or_count
-from raftlab.view.quorum import voters_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.core import events as e
 from raftlab.core.commands import ChangeMembers
 from raftlab.core.model import LEADER
+from raftlab.core.quorum import configuration
 from raftlab.core.widths import cells
 from raftlab.language import sentences
 from raftlab.scene.reach import runs
@@ -16,7 +17,6 @@ from raftlab.scene.story.faults.group import RETURNS, STOPS, FaultGroup
 from raftlab.scene.story.faults.network import describe_links
 from raftlab.scene.story.faults.nodes import NodeFaults
 from raftlab.scene.story.faults.settings import describe_settings
-from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
     from raftlab.scene.story.walk import Handlers, Walk

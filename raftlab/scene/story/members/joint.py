@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import LEADER
+from raftlab.core.quorum import is_quorum, majority, voters_of
 from raftlab.language import tr, tr_count
 from raftlab.scene.reach import groups, own_copy, share_in_words
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import JointConfirmations
 from raftlab.scene.words import list_or_count
-from raftlab.view.quorum import is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -8,13 +8,13 @@ from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.model import LEADER
+from raftlab.core.quorum import majority, voters_of
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import commits_lists_first, confirmed_by, own_copy, share_in_words
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.beat_families import ConfigEntry
 from raftlab.scene.story.members.joint import JointEntry
 from raftlab.scene.words import list_or_count
-from raftlab.view.quorum import majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -8,12 +8,12 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, UP, Config
+from raftlab.core.quorum import voters_of
 from raftlab.language import tr
 from raftlab.scene.story.searched.messages import effects_of
 from raftlab.scene.story.searched.names import MOST_NAMES, entry_names, list_sentence
 from raftlab.scene.words import list_or_count
 from raftlab.view.message_words import is_heartbeat
-from raftlab.view.quorum import voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

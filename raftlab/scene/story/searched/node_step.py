@@ -10,11 +10,11 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.events.replication import appended_by
 from raftlab.core.model import LEADER
+from raftlab.core.quorum import counted_voters
 from raftlab.language import tr
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.story.beat_families import ElectionResult, SearchedStep
 from raftlab.scene.words import tight
-from raftlab.view.quorum import counted_voters
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import LEADER, Config
+from raftlab.core.quorum import counted_voters, majority, uncounted_voters, voters_of
 from raftlab.core.widths import cells
 from raftlab.language import sentences, tr
 from raftlab.scene.reach import confirmed_by
@@ -22,7 +23,6 @@ from raftlab.scene.story.searched.names import (
 )
 from raftlab.scene.story.searched.node_step import StepDraft
 from raftlab.scene.words import list_or_count
-from raftlab.view.quorum import counted_voters, majority, uncounted_voters, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from raftlab.core.model import is_etcd_id
+from raftlab.core.quorum import majority
 from raftlab.core.screen_text import screen_text
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.picture import Picture, snapshot_text
 from raftlab.scene.short_names import short_name
-from raftlab.view.quorum import majority
 from raftlab.web.elements import Child, marked, tag
 
 
