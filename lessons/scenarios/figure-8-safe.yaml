@@ -34,7 +34,7 @@ beats:
   - {skip: all}
   - at: 700ms
     say: "What if leader s1 adds one more entry before its crash?"
-    why: "As in Figure 8(c), 3 of 5 nodes have `x=2` from term 2. It isn't committed yet."
+    why: "3 of 5 nodes have `x=2` from term 2. But leader s1 hasn't committed it yet."
     check: s1.leads and s3.log_has("x=2") and s1.commit <= 1
   - at: 755ms
     say: "s1 stores `y=4`, an entry of its own term 4."

@@ -588,12 +588,12 @@ def test_a_candidate_of_an_older_term_gets_no_bar_beside_the_winner() -> None:
     assert {len(story.act(at).end.bars) for at, it in enumerate(story.beats) if it.kind == "elect.win"} == {1}
 
 
-def test_a_pre_vote_request_keeps_its_arrow() -> None:
+def test_each_pre_vote_request_keeps_its_arrow() -> None:
     story = shows.show("bridge-partition")
 
-    (flight,) = story.act([it.kind for it in story.beats].index("message")).flights
+    flights = story.act([it.kind for it in story.beats].index("message")).flights
 
-    assert (flight.text, flight.stays) == (PRE_ASK, True)
+    assert [(it.target, it.text, it.stays) for it in flights] == [("n4", PRE_ASK, True), ("n5", PRE_ASK, True)]
 
 
 def test_the_first_messages_of_the_course_carry_the_entry() -> None:

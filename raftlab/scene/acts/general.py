@@ -16,7 +16,7 @@ from raftlab.scene.acts.messages import HEARTBEAT, is_back, look_of
 from raftlab.scene.picture import PRE_ASK, Bar, Client
 from raftlab.scene.reach import config_of, confirmed_by, own_copy, reached
 from raftlab.scene.words import is_person
-from raftlab.view.quorum import counted_voters, is_quorum
+from raftlab.view.quorum import counted_voters, is_quorum, voters_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
@@ -75,8 +75,10 @@ def show_message(director: Director, beat: Beat) -> Act:
         # This heartbeat changes nothing. To show what the caption says, the heartbeats to all nodes stay visible.
         targets = (it for it in reached(director.state(end.position), arrival.sender) if it != arrival.sender)
         return Act(start, end, tuple(replace(flight, target=it, stays=True, back=False) for it in targets))
-    if isinstance(arrival.message, m.PreVote):  # The receiver stores no vote, so only the arrow shows this request.
-        flight = replace(flight, text=PRE_ASK, stays=True)
+    if isinstance(arrival.message, m.PreVote):  # A voter stores no pre-vote, so only the arrows show the requests.
+        cluster, sender = director.state(end.position), arrival.sender
+        asked = (it for it in voters_of(config_of(cluster, sender)) if it != sender and not cluster.is_cut(sender, it))
+        return Act(start, end, tuple(replace(flight, target=it, text=PRE_ASK, stays=True, back=False) for it in asked))
     if isinstance(arrival.message, m.AppendEntriesReply) and not arrival.message.success:
         end = replace(end, refused=(arrival.sender,))  # No log changes, so only this label shows the refusal.
     has_committed = UNKNOWN not in (old_commit, new_commit) and old_commit != new_commit

@@ -29,7 +29,9 @@ class Clients:
         self.walk = walk
         # A request is identified by its client and its number.
         self._asked: dict[tuple[str, int], e.ClientAsked] = {}  # the last try of each request
-        self._refused: set[tuple[str, int]] = set()
+        # These requests were refused. Or they are older than the story, so we don't know what has happened to them.
+        clients = walk.cluster.clients.items()
+        self._failed = {(name, it.sequence) for name, client in clients for it in client.outstanding if it.retry_us}
         self.handlers: Handlers = {e.ClientAsked: self.ask, e.ClientAnswered: self.answer, e.WatchNotified: self.notify}
 
     def ask(self, event: e.ClientAsked) -> None:
@@ -38,9 +40,9 @@ class Clients:
             return
         before = self._asked.get((event.client, event.sequence))
         self._asked[event.client, event.sequence] = event
-        if before is None:
+        if before is None and (event.client, event.sequence) not in self._failed:
             self._note_first_request(event)
-        elif event.retry_us and event.at_us - before.at_us >= event.retry_us:
+        elif before is None or (event.retry_us and event.at_us - before.at_us >= event.retry_us):
             self._note_retry(event)
 
     def _note_first_request(self, event: e.ClientAsked) -> None:
@@ -64,8 +66,8 @@ class Clients:
             text = tr("{client} sends {what} again. {node} says that {leader} leads.")
             text = text.format(client=client, what=what, node=event.node, leader=leader)
         because = tr("{client} got no answer and can't know whether {what} has worked.", client=client, what=what)
-        if (event.client, event.sequence) in self._refused:
-            because = tr("The client still has no result.")
+        if (event.client, event.sequence) in self._failed:
+            because = tr("{client} still has no result.", client=client)
         self.walk.note_once(self._beat("client.again", event, Draft(text, because), tr("asks again"), what))
 
     def _sent_on_to(self, asked: e.ClientAsked) -> str | None:
@@ -82,7 +84,7 @@ class Clients:
         if asked is None or event.meaning == "forgotten":
             return
         if event.outcome != "ok":
-            self._refused.add((event.client, event.sequence))
+            self._failed.add((event.client, event.sequence))
             self._note_refusal(event)
         # The answer to `x=1` is no news. The answer to a command with several words, such as `add x 1`, is.
         elif (event.answer and " " in asked.text) or is_person(event.client):
@@ -105,8 +107,12 @@ class Clients:
             draft = Draft(tr("{node} isn't the leader. It says that {leader} leads.", node=name, leader=leader))
             walk.note_once(self._beat("client.hint", event, draft, words, leader))
         elif event.outcome == "refused" and name:
-            draft = Draft(tr("{node} knows no leader, so the client must wait.", node=name))
-            walk.note_once(self._beat("client.lost", event, draft, tr("is refused")))
+            text = tr("{node} knows no leader, so the client must wait.", node=name)
+            if walk.client_asking("client.again", name):
+                again = walk.noted("client.again", ClientBeat)[-1]
+                again.draft = Draft(again.draft.sentence, text)
+            else:
+                walk.note_once(self._beat("client.lost", event, Draft(text), tr("is refused")))
         elif event.outcome == "nobody" and name:
             draft = Draft(tr("{node} isn't running, so the client gets no answer.", node=name))
             walk.note_once(self._beat("client.down", event, draft, tr("gets no answer")))

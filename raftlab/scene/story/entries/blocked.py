@@ -44,14 +44,16 @@ class BlockedLeaders:
         # Beats about the leader's older entries can come in between. They don't end a row of waiting entries.
         last = next((it for it in reversed(walk.beats) if not it.is_about("entry.old", "entry.copy")), None)
         if isinstance(last, WaitingEntries) and last.node == name:
+            if entry.client and (entry.client, entry.sequence) == (last.entries[-1].client, last.entries[-1].sequence):
+                return  # A client only repeats its request.
             last.entries.append(entry)
             last.position, last.at_us = walk.now
             last.draft = _draft(walk.cluster, name, last.entries, reachable)
             return
         beat = WaitingEntries(
             "entry.wait", *walk.now, node=name, index=entry.index, entries=[entry],
-            nodes=[it for it in reachable if it != name], client=walk.client_asking("client.ask", name),
-            draft=_draft(walk.cluster, name, [entry], reachable),
+            nodes=[it for it in reachable if it != name], draft=_draft(walk.cluster, name, [entry], reachable),
+            client=walk.client_asking("client.ask", name) or walk.client_asking("client.again", name),
         )  # fmt: skip
         walk.note_once_per_situation(beat, name)
 
