@@ -1027,7 +1027,7 @@ def test_the_line_about_a_lost_entry_waits_for_the_deletion() -> None:
     show = scene(8)
     (step,) = steps(show, "log.drop")
     frames = (show.scene(step, at_ms) for at_ms in range(0, show.duration_ms(step), 50))
-    assert {it.nearer.row("n2").log[0].text for it in frames if "no running node" in it.reason} == {"x=Bob"}
+    assert {it.nearer.row("n2").log[0].text for it in frames if "no promise" in it.reason} == {"x=Bob"}
 
 
 def test_no_three_questions_in_a_row_have_the_same_letter() -> None:
