@@ -610,8 +610,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint status -w json
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
     - text: "{?!back}Delete the history that is older than this revision."
-      command: etcdctl compact REVISION
-      reason: "REVISION is the number from the previous step. Each key keeps its current value."
+      command: etcdctl compact --physical REVISION --command-timeout=30m
+      reason: "REVISION is the number from the previous step. Each key keeps its current value. With `--physical`, the command waits until the history is gone. Before that, `defrag` can't free its space."
       risk: "Risk: after this command, you can't read older values."
     - text: "{?!back}Look up the client URL of each node, and find the leader."
       command: etcdctl endpoint status --cluster -w table
@@ -1147,7 +1147,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!cannot_connect}Look for a proxy or a firewall that ends large transfers to {node}. Also check the bandwidth, and {node}'s disk."
       reason: "The errors `connection reset` and `unexpected EOF` mean that the connection ended too early."
   snapshot-slow:
-    - text: Check the bandwidth between the nodes. If the database is large, make it smaller with `etcdctl compact` and `etcdctl defrag`.
+    - text: Check the bandwidth between the nodes. If the database is large, make it smaller with `etcdctl compact --physical` and `etcdctl defrag`.
       risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`."
   learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?!promoted}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
