@@ -312,7 +312,7 @@ KINDS: Final = {
     "values": (tr("The value on each node"), _values),
     "commits": (tr("The commit index of {nodes}"), _commits),
     "remembers": (tr("The term, the vote and the log of {nodes}"), _remembers),
-    "keys": (tr("Some keys in the store"), _keys),
+    "keys": (tr("The newest value in the cluster"), _keys),
     "sessions": (tr("The last request that each node has applied"), _sessions),
     "voters": (tr("The list of voters on {nodes}"), _voters),
     "hears": (tr("The working links of {nodes}"), _hears),
