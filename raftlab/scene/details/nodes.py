@@ -144,7 +144,7 @@ def with_value(act: Act, key: str, timeline: Timeline) -> Act:
 
     def remark(node: Node, _: Cluster) -> str:
         value = node.machine.value(key) if node.role is LEADER else None
-        return "" if value is None else tr("{key} is {value}", key=key, value=value)
+        return "" if value is None else tr("{key} is {value} on {node}", key=key, value=value, node=node.name)
 
     return _with_remarks(act, timeline, remark)
 
