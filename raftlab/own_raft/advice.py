@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
+from raftlab.core.quorum import majority
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.own_raft import elections
 from raftlab.own_raft.facts import COMMITS, Facts, conflict
@@ -65,13 +66,16 @@ def _stuck_leader(facts: Facts) -> str:
     index = sorted(it.last_index if it.last_term == win.term else 0 for it in logs.values())[(len(logs) - 1) // 2]
     if index <= facts.highest_commit or not _still_leads(facts):
         return ""
-    return tr(
+    copies = sum(it.last_term == win.term and it.last_index >= index for it in logs.values())
+    text = tr(
         "A majority has the log of leader {leader} up to entry {index}, which is from the leader's own term. But the "
-        "highest commit index is only {commit}. Check the code that increases the leader's commit index. The leader "
-        "must also count itself. But perhaps the followers' answers are lost, or the test has ended too early.",
-        index=index,
-        commit=facts.highest_commit,
-        leader=win.node,
+        "highest commit index is only {commit}. Check the code that increases the leader's commit index. This code "
+        "must not skip the last index, and `matchIndex` must not be too low."
+    )
+    return sentences(
+        text.format(index=index, commit=facts.highest_commit, leader=win.node),
+        tr("The leader must also count itself.") if copies == majority(len(logs)) else "",
+        tr("But perhaps the followers' answers are lost, or the test has ended too early."),
     )
 
 

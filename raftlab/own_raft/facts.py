@@ -60,7 +60,7 @@ class Facts:
             if commit
             else tr("raftlab sees no committed entry."),
             _log_ends(self.logs),
-            conflict(self.logs, self.leader),
+            conflict({it: self.logs[it] for it in self.running}, self.leader) or conflict(self.logs, self.leader),
         )
 
     def end_table(self, commits: Mapping[str, int]) -> Table:

@@ -31,7 +31,7 @@ class RuleTexts(Struct, frozen=True):
     def after(self, look_at: str, advice: str) -> RuleTexts:
         """Return texts that name a more likely cause first. The usual advice follows it."""
         otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), self.look_at, self.advice)
-        return replace(self, look_at=look_at, advice=advice, checklist=(otherwise, *self.checklist))
+        return replace(self, look_at=look_at, advice=sentences(advice, otherwise))
 
 
 _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
@@ -282,7 +282,7 @@ RULES: Final = {
         tr("If a node answers first and then crashes, it can vote twice or lose a committed entry."),
         tr("Look at the code that makes this change."),
         tr(
-            "Save each change at once, before the node releases the lock. A recording shows no messages, so raftlab "
+            "Save each change at once, before the node sends a message. A recording shows no messages, so raftlab "
             "can't see whether a later save is early enough. "
             "If your code already saves at once, call the recorder's `saved()` (in Go: "
             "`Saved()`) after each save."
@@ -377,8 +377,9 @@ def _usual_texts(
         return replace(RULES[invariant], look_at=look_at, advice=advice)
     if broken.lacks_own_vote and term and invariant in ("Election Quorum", "Election Safety"):
         advice = tr(
-            "This leader was a candidate, but its vote is for another node. A node must vote for itself when it "
-            "starts an election. Then it must refuse all other candidates of this term."
+            "{node} becomes the leader, although it has voted for another node. A node must vote for itself when it "
+            "starts an election. Then it must refuse all other candidates of this term.",
+            node=broken.node,
         )
         return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice, checklist=())
     if invariant == "Election Quorum" and broken.voters_from_older_terms:
@@ -424,6 +425,8 @@ def _usual_texts(
         return replace(RULES[invariant], checklist=tips)
     if invariant == "Saved Before Seen" and broken.index:  # Only a leader's commit of an unsaved entry has an index.
         return replace(RULES[invariant], look_at=tr("Look at the code where the leader appends a new entry."))
+    if invariant == "Saved Before Seen" and not is_leader and appended_by(events[broken.proofs[-1][0]]):
+        return replace(RULES[invariant], look_at=_APPEND_ENTRIES)
     if is_leader and invariant == "Leader Creates Entries":
         return replace(RULES[invariant], advice=tr("A new entry must get the leader's current term."))
     if not is_leader and invariant == "Quorum Commit":

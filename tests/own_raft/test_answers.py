@@ -1139,7 +1139,7 @@ def test_a_leader_that_steps_down_late_is_the_first_advice(path, tmp_path):
     )
 
     assert text.index("a is still the leader") < text.index("This is a bug if") < text.index("answers AppendEntries")
-    assert len(check(path).first.rule.checklist) == 1
+    assert "the bug is elsewhere. Look at the code that answers AppendEntries." in check(path).first.rule.advice
     assert "The rule Step Down" in run("check", path, tmp_path / "clear").stdout
 
 
@@ -1188,7 +1188,10 @@ def test_only_unexplained_votes_for_node_0_get_a_question_about_0(path, votes, n
         ("a term=1 role=candidate vote=a", "no node that becomes the leader", "Cut off the leader"),
         (f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; a term=2 role=follower", "for itself", "a votes for a"),
         (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", "the leader appends", "makes this change"),
-        (f"{ELECTED}; a log=1; b log=1 unsaved=true", "makes this change", "the leader appends"),
+        (f"{ELECTED}; a log=1; b log=1 unsaved=true", "answers AppendEntries", "lock"),
+        (f"{ELECTED}; c term=1 vote=a unsaved=true", "makes this change", "AppendEntries"),
+        (f"{ELECTED}; c term=1 role=candidate vote=a; c role=leader", "c becomes the leader, although", "was a cand"),
+        (f"{SECOND}; b log=12; c log=12; a log=11; b down=true", "term 1 on a, but term 2 on c", "term 2 on b"),
     ],
 )
 def test_the_advice_fits_what_the_node_has_done(path, changes, right, wrong):
@@ -1571,10 +1574,13 @@ def test_a_late_vote_comes_before_the_doubts_about_the_recorder(path):
     assert "every change" in doubt
 
 
-def test_a_leader_that_does_not_commit_must_count_itself(path):
-    path.write_text(recording(STORED))
+@pytest.mark.parametrize(("end", "needs_own_copy"), [("a", True), ("c term=1 log=1", False)])
+def test_a_leader_that_does_not_commit_must_count_itself_if_the_followers_are_no_majority(path, end, needs_own_copy):
+    path.write_text(recording(f"{STORED}; {end}"))
+    text = check(path).advice.text
 
-    assert "must also count itself" in check(path).advice.text
+    assert ("must also count itself" in text) == needs_own_copy
+    assert "the last index" in text
 
 
 @pytest.mark.parametrize(
@@ -1778,6 +1784,7 @@ def test_a_command_at_too_low_an_index_points_to_the_leaders_request(path):
 
     assert "sends" in rule.look_at
     assert "a has stored `y` as entry 2" in rule.advice
+    assert rule.advice.endswith("the bug is elsewhere. Look at the code that answers AppendEntries.")
 
 
 def test_an_entry_that_arrives_with_term_0_is_in_the_proof_and_in_the_advice(path):
