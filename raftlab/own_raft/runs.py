@@ -109,7 +109,9 @@ class Run(Struct):
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
         return bool(self.first or self.failed or self.error or self.restarts_empty or self.has_possible_bug)
 
-    def rank(self, runs_with_same_rule: int = 0, *, is_unusual: bool = False) -> tuple[int, ...]:
+    def rank(
+        self, runs_with_same_rule: int = 0, failures_with_bug: int = 0, *, is_unusual: bool = False
+    ) -> tuple[int, ...]:
         """Return a key that sorts the most helpful run first: a short one with the most frequent broken rule."""
         notes = len(self.answer.notes) if self.answer and not self.first else 0
         lines = self.answer.lines if self.answer else 0
@@ -125,6 +127,7 @@ class Run(Struct):
             is_indirect,
             -runs_with_same_rule,
             *(not it for it in (*problems, self.advice)),
+            -failures_with_bug,
             -notes,
             lines,
         )
@@ -165,7 +168,8 @@ def ranked(runs: list[Run]) -> list[Run]:
     def rank(run: Run) -> tuple[int, ...]:
         # If a test usually fails without a possible bug, advice about the end of one run is probably a wrong lead.
         with_bug, without = (failures[Path(run.stem).parent, run.test, it] for it in (True, False))
-        return run.rank(counts[run.first.invariant] if run.first else 0, is_unusual=with_bug < without)
+        same_rule, failures_with_bug = (counts[run.first.invariant], 0) if run.first else (0, with_bug)
+        return run.rank(same_rule, failures_with_bug, is_unusual=with_bug < without)
 
     return sorted(runs, key=rank)
 

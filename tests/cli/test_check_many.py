@@ -18,7 +18,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.go_output import Panic
 from raftlab.own_raft.results import write_results
-from raftlab.own_raft.runs import Run, _finish
+from raftlab.own_raft.runs import Run, _finish, ranked
 from raftlab.own_raft.suites import find_tests, why_not_together
 from tests.cli.test_adapter import PROGRAMS
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, STORED, UNREST, recording
@@ -793,7 +793,7 @@ def test_the_command_for_a_possible_bug_knows_that_the_test_has_failed() -> None
 
     text = raftlab("check -o out --test A --test B -- sh -c", 'cp behind "$RAFTLAB"; false {}').stdout
 
-    file = text.partition("To see a possible bug: raftlab check ")[2].strip()
+    file = text.partition("To see it: raftlab check ")[2].strip()
     ran = raftlab("check", file)
     assert (ran.exit_code, f"{file}   failed   no rule broken, but a possible bug" in ran.stdout) == (1, True)
     assert raftlab("check", shutil.copy(file, "out/unlisted.jsonl")).exit_code == 0
@@ -833,7 +833,7 @@ def test_hints_that_differ_only_in_nodes_and_numbers_share_a_command() -> None:
 
     assert raftlab("check bug one two other").stdout.splitlines()[-5:] == [
         "",
-        "A hint like this appears for one and two: b resets its vote, although it is",
+        "one and two show a possible bug. For example: b resets its vote, although it is",
         "still in term 1.",
         "To see it: raftlab check one",
         "To see a possible bug: raftlab check other",
@@ -1044,14 +1044,40 @@ def test_the_table_tells_timeouts_from_failures(results: str, words: str, capsys
     assert f"A   {words}   " in capsys.readouterr().out
 
 
-def test_a_hint_that_is_already_explained_is_not_repeated() -> None:
-    for name in "one", "two", "three":
-        Path(name).write_text(recording(f"{STORED}; b vote=none"))
+@pytest.mark.parametrize(
+    ("ends", "hint", "others"),
+    [
+        (["b vote=none"] * 3, "resets its vote", "two and three"),
+        (["b vote=none"] * 2, "resets its vote", "two"),
+        (
+            [f"c term=1; c term=2 role=candidate vote=c; {it} term=2 role=follower" for it in "ba"],
+            "keeps this vote",
+            "two",
+        ),
+        (["b vote=none; c term=1 unsaved=true", "b vote=none"], "resets its vote", "two"),
+    ],
+)
+def test_a_hint_that_is_already_explained_is_not_repeated(ends: list[str], hint: str, others: str) -> None:
+    names = ["one", "two", "three"][: len(ends)]
+    for name, end in zip(names, ends, strict=True):
+        Path(name).write_text(recording(f"{STORED}; {end}"))
 
-    text = raftlab("check one two three").stdout
+    text = raftlab("check", *names).stdout
 
-    assert text.count("resets its vote") == 1
-    assert "\n\nThe same kind of hint also appears for two and three." in text
+    assert text.count(hint) == 1
+    assert f"\n\nThe same kind of hint also appears for {others}." in text
+
+
+@pytest.mark.parametrize("first", [f"{STORED}; a commit=1", DOUBLE_VOTE])
+def test_a_failed_test_that_is_not_explained_gets_the_path_of_its_output(first: str) -> None:
+    Path("A").write_text(recording(first))
+    for name in "BC":
+        Path(name).write_text(recording(f"{STORED}; a commit=1; b commit=1"))
+
+    text = raftlab("check -o out --test A --test B --test C -- sh -c", 'cp {} "$RAFTLAB"; echo oops; false').stdout
+
+    for report in (text, raftlab("check out").stdout):
+        assert [report.count(f"out/{it}.1.txt") for it in "ABC"] == [first != DOUBLE_VOTE, 1, 1]
 
 
 @pytest.mark.parametrize(
@@ -1080,6 +1106,15 @@ def test_a_run_with_many_needless_elections_comes_before_advice_about_the_end_of
     assert min(runs, key=Run.rank).test == "timers"
 
 
+def test_the_test_that_fails_most_often_with_a_possible_bug_is_explained() -> None:
+    Path("short").write_text(recording(UNREST))
+    Path("long").write_text(recording(f"{UNREST}; c"))
+
+    runs = [Run(it, result="failed").read(it) for it in ("short", "long", "long")]
+
+    assert ranked(runs)[0].test == "long"
+
+
 def test_the_rule_that_breaks_first_in_most_runs_is_explained() -> None:
     Path("a.jsonl").write_text(recording(DOUBLE_VOTE))
     for name in ("b.jsonl", "c.jsonl"):
@@ -1093,7 +1128,7 @@ def test_the_same_advice_about_one_node_and_about_two_shares_a_command() -> None
     Path("one").write_text(recording(f"{STORED}; a commit=1; c term=1"))
     Path("two").write_text(recording(f"{ELECTED}; a log=111; c term=1"))
 
-    assert "A hint like this appears for one and two" in raftlab("check bug one two").stdout
+    assert "raftlab has advice for one and two. For example: c " in raftlab("check bug one two").stdout
 
 
 def test_a_failed_run_is_shown_if_another_run_of_the_same_test_breaks_a_rule() -> None:

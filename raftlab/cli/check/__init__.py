@@ -12,6 +12,7 @@ import click
 from raftlab.cli.check.history import print_history
 from raftlab.cli.check.reports import (
     print_groups,
+    print_other_failures,
     print_other_hints,
     print_other_rules,
     write_gradescope,
@@ -287,6 +288,8 @@ def _print(
     _explain(shown, groups, offers_page)
     print_other_rules(all_runs, shown)
     print_other_hints(groups, shown)
+    if failed and not is_class:
+        print_other_failures(all_runs, failed[0] if shown.first else shown)
     answers = [it.answer for it in all_runs if it.answer]
     if answers and not recorded_only_starts(all_runs) and not any(it.went_wrong for it in worst):
         print_limits(answers, has_advice=len(all_runs) == 1 and shown.advises_first)

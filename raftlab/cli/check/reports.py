@@ -22,7 +22,16 @@ from raftlab.files import Mark, whole_file
 from raftlab.language import listed, sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
-from raftlab.own_raft.runs import RUNNING, Run, by_test, failure_words, ranked, recorded_only_starts, unbroken_words
+from raftlab.own_raft.runs import (
+    OUTPUT,
+    RUNNING,
+    Run,
+    by_test,
+    failure_words,
+    ranked,
+    recorded_only_starts,
+    unbroken_words,
+)
 
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
@@ -98,32 +107,43 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
 def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
     """Print a command for each kind of hint in the tests or students that are not yet explained."""
     similar: dict[tuple[bool, str], dict[str, tuple[str, str]]] = {}
+    explained_kind = _kind_of_hint(explained)
+    shown_kinds = {it.kind for it in explained.answer.hints} if explained.answer else set()
     for name, runs in groups.items():
         run = next((it for it in ranked(runs) if it.first or it.has_possible_bug or it.advice), None)
         if run and run is not explained and run.answer and not run.first:
             hint = shown(run.answer.hints[0].text) if run.answer.hints else run.advice
             command = shlex.join(["raftlab", "check", *run.answer.files])
-            similar.setdefault((run.has_possible_bug, _kind_of_hint(run)), {})[name] = hint, command
-    explained_kind = _kind_of_hint(explained)
+            kind = explained_kind if _kind_of_hint(run) in shown_kinds else _kind_of_hint(run)
+            similar.setdefault((run.has_possible_bug, kind), {})[name] = hint, command
     explained_first = {(is_bug, kind): it for (is_bug, kind), it in similar.items() if kind == explained_kind} | similar
     for (is_bug, kind), examples in explained_first.items():
         hint, command = next(iter(examples.values()))
         text = tr("To see a possible bug: {command}") if is_bug else tr("To see advice: {command}")
-        if len(examples) > 1:
-            heading = tr("A hint like this appears for {names}: {quotation}")
+        if len(examples) > 1 or kind == explained_kind:
+            heading = tr("raftlab has advice for {names}. For example: {quotation}")
             text = tr("To see it: {command}")
             if kind == explained_kind:
                 heading = tr("The same kind of hint also appears for {names}.")
+            elif is_bug:
+                heading = tr("{names} show a possible bug. For example: {quotation}")
             say("", *wrapped(heading.format(names=listed(examples), quotation=hint)))
         say(text.format(command=command))
 
 
 def _kind_of_hint(run: Run) -> str:
-    """Return a text that is equal for hints that differ only in nodes and numbers."""
+    """Return a text that is equal for hints that differ only in nodes and numbers. A run's first hint decides."""
     if not run.answer:
         return ""
     advice = run.advice and (run.answer.advice.kind or run.advice)
-    return " ".join(it.kind for it in run.answer.hints) or advice
+    return run.answer.hints[0].kind if run.answer.hints else advice
+
+
+def print_other_failures(runs: list[Run], explained: Run) -> None:
+    """Print the path of the output for each other test that fails without a broken rule or a possible bug."""
+    for test, each in by_test([it for it in runs if it.failed and not (it.first or it.has_possible_bug)]).items():
+        if test != explained.test and os.path.isfile(file := each[0].stem + OUTPUT):
+            say(tr("To see the output of {test}, read {file}", test=test, file=file))
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:

@@ -70,23 +70,14 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     # A candidate that doesn't vote for itself can keep its old vote. Then this advice would point to correct code.
     if not (state := next(recording.kept_votes(), None)) or _no_own_vote(recording, trace):
         return None
-    kind, text = "kept-vote", stored("{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}.")
+    text = stored("{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}.")
     if state.vote == state.node:
-        kind = "kept-own-vote"
         text = stored("{node} votes for itself in term {old_term}, and keeps this vote in term {term}.")
     text = text.format(node=state.node, vote=state.vote, old_term=state.previous.term, term=state.term)
     why = stored("But the recording doesn't show {vote} as a candidate in term {term}.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
-    return _bug(
-        kind,
-        recording,
-        trace,
-        state,
-        text,
-        why.format(vote=state.vote, term=state.term),
-        advice,
-        *_about_zero(recording),
-    )
+    why = why.format(vote=state.vote, term=state.term)
+    return _bug("kept-vote", recording, trace, state, text, why, advice, *_about_zero(recording))
 
 
 def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
