@@ -103,10 +103,15 @@ def lesson_name(name_or_number: str) -> str:
 def lesson_after(name: str) -> Entry | None:
     """Return the lesson that comes after the lesson `name` in the course, or None."""
     names = _names()
-    if name not in names[:-1]:
-        return None
-    place = names.index(name) + 1
-    return _entry(place + 1, names[place])
+    return lesson_entry(names[names.index(name) + 1]) if name in names[:-1] else None
+
+
+def lesson_entry(name: str) -> Entry | None:
+    """Return the entry of the lesson `name`, or None. Open no other lesson, because the whole course takes seconds."""
+    if (course_folder() / INDEX).exists():
+        return next((it for group in course() for it in group.lessons if it.name == name), None)
+    number = lesson_number(name)
+    return _entry(number, name) if number else None
 
 
 def _names() -> list[str]:

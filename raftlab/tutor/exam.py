@@ -10,7 +10,7 @@ from msgspec import Struct
 from raftlab.core.errors import LessonError
 from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Box, Look, Sheet
-from raftlab.tutor.course import Entry, course
+from raftlab.tutor.course import Entry, course, lesson_entry
 
 if TYPE_CHECKING:
     from raftlab.tutor.lesson import Lesson
@@ -65,8 +65,9 @@ def by_lesson(asked: list[Question]) -> dict[str, list[Question]]:
 
 def where_to_learn(name: str) -> str:
     """Return a sentence such as "You learn this in lesson 3: Log replication"."""
-    if entry := _entries().get(name):
-        return tr("You learn this in lesson {number}: {title}", number=entry.number, title=entry.title)
+    with suppress(LessonError):
+        if entry := lesson_entry(name):
+            return tr("You learn this in lesson {number}: {title}", number=entry.number, title=entry.title)
     return tr("You learn this in lesson {name}", name=name)
 
 

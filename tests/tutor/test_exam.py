@@ -15,9 +15,9 @@ from raftlab.session.lesson.check import check_lesson
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.learn import LearnScreen
-from raftlab.tutor import Progress, open_lesson
+from raftlab.tutor import Progress, course, open_lesson
 from raftlab.tutor.course import Entry
-from raftlab.tutor.exam import questions, result_sheet
+from raftlab.tutor.exam import questions, result_sheet, where_to_learn
 from raftlab.tutor.progress import FirstTry, LessonRecord, StepRecord
 from tests.tui.screens import SMALL, showing, words_on
 from tests.tutor.small import STRUCTURE, play, small
@@ -157,6 +157,15 @@ def test_only_a_right_first_try_fills_its_box(answer: str, look: str) -> None:
 
     it.progress.note_try("small", "crash-one", FirstTry("goes-on", True))
     assert result_sheet(it.lesson, record).rows[0][0].look == ("muted" if look == "filled" else "strong")
+
+
+def test_the_reply_to_an_answer_opens_only_the_lesson_that_it_names(monkeypatch: pytest.MonkeyPatch) -> None:
+    names = []
+    monkeypatch.setattr(course, "_our_course", course._read_course)  # Another test may have filled the cache.
+    monkeypatch.setattr(course, "open_lesson", lambda name: names.append(name) or opened(name))
+
+    assert where_to_learn("final-exam") == "You learn this in lesson 25: Final exam"
+    assert names == ["final-exam"]
 
 
 async def test_the_whole_result_fits_a_small_screen() -> None:
