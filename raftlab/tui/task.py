@@ -43,7 +43,7 @@ def _reply(controls: LessonControls, is_tight: bool) -> list[Line]:
         if where:
             lines += [(), *prose(where, "muted")]
     if controls.demos:
-        lines += [(), *prose(tr("For this lesson's demos **on a real etcd**, press `d`."))]
+        lines += [(), *prose(tr("For a demo **on a real etcd**, press `d` before you go on."))]
     if controls.is_over:
         lines += [(), *prose(_last_words(controls.play))]
     if controls.remark:
