@@ -308,6 +308,7 @@ def test_after_a_try_the_solution_is_told_from_its_start() -> None:
 def test_two_leaders_of_one_term_are_both_named() -> None:
     show = course_step("disks", "two-leaders")
     show.solve()
+    assert "n1 and n3 both lead term 1." in told(show)
     show.show_still()
 
     assert show.players[0].scene().sentence == "n1 and n3 are leaders in the same term."

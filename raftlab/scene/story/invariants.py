@@ -8,7 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.story.beat import Beat, Draft
-from raftlab.scene.story.searched.broken import broken_beat
+from raftlab.scene.story.searched.broken import broken_beat, several_leaders
 from raftlab.scene.words import first_sentence_and_rest
 from raftlab.trace.looking_back import Past
 
@@ -54,7 +54,8 @@ class Invariants:
     def _draft(self, event: e.InvariantBroken) -> Draft:
         """Say what is broken. If a disabled rule or a lease can explain it, say so in the reason."""
         cluster, is_old_read = self.walk.cluster, event.invariant == "Linearizable Read"
-        text = broken_words(event)
+        rivals = several_leaders(cluster, event.node or "") if event.invariant == "Election Safety" else ""
+        text = rivals or broken_words(event)
         off, variants = set(cluster.off), [it for rule in RULES for it in rule.variants if it.id in cluster.off]
         if off == {"no-pre-vote"}:
             return Draft(text, tr("PreVote, an extension of Raft, is off in this run."))

@@ -41,7 +41,7 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     if broken.invariant == "Linearizable Read":
         _explain_old_read(timeline, beat)
     elif broken.invariant == "Election Safety":
-        beat.reason = _several_leaders(timeline.state(position), beat.node)
+        beat.reason = several_leaders(timeline.state(position), beat.node)
     elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.
         beat.reason = tr("The client has repeated one request, and {name} applies it twice.", name=broken.node)
     elif wrong := next(_wrong_entries(timeline, position, broken), None):
@@ -62,7 +62,7 @@ def _wrong_entries(timeline: Timeline, position: int, broken: e.InvariantBroken)
             yield from differences(timeline, position, broken.node)
 
 
-def _several_leaders(cluster: Cluster, name: str) -> str:
+def several_leaders(cluster: Cluster, name: str) -> str:
     """Return a sentence if the node `name` and other nodes lead the same term now. Otherwise return ""."""
     term = next((it.current_term for it in cluster.leaders() if it.name == name), None)
     names = sorted(it.name for it in cluster.leaders() if it.current_term == term)
