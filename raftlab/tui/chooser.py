@@ -170,6 +170,9 @@ class Chooser(Modal[str]):
     def _choose(self, place: int) -> None:
         if place < len(self._options) and self._options[place].possible:
             self.dismiss(self._options[place].value)
+        elif place < len(self._options):
+            self._hint = tr("You can't choose this now: {option}", option=self._options[place].label.strip())
+            self.refresh_lines()
         else:
             self.app.bell()
 

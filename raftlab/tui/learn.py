@@ -56,6 +56,7 @@ BESIDE: Final = Size(124, 28)
 NAME_WIDTH: Final = 12
 """The title line needs this many cells for the name raftlab and the gaps."""
 _RELOAD_EVERY_S: Final = 0.5
+_USE_DIGITS: Final = tr("Type your answer in digits. If you want to see the solution, press `s` again.")
 
 
 class LearnScreen(Acting):
@@ -172,6 +173,10 @@ class LearnScreen(Acting):
     def action_do(self, name: str) -> None:
         """Call the method of `LessonControls` that has this name."""
         if name == "next" and self.pause.swallow_key():  # The user wanted to skip an animation that has just ended.
+            return
+        wants_number = self.controls.asks and self.play.asks_number and self.play.step.kind != "order"
+        if name == "solve" and wants_number and self.controls.message != _USE_DIGITS:
+            self.refused(_USE_DIGITS)  # The learner may be typing "six".
             return
         self.pause.end()
         self._is_held = False

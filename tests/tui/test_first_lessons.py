@@ -116,6 +116,10 @@ async def test_after_a_wrong_answer_the_last_line_offers_the_solution() -> None:
         await pilot.press("5", "enter")
         assert "s solution" in words_in(app, "#keys")
 
+        await pilot.press(*"seven", "enter", *"six")
+        assert "Type your answer in digits." in words_in(app, "#text")
+        assert "s solution" in words_in(app, "#keys")
+
         await pilot.press("s")
         assert "solution" not in words_in(app, "#keys")
 

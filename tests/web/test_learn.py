@@ -462,7 +462,7 @@ def test_after_going_back_the_picture_shows_no_other_message_than_the_text(name,
     [
         ("two-candidates", "2 enter", "Right."),
         ("two-candidates", "h 2 enter", "Right."),
-        ("two-candidates", "1 enter", "This is the solution."),
+        ("two-candidates", "1 enter", "This is the solution. Your earlier answer was different."),
         ("two-candidates", "h s", "This is the solution."),
         ("is-a-rule-broken", "1 enter 2 enter", "Right."),
         ("is-a-rule-broken", "h s", "This is the solution."),

@@ -164,8 +164,11 @@ class LessonControls:
     @property
     def remark(self) -> str:
         """Return the reply to the learner's last action."""
-        if self.message == NOT_STORED and not self.show.is_playing and (leader := self.play.session.state().leader()):
-            return tr("{node} leads now. Send your value again.", node=leader.name) if self.allowed else ""
+        if self.message == NOT_STORED and not self.show.is_playing:
+            if not self.allowed:
+                return ""  # The try is over. Below its verdict, the message would look like an error.
+            if leader := self.play.session.state().leader():
+                return tr("{node} leads now. Send your value again.", node=leader.name)
         return self.message or self._why_it_waits()
 
     def _why_it_waits(self) -> str:
@@ -203,7 +206,8 @@ class LessonControls:
             return None
         title = step.right_title if verdict.right else step.wrong_title
         if step.answer and self.play.solution_shown:
-            title = tr("This is the solution.")
+            earlier = tr("Your earlier answer was different.") if self.play.has_predicted_wrong else ""
+            title = sentences(tr("This is the solution."), earlier)
         return Reply(verdict.right, title, verdict.words, where_to_learn(step.taught_in) if step.taught_in else "")
 
     def options(self) -> Iterator[ShownOption]:

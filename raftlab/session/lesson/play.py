@@ -172,8 +172,14 @@ class LessonPlay:
         """Return whether the step shows a solution that the learner hasn't found, now or in an earlier visit."""
         # In a later visit, `_solve` sets the judge's flag in each finished step. Only the record knows more.
         record = self._recorder.record.steps.get(self.step.id)
-        was_right = record is not None and not record.shown and not (self.step.is_prediction and record.tries > 0)
+        was_right = record is not None and not record.shown and not self.has_predicted_wrong
         return self._current.judge.solution_shown and not was_right
+
+    @property
+    def has_predicted_wrong(self) -> bool:
+        """Return whether the learner has finished this step with a wrong prediction."""
+        record = self._recorder.record.steps.get(self.step.id)
+        return self.step.is_prediction and record is not None and record.tries > 0
 
     @property
     def hints_left(self) -> int:
