@@ -23,17 +23,18 @@ _LONGEST_SHUTDOWN: Final = 10 * SECOND
 def downs(history: ClusterHistory, node: str, own: list[Sign]) -> list[Sign]:
     """Return the periods in which a node didn't run. `own` has the signs of this node."""
     found: list[Sign] = []
-    down, started_us = None, -EVER
+    down, started_us, ended_us = None, -EVER, -EVER
     for sign in own:
         if not down and (down := _end_at(history, sign, started_us)):
             found.append(down)
+            ended_us = sign.at_us  # The period can begin earlier, when another node loses its connection.
         if down and sign.name in ("started", "restarted"):
             down.end_us, down.marks["back"] = sign.at_us, sign
             down, started_us = None, sign.at_us
     if node not in history.last_us:
         return found
     contact = _contact_after_the_file(history, node)
-    if down and (work := _work_after(history, down)):
+    if down and (work := _work_after(history, down, ended_us)):
         down.end_us, down.marks["back"], down.marks["work"] = work.at_us, work, work
     elif down and contact and contact.at_us > down.at_us:
         down.end_us, down.marks["back"] = contact.at_us, replace(contact, node=node)
@@ -124,12 +125,12 @@ def _contact_after_the_file(history: ClusterHistory, node: str) -> Sign | None:
     return next(own, None)
 
 
-def _work_after(history: ClusterHistory, down: Sign) -> Sign | None:
+def _work_after(history: ClusterHistory, down: Sign, ended_us: int) -> Sign | None:
     """Return an event in which the node takes part in Raft after its end, although the files show no start."""
     if history.first("wrong-id"):  # Two processes can log lines with the same ID.
         return None
     file = history.file_of(history.last("line", down.node, end_us=down.at_us))
-    lines = (it for it in history.all("line", down.node, down.at_us + SLACK) if it.name in _RAFT_WORK)
+    lines = (it for it in history.all("line", down.node, ended_us + SLACK) if it.name in _RAFT_WORK)
     # After a signal, the same process can still work for a while.
     return next((it for it in lines if down.how == "fatal" or history.file_of(it) != file), None)
 
