@@ -190,9 +190,10 @@ def find_removed_majority(case: Case) -> bool:
 
 
 def no_file_shows_the_removal(case: Case) -> bool:
-    """Check that all nodes still list the node as a voter, and that no file shows `--force-new-cluster`."""
+    """Check that no node lists the voters without this node, and that no file shows `--force-new-cluster`."""
     history = case.history
-    is_listed = all(case.node in history.voters(it, case.end_us + REPORT_DELAY) for it in history.files)
+    lists = (history.voters(it, case.end_us + REPORT_DELAY) for it in history.files)
+    is_listed = all(case.node in voters for voters in lists if voters)
     return is_listed and not history.first("forced-new-cluster", end_us=case.end_us)
 
 
