@@ -19,7 +19,7 @@ _UNSEEN_TROUBLE: Final = tr(
     "A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node."
 )
 _ONLY_REMOVED: Final = tr(
-    "Somebody removed {nodes} from the cluster. A removed node can't join again with its old data. "
+    "Somebody removed {nodes} from the cluster. "
     "To see the state of the cluster, give raftlab the log files of the other nodes."
 )
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")

@@ -50,6 +50,7 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "removed-later",
         "already-removed",
         "added-again",
+        "left-out",
         "leader-unknown",
         "unused-voter",
         "two-voters",

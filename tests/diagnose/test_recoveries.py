@@ -230,7 +230,7 @@ REPLACED = (
 @pytest.mark.parametrize(
     ("story", "expected"),
     [
-        (TWO_LEFT, "If too many disks are lost for ever, rebuild the cluster."),
+        (TWO_LEFT, "with their old data, rebuild the cluster. This is the last resort."),
         (TWO_LEFT, "a's connection to e fails"),
         (f"{REPLACED}; 10 a gives-up 2; 11 a is-refused d; 12 a asks 3", "3 voters. b is down, and connections"),
     ],
@@ -248,6 +248,12 @@ NEW_PORT = (
     "0 c listens 10.0.0.3:1; healthy; 10 c stops; 11 c boots; 11 c listens 10.0.0.3:2; 11 c starts 2; "
     "20 ab is-refused-at c 10.0.0.3:1; 25 c connects a"
 )
+LEFT_OUT = (
+    "0 a voters 10; 1 a leads 2; 10 a voters 10 11; 10 b voters 10 11; 10.1 b fails member count is unequal; "
+    "12 a gives-up 2; 30 a stops; 40.1 a restores; 40.1 a voters 10; 41 a leads 2"
+)
+MOVED_AND_RESTORED = "0 a listens x:1; healthy; 9 a stops; 10 a listens x:2; 10 a starts 2; 20 a stops; 30 a restores"
+CRASH_LOOP = "0 ab voters 10 11 12; 1 a leads 2; 1 b follows a 2; 10 a reads-eof c; 20 c follows a 2; 20.1 c fails boom"
 
 
 @pytest.mark.parametrize(
@@ -260,7 +266,16 @@ NEW_PORT = (
         ("healthy; 15 c stops; 20 c restores; 21 ab is-foreign-to c", "from before that restore", "Also found"),
         (f"{NO_DATABASE}; 30 bc fails wal: file not found", "error: `wal: file not found`", "`member/snap` away on"),
         (f"{DOWN}; 20 b fails error listing data dir: x", "b also failed to start.*Also repair b", "rebuild"),
-        (DOWN, "If too many disks are lost", "also failed"),
+        (DOWN, "If you can't get a majority of the voters running", "also failed"),
+        (LEFT_OUT, "first: The restored cluster doesn't contain b", "Correct the address|still can't start"),
+        (LEFT_OUT, "a started from a restored snapshot 30 s later", "Enough nodes ran again"),
+        (MOVED_AND_RESTORED, "a starts with the data of the snapshot", r"after the snapshot[^ ]*(.*\n){1,6}.*x:2"),
+        (
+            "0 bc follows a 2; 1 bc is-removed; 1 bc is-out",
+            "Keep the data of b.*--force-new-cluster",
+            "can't join again",
+        ),
+        (CRASH_LOOP, "c is down", "works again later"),
         (f"{NEW_PORT}; 30 ab stores-url c 10.0.0.3:2", "corrected the stored address.*are healthy", "undo|update"),
         (f"{NEW_PORT}; 30 ab stores-url c 10.0.0.3:7", "undo this change", "corrected"),
         (f"{NEW_PORT}; 30 ab stores-url c 10.0.0.3:2; 31 c listens 10.0.0.3:1", "c listened at", "corrected"),

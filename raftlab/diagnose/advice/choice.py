@@ -44,6 +44,8 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         advice = system.advice.get("added-again" if known.unused_new_ids(case.node) else "removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and fill(it.text, values) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
+    elif is_restored and case.has("exits") and _is_left_out(known, case.node):
+        advice = system.advice.get("left-out", advice)
     without_id = known.ids_removed_since(case.first.at_us)
     if case.node in without_id:
         (instead,) = system.advice["already-removed"]
@@ -52,6 +54,12 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
     cannot_start = without_id & known.history.gone()
     values = values | {key: [it for it in values.get(key) or () if it not in cannot_start] for key in _TO_START}
     return tuple(sorted(fitting(known, advice, values), key=lambda it: not it.repair_first))
+
+
+def _is_left_out(known: Evidence, node: str) -> bool:
+    """Return whether all voters are restored, and their cluster doesn't contain this node."""
+    is_voter = known.history.newest_name(node) in known.voters
+    return known.ending.all_restored and not (is_voter or known.has_learners() or known.ending.is_split)
 
 
 def fitting(known: Evidence, advice: tuple[Advice, ...], values: dict[str, Any]) -> Iterator[Action]:

@@ -45,7 +45,7 @@ Trait = Literal[
     "cleanup-matters",  # A flag for snapshots or compaction can cause this fatal error.
     "ignores-other-nodes",  # A change of another node doesn't matter.
     "only-own-settings",  # Only the node's own settings and its membership matter.
-    "shows-its-setting",  # The steps already name the wrong setting, so no other change matters.
+    "shows-its-setting",  # The steps already name the wrong setting or the restore, so no other change matters.
     # What this means for the cluster
     "can-return",  # The cluster can have a leader again, and still have this trouble.
     "data-can-differ",  # Only the user can tell which node has the right data.

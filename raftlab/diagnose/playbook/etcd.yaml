@@ -182,6 +182,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Somebody added a voter with {node}'s peer URL. If this voter has never run, start it with an empty data directory and `--initial-cluster-state=existing`."
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
+  left-out:
+    - text: "The restored cluster doesn't contain {node}. Keep {node}'s old data, if it has any. If you need {node}, add it as a learner."
+      wipes: true
+      command: etcdctl member add NAME --learner --peer-urls=PEER_URL
+      reason: Start the node with a new, empty data directory, and with the settings that this command prints. When the node has caught up, make it a voter with `etcdctl member promote`.
   two-voters:
     - text: Add a new node as the third voter. Its data directory must be empty. Start it with `--initial-cluster-state=existing`.
       purpose: add-node
@@ -280,7 +285,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   disks-lost:
     - &before-rebuild
-      text: "If too many disks are lost for ever, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      text: "If you can't get a majority of the voters running with their old data, rebuild the cluster. This is the last resort. For a rebuild, first stop all nodes and clients, and copy each node's data directory."
       wipes: true
       purpose: prepare-rebuild
       command: cp -a DATA_DIR BACKUP_DIR
@@ -1021,7 +1026,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *all-urls
     - <<: *before-rebuild
       text: "{?!back}If the earlier steps have failed, and there is still no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
-      reason: Leave the added node out of the new cluster.
+      reason: Leave the added node out of the new cluster. Did the cluster have only one voter before? Then don't wait 5 minutes if the added node can't get the expected address.
   late-answers: &measure-delay
     - text: "{?back}In your monitoring system, look at the network delay from shortly before {time} until {end}."
       reason: "The elections have ended, so perhaps the network is fast again. A test shows only the current delay."

@@ -899,7 +899,7 @@ restored-too-few:
   effect: "At {time}, {first} starts with restored data. The restored cluster has {size} voters."
   steps: {first: "{first} starts with the data of the snapshot.", vote_request: "{vote_request} asks for votes."}
 restored:
-  traits: [data-can-differ]
+  traits: [data-can-differ, shows-its-setting]
   unless: [different-snapshots, not-restored, restored-too-few]
   sign: started
   about: cluster
@@ -966,6 +966,7 @@ majority-lost:
     - "{?is_untimed}This began at {time} or later."
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
     - "{?back_by_force}From about {time} on, nobody could write. {back} started its own cluster {length} later."
+    - "{?back.restored}From about {time} on, nobody could write. {back} started from a restored snapshot {length} later."
     - "{?stays_without_leader}{?back}From about {time} on, nobody could write. Enough nodes ran again {length} later, but the files show no new leader."
     - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
     - "{?unseen}This began at {time} or earlier. Since then, nobody can write."
