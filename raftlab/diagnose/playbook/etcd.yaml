@@ -185,6 +185,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   left-out:
     - text: "The restored cluster doesn't contain {node}. Keep {node}'s old data, if it has any. If you need {node}, add it as a learner."
       wipes: true
+      purpose: add-node
       command: etcdctl member add NAME --learner --peer-urls=PEER_URL
       reason: Start the node with a new, empty data directory, and with the settings that this command prints. When the node has caught up, make it a voter with `etcdctl member promote`.
   two-voters:
