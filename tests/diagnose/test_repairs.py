@@ -162,7 +162,7 @@ def test_the_risk_comes_before_its_command() -> None:
     found = diagnosed(OUTAGES / "full-35")
 
     for text in (as_text(found, 500), as_markdown(found)):
-        assert text.index("Risk: after this command, you can't read older values") < text.index("compact REVISION")
+        assert text.index("Risk: after this command, you can't read older values") < text.index("compact --physical")
 
 
 def test_a_lost_majority_comes_before_the_repair_of_a_copied_id() -> None:
