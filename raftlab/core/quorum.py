@@ -1,4 +1,4 @@
-"""Find the voters, the size of a majority and the committed entries.
+"""Find the voters, the size of a majority, the committed entries and the age of a lease. Write counts such as "3 of 5".
 
 This code looks at the whole cluster, which no node can do. So the engine and the checker count their own majorities.
 """

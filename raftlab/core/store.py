@@ -1,15 +1,15 @@
 """Store the results of all applied entries, in the order of the log. All state machines share these results.
 
-A history only grows. As in etcd, changing a key adds a new version and keeps the old versions. A Machine (see
+A store only grows. As in etcd, changing a key adds a new version and keeps the old versions. A Machine (see
 machine.py) remembers only its revision and how many results it has applied. To read a key, the Machine searches the
-history for the version at that revision.
+store for the version at that revision.
 
 Positions in `results` count from 0. An empty store has revision 1. Each result that changes keys adds 1 to the
 revision.
 
 One thread can write while other threads read. This is safe because the writer appends to `results` as its last step.
-A thread must lock the history before it writes. A thread never waits for the lock: it continues with its own copy of
-the history. If Ctrl+C interrupts a writer, the history stays locked. So no thread can add to a history whose last
+A thread must lock the store before it writes. A thread never waits for the lock: it continues with its own copy of
+the store. If Ctrl+C interrupts a writer, the store stays locked. So no thread can add to a store whose last
 result is incomplete.
 """
 
@@ -97,8 +97,8 @@ _MISSING: Final = KeyValue("", 0, 0, 0)
 _mod_revision = attrgetter("mod_revision")
 
 
-class MachineHistory:
-    """The results of a state machine, and all versions of its keys. Only a Machine adds to a history."""
+class KeyValueStore:
+    """The results of a state machine, and all versions of its keys. Only a Machine adds to a store."""
 
     __slots__ = (
         "_token", "attached", "base", "compactions", "entries", "from_snapshot", "leases", "results", "sessions",
@@ -127,7 +127,7 @@ class MachineHistory:
         self.snapshots: dict[str, Machine] = {}
 
     def try_lock(self) -> bool:
-        """Lock the history for writing, and return True. Return False if the history is already locked."""
+        """Lock the store for writing, and return True. Return False if the store is already locked."""
         try:
             return self._token.pop()
         except IndexError:
@@ -205,9 +205,9 @@ class MachineHistory:
             self.entries.extend([None] * missing)
         self.entries[start : start + len(entries)] = entries
 
-    def fork(self, length: int, revision: int) -> MachineHistory:
-        """Return a new history with only the first `length` results. `revision` is the revision after these results."""
-        twin = MachineHistory(self.base)
+    def fork(self, length: int, revision: int) -> KeyValueStore:
+        """Return a new store with only the first `length` results. `revision` is the revision after these results."""
+        twin = KeyValueStore(self.base)
         twin.from_snapshot = self.from_snapshot
         twin.results = self.results[:length]
         twin.entries = self.entries[:length]

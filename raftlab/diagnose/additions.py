@@ -223,7 +223,7 @@ def with_other_stop(known: Evidence, main: Finding) -> Finding:
 def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     """If nobody can write, also name the other voters that fail to start: in the headline, and in the advice."""
     cases = [it for it in known.outcomes if it.node in known.voters and it.node in known.ending.down]
-    failed = [it for it in cases if it.ends_before_reading or (it.stays_down and it.has("attempt"))]
+    failed = [it for it in cases if it.fails_before_reading_data or (it.stays_down and it.has("attempt"))]
     also_fails = any(it.kind == main.kind and it.node in main.nodes for it in failed)
     if not (known.ending.too_many_down and (also_fails or {*main.nodes} & {*known.ending.down})):
         return main

@@ -105,7 +105,7 @@ class Case:
         return self.has("exits") and not self.history.first("started", self.node, self.last.at_us + 1)
 
     @property
-    def ends_before_reading(self) -> bool:
+    def fails_before_reading_data(self) -> bool:
         """Return whether the node stays down because a start fails before it reads any data."""
         is_early = self.kind in kinds_with("only-at-a-start") or (self.kind == "no-access" and self.logged.directory)
         return bool(is_early) and self.stays_down

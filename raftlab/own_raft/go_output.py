@@ -26,6 +26,12 @@ _CALL: Final = re.compile(r"(?m)^(?:\S*/)?[^.\s]+\.(\S+)\(.*\n +([^\0\n]+):(\d+)
 """Matches "6.5840/raft.(*Raft).Start(0x0)" and its next line, "    /src/raft/raft.go:12"."""
 
 
+class _Call(NamedTuple):
+    file: str
+    line: int
+    function: str
+
+
 class Goroutine(NamedTuple):
     """A goroutine's innermost call in the user's code. `state` says what it waits for, such as "chan send"."""
 
@@ -34,7 +40,7 @@ class Goroutine(NamedTuple):
     function: str
     state: str
     waits_for_lock: bool
-    caller: str  # If the goroutine waits for a lock, its caller can already have this lock. Otherwise this is "".
+    caller: str  # This is "" unless the goroutine waits for a lock. Then the caller can already have this lock.
 
 
 def go_timeout(output: Path) -> tuple[str, list[Goroutine]]:
@@ -58,11 +64,13 @@ def parse_goroutines(stacks: str, *, folder: str, trimmed: str) -> list[Goroutin
         return is_here and Path(file).name != "raftlab.go"
 
     for state, stack in _STACK.findall(stacks):
-        if calls := [(Path(file).name, int(line), name) for name, file, line in _CALL.findall(stack) if is_own(file)]:
+        calls = [_Call(Path(file).name, int(line), name) for name, file, line in _CALL.findall(stack) if is_own(file)]
+        if calls:
+            inner, *callers = calls
             waits = bool(re.search(r"Mutex\)\.R?Lock\(", stack))
             reason = "Lock" if waits else state  # not translated
-            caller = "{2} ({0}:{1})".format(*calls[1]) if waits and calls[1:] else ""
-            found.append(Goroutine(*calls[0], reason, waits, caller))
+            caller = next((f"{it.function} ({it.file}:{it.line})" for it in callers if waits), "")
+            found.append(Goroutine(inner.file, inner.line, inner.function, reason, waits, caller))
     return found
 
 

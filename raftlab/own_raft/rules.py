@@ -354,18 +354,22 @@ def texts_for(
     broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
 ) -> RuleTexts:
     """Return the texts for a rule that a node breaks in this term. `events` has the whole run."""
-    usual = _usual_texts(broken, term, is_leader=is_leader, log=log, events=events)
+    fitting = _most_exact_texts(broken, term, is_leader=is_leader, log=log, events=events)
     causes = (
         (RULES["Step Down"].look_at, shown(broken.late_step_down)),
         (tr("Look at the code that restarts a node."), shown(broken.commit_at_restart)),
         (_SENDING, _wrong_copy(broken, events)),
     )
-    return next((usual.after(look_at, advice) for look_at, advice in causes if advice), usual)
+    return next((fitting.after(look_at, advice) for look_at, advice in causes if advice), fitting)
 
 
-def _usual_texts(
+def _most_exact_texts(
     broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
 ) -> RuleTexts:
+    """Return the texts in `RULES`, or more exact texts if the run shows a known mistake. The first case that fits wins.
+
+    This could be better, because the cases overlap. If you add a case, put it above the more general ones.
+    """
     invariant = broken.invariant
     if is_leader and invariant == "Commit Within Log":
         advice = tr(

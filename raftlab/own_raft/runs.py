@@ -112,24 +112,31 @@ class Run(Struct):
     def rank(
         self, runs_with_same_rule: int = 0, failures_with_bug: int = 0, *, is_unusual: bool = False
     ) -> tuple[int, ...]:
-        """Return a key that sorts the most helpful run first: a short one with the most frequent broken rule."""
-        notes = len(self.answer.notes) if self.answer and not self.first else 0
-        lines = self.answer.lines if self.answer else 0
-        is_harmless = self.first is not None and self.first.is_harmless
-        is_indirect = self.first is not None and self.first.has_earlier_cause
-        # Many elections prove this hint. Advice about the end of a run is less certain.
-        has_timer_hint = self.answer and any(it.kind == "timer-not-reset" for it in self.answer.hints)
-        is_chance = is_unusual and self.advice and not (self.answer and self.answer.hints)
-        problems = self.error, self.failed, self.is_undecided, not is_chance, self.has_possible_bug, has_timer_hint
+        """Return a key that sorts the most helpful run first. Each part decides only if all earlier parts are equal.
+
+        `is_unusual` means that the run's test usually fails without a possible bug.
+        """
+        broken, hints = self.first, self.answer.hints if self.answer else ()
+        is_wrong_lead = is_unusual and self.advice and not hints
         return (
-            not self.first,
-            is_harmless,
-            is_indirect,
+            # A broken rule comes first: one that does harm, that is a cause, and that breaks in many runs.
+            not broken,
+            bool(broken and broken.is_harmless),
+            bool(broken and broken.has_earlier_cause),
             -runs_with_same_rule,
-            *(not it for it in (*problems, self.advice)),
+            # Then come the runs that went wrong in another way.
+            not self.error,
+            not self.failed,
+            not self.is_undecided,
+            # Among these, prefer the run that says most about the bug.
+            bool(is_wrong_lead),
+            not self.has_possible_bug,
+            not any(it.kind == "timer-not-reset" for it in hints),  # Many elections prove this hint.
+            not self.advice,
             -failures_with_bug,
-            -notes,
-            lines,
+            -len(self.answer.notes) if self.answer and not broken else 0,
+            # A short recording is easier to read.
+            self.answer.lines if self.answer else 0,
         )
 
     def read(self, *files: str) -> Run:

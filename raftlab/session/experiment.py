@@ -109,7 +109,7 @@ class Replay:
 def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
     """Give a command at the current beat. Raise CommandError if a web link can't store or repeat this command."""
     if not player.can_act:
-        raise CommandError(tr("You can only watch this step."))
+        raise CommandError(tr("You can't change the cluster in this picture. You can only watch it."))
     if len(player.actions) >= MOST_ACTIONS:
         raise CommandError(tr("One run can have at most {most} actions. Start again.", most=MOST_ACTIONS))
     if command is not None and not (_is_offered(command) and _is_small(astuple(command))):

@@ -34,7 +34,7 @@ def test_a_node_that_has_always_listened_at_another_port_is_named_with_both_addr
     assert (
         main.headline == "n3 listened at http://10.99.0.3:2390, but other nodes looked for it at http://10.99.0.3:2380."
     )
-    assert main.do_first[1].text.startswith("If n3 can listen at http://10.99.0.3:2380, use this port")
+    assert main.do_first[1].text.startswith("The other nodes look for n3 at http://10.99.0.3:2380. If")
     assert main.do_first[2].is_fallback
 
 

@@ -88,7 +88,7 @@ def test_a_typed_answer_appears_only_after_one_more_key() -> None:
 def test_a_teacher_can_change_the_cluster_that_is_shown_alone() -> None:
     it = Presenter(parts_of("odd-node-sizing")[:1])
     it.press("w")
-    assert it.view().message == "You can only watch this step."
+    assert it.view().message == "You can't change the cluster in this picture. You can only watch it."
 
     it.player.go(max(at for at, slide in enumerate(it.player.show.slides) if not slide.is_still))
     assert "Four nodes" in words_on(it.view())

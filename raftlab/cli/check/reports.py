@@ -106,29 +106,36 @@ def print_other_rules(runs: list[Run], explained: Run) -> None:
 
 def print_other_hints(groups: dict[str, list[Run]], explained: Run) -> None:
     """Print a command for each kind of hint in the tests or students that are not yet explained."""
-    similar: dict[tuple[bool, str], dict[str, tuple[str, str]]] = {}
     explained_kind = _kind_of_hint(explained)
     shown_kinds = {it.kind for it in explained.answer.hints} if explained.answer else set()
+    similar: dict[tuple[str, bool], dict[str, Run]] = {}  # For each kind of hint, this has one run of each name.
     for name, runs in groups.items():
         run = next((it for it in ranked(runs) if it.first or it.has_possible_bug or it.advice), None)
         if run and run is not explained and run.answer and not run.first:
-            hint = shown(run.answer.hints[0].text) if run.answer.hints else run.advice
-            command = shlex.join(["raftlab", "check", *run.answer.files])
             kind = explained_kind if _kind_of_hint(run) in shown_kinds else _kind_of_hint(run)
-            similar.setdefault((run.has_possible_bug, kind), {})[name] = hint, command
-    explained_first = {(is_bug, kind): it for (is_bug, kind), it in similar.items() if kind == explained_kind} | similar
-    for (is_bug, kind), examples in explained_first.items():
-        hint, command = next(iter(examples.values()))
-        text = tr("To see a possible bug: {command}") if is_bug else tr("To see advice: {command}")
-        if len(examples) > 1 or kind == explained_kind:
-            heading = tr("raftlab has advice for {names}. For example: {quotation}")
-            text = tr("To see it: {command}")
-            if kind == explained_kind:
-                heading = tr("The same kind of hint also appears for {names}.")
-            elif is_bug:
-                heading = tr("{names} show a possible bug. For example: {quotation}")
-            say("", *wrapped(heading.format(names=listed(examples), quotation=hint)))
+            similar.setdefault((kind, run.has_possible_bug), {})[name] = run
+    for (kind, _), examples in sorted(similar.items(), key=lambda it: it[0][0] != explained_kind):
+        _print_similar_hints(examples, is_explained=kind == explained_kind)
+
+
+def _print_similar_hints(examples: dict[str, Run], *, is_explained: bool) -> None:
+    """Name the tests or students with one kind of hint, and print a command that shows the first example."""
+    run = next(iter(examples.values()))
+    assert run.answer
+    command = shlex.join(["raftlab", "check", *run.answer.files])
+    if len(examples) == 1 and not is_explained:
+        text = tr("To see a possible bug: {command}") if run.has_possible_bug else tr("To see advice: {command}")
         say(text.format(command=command))
+        return
+    if is_explained:
+        heading = tr("The same kind of hint also appears for {names}.")
+    elif run.has_possible_bug:
+        heading = tr("{names} show a possible bug. For example: {quotation}")
+    else:
+        heading = tr("raftlab has advice for {names}. For example: {quotation}")
+    hint = shown(run.answer.hints[0].text) if run.answer.hints else run.advice
+    say("", *wrapped(heading.format(names=listed(examples), quotation=hint)))
+    say(tr("To see it: {command}", command=command))
 
 
 def _kind_of_hint(run: Run) -> str:

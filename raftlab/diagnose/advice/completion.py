@@ -59,8 +59,8 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     has_disks = is_experiment or main.kind == "spare-file-gone" or (ending.shutdown and not is_about_majority)
     is_offered = any(it.purpose == "new-cluster" for finding in (main, *others) for it in finding.do_first)
     has_other_cause = not is_about_majority and not ending.down  # For example, a rebuild repairs no slow network.
-    can_start = {it.node for it in known.outcomes if it.ends_before_reading and not it.later_error}
-    needs_only_starts = ending.too_many_down and can_start.issuperset(ending.down)
+    have_untouched_data = {it.node for it in known.outcomes if it.fails_before_reading_data and not it.later_error}
+    needs_only_starts = ending.too_many_down and have_untouched_data.issuperset(ending.down)
     if not is_lost or has_disks or has_other_cause or needs_only_starts or is_offered:
         return main
     rebuild = fitting(known, known.system.advice.get("disks-lost", ()), {"two_versions": known.can_have_two_versions()})

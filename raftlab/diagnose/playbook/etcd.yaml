@@ -307,7 +307,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - &compare-files
         text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Then choose the file with the highest revision."
         command: etcdutl snapshot status DB -w table
-        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node kept its data and worked until the outage, prefer its database to older files.
+        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So don't choose a backup if a node with a good database still worked in the majority after that backup.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
         risk: "Risk: a file with a higher revision can lack the keys of the other version. Keep all files."
@@ -590,7 +590,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Read the keys of each node, and compare the values that differ. Decide which values are right.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix --consistency=s
-      reason: A majority can be wrong, too. In that case, skip the next steps, and restore all nodes from a good node's snapshot. Then run `etcdctl alarm disarm`.
+      reason: Even most of the nodes can have the wrong values. In that case, skip the next steps, and restore all nodes from a good node's snapshot. Then run `etcdctl alarm disarm`.
     - text: If all other nodes are running and have the right values, remove the bad node, and add it again.
       wipes: true
       purpose: add-node
@@ -598,10 +598,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member remove ID &&
         etcdctl member add NAME --peer-urls=PEER_URL
       risk: "Risk: until this node runs again, another failure can stop the cluster."
-    - text: If you have added the node again, start it with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
+    - text: If you have added the node again, set its `--initial-cluster` to the value that `etcdctl member add` printed. Start it with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
       command: etcdctl alarm disarm
       wipes: true
-      reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   no-space:
     - text: "{?!back}{?limit_is_still_low}Restart {low_limit} with the same `--quota-backend-bytes` as the other nodes. Then remove the alarm. If the alarm stays off, skip the next steps."
       stops: [low_limit]
@@ -1027,7 +1026,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *all-urls
     - <<: *before-rebuild
       text: "{?!back}If the earlier steps have failed, and there is still no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
-      reason: Leave the added node out of the new cluster. Did the cluster have only one voter before? Then don't wait 5 minutes if the added node can't get the expected address.
+      reason: Leave the added node out of the new cluster.
   late-answers: &measure-delay
     - text: "{?back}In your monitoring system, look at the network delay from shortly before {time} until {end}."
       reason: "The elections have ended, so perhaps the network is fast again. A test shows only the current delay."
@@ -1056,8 +1055,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       outlasts_restart: true
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
+    - <<: *last-writes
+      text: The restored data can lack the last confirmed writes. So before you start the clients, list the writes in each old data directory. Repeat the missing writes that you need, in their order.
+      wipes: false
     - <<: *same-hashes
-      risk: "Risk: the restored data can lack the last confirmed writes. Before you start the clients, run `raftlab etcd writes` on each old data directory. Repeat the missing writes that you need."
+      text: If the cluster has more than one node, check that all nodes have the same hash. Then start the clients.
       reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database.
     - *watchers
   revision-back: [*watchers]
@@ -1128,7 +1130,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
     - {<<: *health, text: "{?corrected}Check that all nodes are healthy."}
-    - text: "{?!corrected}{?other_port}If {node} can listen at {old_address}, use this port in its `--listen-peer-urls`. Then restart {node}."
+    - text: "{?!corrected}{?other_port}The other nodes look for {node} at {old_address}. If this URL's port is free, use it in {node}'s `--listen-peer-urls`. Then restart {node}."
       stops: [node]
     - text: "{?!corrected}{?new_address}{?!other_port}If you didn't want to change `--listen-peer-urls`, undo this change on {together}. Then restart <together:this node|these nodes one by one>."
       stops: [together]

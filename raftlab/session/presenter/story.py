@@ -142,7 +142,7 @@ class Story(Layer):
             )
         if player.show.moment(player.beat) is not None and not player.lane.can_fork:
             return tr("This is a recording. You can't change it.")
-        return tr("You can only watch this step.")
+        return tr("You can't change the cluster in this picture. You can only watch it.")
 
     # -- what the students see ------------------------------------------------------------------------------------
 

@@ -174,7 +174,7 @@ class Members:
             if not walk.commits.has(beat.index, beat.entry_term or 0, min(soon, end_of_change(walk, beat))):
                 voters = list_or_count(beat.voters, _NAMED_VOTERS)
                 beat.draft = Draft(
-                    tr("{node} stores a list with only these voters: {voters}.", node=beat.node, voters=voters),
+                    tr("{node} stores a new list of voters: {voters}.", node=beat.node, voters=voters),
                     tr("This entry isn't committed yet. Nodes without it use an older list."),
                 )
 
