@@ -197,8 +197,8 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     records_snapshots = any(it.log.snapshot_index for it in states)
     if _looks_like_snapshot(state) and not stores_deleted_again and not records_snapshots:
         yield tr(
-            "If your code takes snapshots, check whether {node} takes a snapshot here. Then the field `first` must be "
-            "the first index after the snapshot. docs/own-raft.md explains how to record snapshots.",
+            "If your code takes snapshots, check whether {node} takes one here. A snapshot that you don't record looks "
+            "like deleted entries. docs/own-raft.md explains how to record snapshots.",
             node=state.node,
         )
     looks_like_restart = state.role is FOLLOWER and state.commit <= state.log.snapshot_index

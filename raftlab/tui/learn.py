@@ -368,6 +368,11 @@ class LearnScreen(Acting):
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         return is_possible(self, action, parameters)
 
+    def unused_keys(self) -> list[str]:
+        """Return the keys that the help window leaves out, because this step has nothing to solve."""
+        step = self.play.step
+        return [] if step.answer or step.is_task or step.goal is not None else ["s", "1"]
+
     def key_label(self, action: str) -> str | None:
         return label_of(self, action)
 

@@ -353,6 +353,7 @@ async def test_your_right_answer_gets_a_tick() -> None:
         ("partition-recovery", 9, "", "┆t1 x=7┆", 2),
         ("commit", 4, "", "t1 x=", 4),
         ("commit", 4, "question_mark", "delete the last digit", 0),
+        ("commit", 10, "question_mark", "show the solution", 0),
         ("odd-node-sizing", 3, "slash 1 2 enter n", "test the cluster with p.", 1),
         ("uses", 7, "1 enter n", "✓lock,file=bob", 3),
         ("uses", 6, "", "lock=alice @L1", 3),

@@ -61,7 +61,7 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
         say()
     if with_facts and answer.end_table:
         say(*(f"  {it}" for it in end_lines(answer)), "")
-    if with_facts and answer.facts:
+    if with_facts and answer.facts and not answer.hints:  # A hint already points to some code.
         limit = tr("A recording doesn't show how nodes send or apply entries. So raftlab can miss bugs there.")
         _paragraph(sentences(limit, tr("A node must apply entries in order, and only up to its commit index.")))
         say()

@@ -1055,11 +1055,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       outlasts_restart: true
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
-    - <<: *last-writes
-      text: The restored data can lack the last confirmed writes. So before you start the clients, list the writes in each old data directory. Repeat the missing writes that you need, in their order.
-      wipes: false
     - <<: *same-hashes
-      text: If the cluster has more than one node, check that all nodes have the same hash. Then start the clients.
+      risk: "Risk: the restored data can lack the last confirmed writes. Before you start the clients, run `raftlab etcd writes` on each old data directory. Repeat the missing writes that you need."
       reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database.
     - *watchers
   revision-back: [*watchers]
