@@ -20,6 +20,7 @@ from raftlab.cli.output import print_json, progress_bar, say
 from raftlab.core.times import format_us
 from raftlab.files import locked, whole_file
 from raftlab.language import tr, tr_count
+from raftlab.view.clock_words import span
 
 _CHUNK = 20
 """A worker gets this many seeds at a time."""
@@ -100,14 +101,13 @@ def command(
         found = [{"seed": run.seed, "problems": list(run.problems), "shrunk": run.shrunk} for run in failed]
         print_json({**totals, "failed": found})
     else:
-        hours = simulated_us / 3.6e9
         say(
             tr_count(
-                "{count} run, {events:,} events, {hours:.2f} simulated hours in {seconds:.0f} s: {failed} failed",
-                "{count} runs, {events:,} events, {hours:.2f} simulated hours in {seconds:.0f} s: {failed} failed",
+                "{count} run, {events:,} events, {simulated} of simulated time in {seconds:.0f} s: {failed} failed",
+                "{count} runs, {events:,} events, {simulated} of simulated time in {seconds:.0f} s: {failed} failed",
                 done,
                 events=events,
-                hours=hours,
+                simulated=span(simulated_us),
                 seconds=seconds,
                 failed=len(failed),
             )

@@ -103,11 +103,11 @@ class Timeline:
         number, place = divmod(self._length, BLOCK)
         if place == 0:
             self._starts.append(block[0].at_us)
-        self._postings.extend(number * BLOCK, block)
         if len(block) == BLOCK:
             self._keyframes.append(state)
-        # Set the length last, because another thread can read the new events at once.
+        # Another thread can read the new events as soon as the length or the index names them. So keep this order.
         self._length = number * BLOCK + len(block)
+        self._postings.extend(number * BLOCK, block)
 
     # -- looking ---------------------------------------------------------------------------------------------
 

@@ -73,6 +73,7 @@ class LearnScreen(Acting):
         self._notice = ""  # The learner has already seen this notice about saving.
         self._last_change = last_change(play.lesson)  # If the lesson's files change, the screen loads them again.
         self._is_held = False  # If true, the animation goes on when the dialog closes.
+        self._may_solve = False  # If true, the previous key was `s`, and it has asked for a second `s`.
         self._number: int | None = None
         with suppress(LessonError):  # A lesson also works if the list of lessons is broken.
             self._number = lesson_number(play.lesson.name)
@@ -175,8 +176,9 @@ class LearnScreen(Acting):
         if name == "next" and self.pause.swallow_key():  # The user wanted to skip an animation that has just ended.
             return
         wants_number = self.controls.asks and self.play.asks_number and self.play.step.kind != "order"
-        if name == "solve" and wants_number and self.controls.message != _USE_DIGITS:
-            self.refused(_USE_DIGITS)  # The learner may be typing "six".
+        if name == "solve" and wants_number and not self._may_solve:  # Perhaps the learner is typing "six".
+            self._may_solve = True
+            self.refused(_USE_DIGITS)
             return
         self.pause.end()
         self._is_held = False
@@ -290,6 +292,7 @@ class LearnScreen(Acting):
     # -- the board ----------------------------------------------------------------------------------------
 
     def on_key(self, event: events.Key) -> None:
+        self._may_solve &= event.key == "s"
         if event.key in ("space", "comma") and self.controls.typed and self.is_active:
             self.controls.typed = self.play.step.type_key(self.controls.typed, " ")
             self.update_views()

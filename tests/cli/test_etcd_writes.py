@@ -285,6 +285,13 @@ def test_a_renamed_last_segment_is_read(tmp_path: Path) -> None:
     assert _keys(tmp_path) == ["a", "b"]
 
 
+def test_a_repaired_segment_is_preferred_to_its_broken_copy(tmp_path: Path) -> None:
+    *_, last = _three_segments(tmp_path)
+    Path(f"{last}.broken").write_bytes(b"junk")
+
+    assert _keys(tmp_path) == ["a", "b"]
+
+
 def test_a_missing_segment_counts_as_damage(tmp_path: Path) -> None:
     _three_segments(tmp_path)[1].unlink()
 

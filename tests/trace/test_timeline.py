@@ -19,6 +19,7 @@ from raftlab.session import Lane, open_scenario
 from raftlab.trace import Timeline, TraceHeader, TraceLoader
 from raftlab.trace.checks import check_order
 from raftlab.trace.codec import BLOCK
+from raftlab.trace.postings import Postings
 from raftlab.trace.store import MemoryStore
 from raftlab.trace.writer import TraceWriter
 from tests.runs import faulted, record
@@ -445,6 +446,20 @@ def test_time_that_goes_back_from_one_block_to_the_next_is_refused(tmp_path: Pat
 
     with pytest.raises(TraceError, match=f"a.trace: event {BLOCK} is earlier than the event before it"):
         opened(tmp_path / "a.trace")
+
+
+def test_the_index_never_names_an_event_that_is_not_loaded_yet(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    loader = TraceLoader(path)
+    extend, ahead = Postings.extend, []
+
+    def look_like_another_thread(postings: Postings, start: int, events: list) -> None:
+        extend(postings, start, events)
+        ahead.append(postings.length - len(loader.timeline))
+
+    monkeypatch.setattr(Postings, "extend", look_like_another_thread)
+    loader.load_in_background().join()
+
+    assert max(ahead) == 0
 
 
 def test_an_error_while_loading_in_the_background_is_kept(path: Path) -> None:

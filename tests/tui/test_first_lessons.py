@@ -116,11 +116,11 @@ async def test_after_a_wrong_answer_the_last_line_offers_the_solution() -> None:
         await pilot.press("5", "enter")
         assert "s solution" in words_in(app, "#keys")
 
-        await pilot.press(*"seven", "enter", *"six")
+        await pilot.press(*"seven", "enter", *"six", "backspace", *"six")
         assert "Type your answer in digits." in words_in(app, "#text")
         assert "s solution" in words_in(app, "#keys")
 
-        await pilot.press("s")
+        await pilot.press("s", "s")
         assert "solution" not in words_in(app, "#keys")
 
 

@@ -202,7 +202,7 @@ def why_nobody_takes_over(cluster: Cluster) -> str:
         return ""
     followers = (it for it in reached(cluster, leader.name) if cluster.nodes[it].current_term == leader.current_term)
     connected = [it for it in followers if is_quorum(config_of(cluster, it), reached(cluster, it))]
-    text = tr("{leader} reaches no majority. It doesn't step down (CheckQuorum is off), so {node} still follows it.")
+    text = tr("{leader} reaches no majority, but it doesn't step down. So {node} still follows it.")
     return text.format(leader=leader.name, node=connected[0]) if connected else ""
 
 
