@@ -1,6 +1,6 @@
 """The replicated state machine (5.3): a small etcd with revisions, transactions, leases and client sessions.
 
-The machines of all nodes share one Store. A Machine stores only its revision and its number of results.
+The machines of all nodes share one KeyValueStore. A Machine stores only its revision and its number of results.
 So copying a Machine with many keys is as fast as copying an empty one. All nodes apply the same entries, so the next
 result is usually in the store already. Then the Machine only counts one more result. If the Machine's next result
 differs from the next result in the store, the Machine makes its own copy of the store.

@@ -56,7 +56,7 @@ BESIDE: Final = Size(124, 28)
 NAME_WIDTH: Final = 12
 """The title line needs this many cells for the name raftlab and the gaps."""
 _RELOAD_EVERY_S: Final = 0.5
-_USE_DIGITS: Final = tr("Type your answer in digits. If you want to see the solution, press `s` again.")
+_USE_DIGITS: Final = tr("Type your answer in digits. To see the solution, press `s` twice in a row.")
 
 
 class LearnScreen(Acting):

@@ -225,7 +225,7 @@ def test_a_class_shows_whose_tests_passed_also_after_its_folder_has_moved() -> N
             ],
             "b votes for a, but this vote is for the older term 1.",
         ),
-        ([("a", 1, "leader", 1, 1), ("a", 1, "leader", 1, 0)], "takes a snapshot here"),
+        ([("a", 1, "leader", 1, 1), ("a", 1, "leader", 1, 0)], "takes one here"),
     ],
 )
 def test_the_answer_names_a_late_vote_and_a_snapshot_that_is_not_recorded(states, words) -> None:

@@ -438,7 +438,7 @@ def test_a_cluster_begins_with_what_its_first_event_says() -> None:
     assert (n2.current_term, n2.voted_for, list(n2.log), n2.disk) == (4, "n1", [*log], Disk(4, "n1", 2))
     assert (n2.config, n2.config_index, n2.first_config) == (Config(("n1", "n2")), 1, config)
     assert (n1.config, n1.config_index, n1.current_term, n1.disk, n3.config) == (config, 0, 0, None, config)
-    assert n1.machine._history is n3.machine._history
+    assert n1.machine._store is n3.machine._store
 
 
 def test_a_configuration_that_counts_when_it_is_applied_doesnt_count_in_a_first_log() -> None:
@@ -459,7 +459,7 @@ def test_a_new_node_is_blank_and_has_links_to_all() -> None:
     joined, usual = cluster.nodes["n3"], Link(LinkModel(3))
     assert (joined.id, joined.config, joined.current_term, joined.disk) == ("7f", OLD, 0, Disk())
     assert joined.machine == Machine()
-    assert joined.machine._history is cluster.nodes["n1"].machine._history  # all nodes apply the same entries
+    assert joined.machine._store is cluster.nodes["n1"].machine._store  # all nodes apply the same entries
     assert cluster.links == {
         "n1": {"n2": Link(LIMPS), "n3": usual},
         "n2": {"n1": Link(LinkModel(800), True), "n3": usual},

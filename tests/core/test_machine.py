@@ -221,7 +221,7 @@ def test_the_next_server_finds_the_same_results() -> None:
     assert all(one is other for one, other in zip(planned[4:], follower.plan(entries[4:]), strict=True))
     follower.record(planned[4:])
     assert follower == leader
-    assert follower._history is leader._history
+    assert follower._store is leader._store
 
 
 def test_a_fold_that_is_done_again_finds_all_in_place() -> None:
@@ -235,7 +235,7 @@ def test_a_fold_that_is_done_again_finds_all_in_place() -> None:
     keyframe.record(decoded(results)[1:])
 
     assert keyframe == machine
-    assert keyframe._history is machine._history
+    assert keyframe._store is machine._store
 
 
 def test_what_only_was_recorded_is_found_by_a_plan() -> None:
@@ -248,7 +248,7 @@ def test_what_only_was_recorded_is_found_by_a_plan() -> None:
     planner.record(planned)
 
     assert planner == machine
-    assert planner._history is machine._history
+    assert planner._store is machine._store
 
 
 def test_a_batch_that_reaches_beyond_the_tail_is_partly_found_and_partly_added() -> None:
@@ -258,19 +258,19 @@ def test_a_batch_that_reaches_beyond_the_tail_is_partly_found_and_partly_added()
     fresh = after("x=1")
     fresh.record(decoded(results)[:1])
     late = after("x=1")
-    late._history, late._length, late.revision = fresh._history, 1, 2
+    late._store, late._length, late.revision = fresh._store, 1, 2
 
     late.record(decoded(results))
     behind.record(results)
 
     assert late == behind
-    assert late._history is fresh._history
+    assert late._store is fresh._store
 
 
 def test_a_plan_finds_only_what_was_planned_at_the_same_place() -> None:
     again = entry("add x 1")
     machine, behind = Machine(), Machine()
-    behind._history = machine._history
+    behind._store = machine._store
     machine.record(Machine().plan([entry("x=5"), entry("x=6")]))  # nobody knows of which entries
 
     machine.record(machine.plan([again]))
@@ -358,7 +358,7 @@ def test_7_only_a_few_snapshots_are_remembered() -> None:
         apply(machine, f"x={number}")
         machine.dump()
 
-    assert len(machine._history.snapshots) <= 8
+    assert len(machine._store.snapshots) <= 8
 
 
 def test_a_server_that_starts_anew_finds_what_it_applies_again() -> None:
@@ -371,7 +371,7 @@ def test_a_server_that_starts_anew_finds_what_it_applies_again() -> None:
     anew.record(anew.plan(entries))
 
     assert anew == machine
-    assert anew._history is machine._history
+    assert anew._store is machine._store
 
 
 def test_a_server_that_starts_anew_after_a_snapshot_is_empty_too() -> None:
@@ -412,13 +412,13 @@ def test_a_plan_that_parts_ways_is_found_again_as_well() -> None:
 def test_a_history_that_another_thread_is_writing_is_left_to_it() -> None:
     machine = after("x=1")
     other = machine.copy()
-    assert other._history.try_lock()
+    assert other._store.try_lock()
 
     apply(machine, "x=2")
 
-    assert machine._history is not other._history
+    assert machine._store is not other._store
     assert (machine.value("x"), other.value("x")) == ("2", "1")
-    other._history.unlock()
+    other._store.unlock()
     apply(other, "x=3")
     assert (machine.value("x"), other.value("x")) == ("2", "3")
 
@@ -501,7 +501,7 @@ def test_7_an_installed_snapshot_is_found_in_the_history_it_came_from() -> None:
     follower.install(text)
 
     assert (follower.value("x"), follower.revision) == ("2", 3)
-    assert follower._history is leader._history
+    assert follower._store is leader._store
     apply(follower, "x=3")
     assert (leader.value("x"), follower.value("x"), old.value("x")) == ("5", "3", None)
 
@@ -527,7 +527,7 @@ def test_7_a_snapshot_that_is_installed_again_shares_what_came_after_the_first_t
     apply(keyframe, "x=2")
 
     assert keyframe == machine
-    assert keyframe._history is machine._history
+    assert keyframe._store is machine._store
 
 
 def test_machines_are_equal_by_what_they_hold() -> None:

@@ -175,7 +175,7 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("new-voter", "repair n4 first.*with the highest revision", "data is missing on n4|other version"),
         ("database-and-wal", "The first node stopped at 03:46:30", "The nodes stopped at"),
         ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),
-        ("two-backups", "Even most of the nodes can have the wrong values", "Repair n1, n2 and n3"),
+        ("two-backups", "most nodes have the wrong values", "Repair n1, n2 and n3"),
         ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
         ("stale-survivor", "status DB.*gives no revision.*WAL can still have.*restore DB", "FILE"),
         ("stale-survivor", "two steps once. If there is still no revision", "two steps[.]"),

@@ -410,7 +410,11 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
         ),
         (f"{SECOND}; b log=12; c log=22", ["b and c both have entry 2 from term 2"], "twice|again"),
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=1", ["c deletes entry 2"], "snapshot"),
-        (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=2", ["the field `first`"], "`boot`"),
+        (
+            f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=2",
+            ["A snapshot that you don't record"],
+            "`boot`",
+        ),
         (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder again"], "`boot`"),
         ("a term=1 role=candidate vote=a; a role=leader", ["with only its own vote."], "line is missing"),
         (

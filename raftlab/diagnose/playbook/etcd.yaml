@@ -307,7 +307,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - &compare-files
         text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Then choose the file with the highest revision."
         command: etcdutl snapshot status DB -w table
-        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So don't choose a backup if a node with a good database still worked in the majority after that backup.
+        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node with a good database was in the majority until the last writes, prefer its database. Older backups lack changes, and so do nodes that stopped or were cut off earlier.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
         risk: "Risk: a file with a higher revision can lack the keys of the other version. Keep all files."
@@ -590,7 +590,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Read the keys of each node, and compare the values that differ. Decide which values are right.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix --consistency=s
-      reason: Even most of the nodes can have the wrong values. In that case, skip the next steps, and restore all nodes from a good node's snapshot. Then run `etcdctl alarm disarm`.
+      reason: It is possible that most nodes have the wrong values. In that case, skip the next steps, and restore all nodes from a good node's snapshot. Then run `etcdctl alarm disarm`.
     - text: If all other nodes are running and have the right values, remove the bad node, and add it again.
       wipes: true
       purpose: add-node
@@ -1127,7 +1127,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
     - {<<: *health, text: "{?corrected}Check that all nodes are healthy."}
-    - text: "{?!corrected}{?other_port}The other nodes look for {node} at {old_address}. If this URL's port is free, use it in {node}'s `--listen-peer-urls`. Then restart {node}."
+    - text: "{?!corrected}{?other_port}The other nodes look for {node} at {old_address}. If this port is free on {node}'s machine, use this port in `--listen-peer-urls`. Then restart {node}."
       stops: [node]
     - text: "{?!corrected}{?new_address}{?!other_port}If you didn't want to change `--listen-peer-urls`, undo this change on {together}. Then restart <together:this node|these nodes one by one>."
       stops: [together]
