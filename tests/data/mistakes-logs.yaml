@@ -69,8 +69,8 @@
   old: ', transfer=member.got_timeout_now)'
   new: )
 - file: raftlab/importers/etcd/votes.py
-  old: 'if line.own_vote not in ("0", line.candidate):'
-  new: 'if line.own_vote != line.candidate:'
+  old: 'if line.own_vote in ("0", line.candidate) else'
+  new: 'if line.own_vote == line.candidate else'
 - file: raftlab/importers/etcd/names.py
   old: if cluster and cluster != "0" and
   new: if cluster and

@@ -226,8 +226,8 @@
   new: self._wait_until_us = None
   why: The second `until` of a script still looks at the first one's goal, which is met, so the script doesn't wait.
 - file: raftlab/tutor/course.py
-  old: 'if not record.steps or record.at not in self.steps:'
-  new: 'if record.at not in self.steps:'
+  old: 'if not record.steps or not self.steps:'
+  new: 'if not self.steps:'
   why: A lesson that was only opened is shown as 'step 1 of 10' in the list.
 - file: raftlab/tutor/goals.py
   old: and all(self._holding.values())
