@@ -307,7 +307,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - &compare-files
         text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Then choose the file with the highest revision."
         command: etcdutl snapshot status DB -w table
-        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node with a good database was in the majority until the last writes, prefer its database. Older backups lack changes, and so do nodes that stopped or were cut off earlier.
+        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node with a good database was in the majority until the last writes, prefer its database. Older backups can lack changes, and so can nodes that left the majority earlier.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
         risk: "Risk: a file with a higher revision can lack the keys of the other version. Keep all files."
