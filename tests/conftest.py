@@ -26,8 +26,10 @@ os.environ["SDL_VIDEODRIVER"] = "dummy"
 os.environ["SDL_AUDIODRIVER"] = "dummy"
 os.environ["PYGAME_HIDE_SUPPORT_PROMPT"] = "1"
 
-# A script's background job ignores Ctrl+C, but some tests press it.
+# A script's background job ignores Ctrl+C, and `nohup` ignores SIGHUP. But some tests send these signals.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+if signal.getsignal(signal.SIGHUP) is signal.SIG_IGN:
+    signal.signal(signal.SIGHUP, lambda number, frame: None)
 
 # The tests keep many recorded runs. With its normal settings, the garbage collector looks at them again and again.
 gc.set_threshold(500_000, 10, 50)
