@@ -11,12 +11,12 @@ from __future__ import annotations
 
 import gzip
 import json
-import re
 from bisect import bisect_right
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raftlab.core.model import UNKNOWN, UP, Cluster
-from raftlab.importers.stamps import micros
+from tests.importers.looking import state_of
+from tests.importers.wires import end_of
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -49,8 +49,8 @@ class Agreement(NamedTuple):
 def agreement(imported: Imported, recording: Path) -> Agreement:
     """Compare an import with the recording's status.jsonl, up to STATUS (end)."""
     history = _history(imported)
-    names = {node.id: name for name, node in _final(imported).nodes.items()}
-    end_us = _end_us(recording)
+    names = {node.id: name for name, node in state_of(imported).nodes.items()}
+    end_us = end_of(recording)
     margin_us = MARGIN_OF_WHOLE_SECONDS_US if "-capns" in recording.name else MARGIN_US
     samples = agreeing = votes = agreeing_votes = 0
     differences = []
@@ -104,20 +104,6 @@ def _history(imported: Imported) -> dict[str, tuple[list[int], list[State]]]:
 def _status(recording: Path) -> str:
     packed = recording / "status.jsonl.gz"
     return gzip.decompress(packed.read_bytes()).decode() if packed.exists() else packed.with_suffix("").read_text()
-
-
-def _final(imported: Imported) -> Cluster:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
-    return cluster
-
-
-def _end_us(recording: Path) -> int:
-    found = re.search(r"^\| (\S+) \| STATUS \(end\)", (recording / "TRUTH.md").read_text(), re.MULTILINE)
-    assert found is not None
-    end = micros(found[1])
-    assert end is not None
-    return end
 
 
 def _role(text: str) -> str:

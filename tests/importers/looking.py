@@ -1,12 +1,16 @@
-"""Looking at an import: its events of a kind, and the state at its end."""
+"""Make an import, and look at its events, its final state and its broken guarantees."""
 
 from __future__ import annotations
+
+from pathlib import Path
 
 import pytest
 
 from raftlab.core.events import Event
+from raftlab.core.invariants import Broken, Checker
 from raftlab.core.model import Cluster
 from raftlab.importers import Imported, read
+from tests.importers.lines import write
 from tests.importers.recordings import NO_SHARED, SHARED, logs
 
 
@@ -18,6 +22,29 @@ def state_of(imported: Imported) -> Cluster:
     cluster = Cluster.empty()
     cluster.fold(imported.events)
     return cluster
+
+
+def checked(imported: Imported) -> list[Broken]:
+    """Return what the checker finds."""
+    checker = Checker()
+    for position, event in enumerate(imported.events):
+        checker.observe(position, event)
+    return checker.broken
+
+
+def broken(imported: Imported) -> list[str]:
+    """Return the names of the broken guarantees."""
+    return [it.invariant for it in checked(imported)]
+
+
+def accounted(imported: Imported) -> bool:
+    """Return whether each line is either used or skipped."""
+    return all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
+
+
+def import_of(folder: Path, *texts: str) -> Imported:
+    """Write the texts to 0.log, 1.log and so on, and read these files."""
+    return read([write(folder / f"{number}.log", text) for number, text in enumerate(texts)])
 
 
 def recording(name: str) -> Imported:

@@ -10,9 +10,9 @@ import msgspec
 import pytest
 
 from raftlab.core.events import ClusterCreated, MessageReceived, MessageSent
-from raftlab.core.model import Cluster
 from raftlab.importers import Imported, detect, read
 from raftlab.trace.codec import decode_block
+from tests.importers.looking import state_of
 from tests.importers.recordings import COPY, EXAMPLE, NO_SHARED, RECORDINGS, logs
 
 SOURCES = [[*logs(COPY)], *([*logs(recording)] for recording in RECORDINGS), [EXAMPLE]]
@@ -65,8 +65,7 @@ def test_a_receipt_fits_its_sending(imported: Imported) -> None:
 
 
 def test_the_events_fold(imported: Imported) -> None:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
+    cluster = state_of(imported)
 
     assert set(cluster.nodes) == set(imported.nodes)
     assert all(flight.node in imported.nodes for flight in cluster.flights.values())

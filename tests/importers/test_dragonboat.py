@@ -8,16 +8,13 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from raftlab.core.errors import TraceError
 from raftlab.core.events import AppendRefused, SnapshotInstalled, VoteGranted, VoteRefused
-from raftlab.core.invariants import Checker
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN, Cluster
-from raftlab.importers import detect, read
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
+from raftlab.importers import detect
+from tests.importers.looking import accounted, broken, import_of, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
-
-    from raftlab.importers import Imported
 
 
 def says(
@@ -77,27 +74,6 @@ def as_zap(text: str) -> str:
     )
 
 
-def import_of(tmp_path: Path, *texts: str) -> Imported:
-    paths = []
-    for number, text in enumerate(texts):
-        paths.append(tmp_path / f"{number}.log")
-        paths[-1].write_text(text)
-    return read(paths)
-
-
-def at_the_end(imported: Imported) -> Cluster:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
-    return cluster
-
-
-def broken(imported: Imported) -> set[str]:
-    checker = Checker()
-    for position, event in enumerate(imported.events):
-        checker.observe(position, event)
-    return {it.invariant for it in checker.broken}
-
-
 @pytest.mark.parametrize("form", ["own", "zap"])
 def test_an_election_in_both_forms(form: str, tmp_path: Path) -> None:
     texts = [text if form == "own" else as_zap(text) for text in (ONE, TWO, THREE)]
@@ -105,7 +81,7 @@ def test_an_election_in_both_forms(form: str, tmp_path: Path) -> None:
     imported = import_of(tmp_path, *texts)
 
     assert detect(tmp_path / "0.log") == "dragonboat"
-    nodes = at_the_end(imported).nodes
+    nodes = state_of(imported).nodes
     assert {name: (it.role, it.current_term, it.voted_for, it.leader) for name, it in nodes.items()} == {
         "n00001": (LEADER, 3, "n00001", "n00001"),
         "n00002": (FOLLOWER, 3, "n00001", UNKNOWN),
@@ -114,8 +90,8 @@ def test_an_election_in_both_forms(form: str, tmp_path: Path) -> None:
     one = nodes["n00001"]
     assert (one.log.last_index, one.log.last_term, one.commit_index, one.last_applied) == (8, 3, 8, UNKNOWN)
     assert one.votes == {"n00001": True, "n00002": True, "n00003": False}
-    assert broken(imported) == set()
-    assert all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
+    assert broken(imported) == []
+    assert accounted(imported)
     assert imported.files[0].skipped == {"not about raft": 1, "repeats what other lines say": 1}
     assert imported.knows == ("roles", "terms", "votes")
 
@@ -159,13 +135,13 @@ def test_why_a_vote_is_refused(text: str, reason: str, tmp_path: Path) -> None:
 
 
 def test_what_it_was_before_its_log_began_is_unknown(tmp_path: Path) -> None:
-    node = at_the_end(import_of(tmp_path, says(0, 1, 5, "became follower"))).nodes["n00001"]
+    node = state_of(import_of(tmp_path, says(0, 1, 5, "became follower"))).nodes["n00001"]
 
     assert (node.current_term, node.voted_for, node.leader) == (5, UNKNOWN, UNKNOWN)
 
 
 def test_a_pre_candidate_keeps_its_term(tmp_path: Path) -> None:
-    node = at_the_end(import_of(tmp_path, "".join(ONE.splitlines(keepends=True)[:7]))).nodes["n00001"]
+    node = state_of(import_of(tmp_path, "".join(ONE.splitlines(keepends=True)[:7]))).nodes["n00001"]
 
     assert (node.role, node.current_term, node.leader) == (PRE_CANDIDATE, 2, None)
 
@@ -173,7 +149,7 @@ def test_a_pre_candidate_keeps_its_term(tmp_path: Path) -> None:
 def test_a_message_of_a_leader_says_whom_it_follows(tmp_path: Path) -> None:
     text = says(1, 1, 2, "received Heartbeat with higher term (4) from n00003") + says(1, 1, 4, "became follower")
 
-    node = at_the_end(import_of(tmp_path, text)).nodes["n00001"]
+    node = state_of(import_of(tmp_path, text)).nodes["n00001"]
 
     assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 4, None, "n00003")
 
@@ -194,7 +170,7 @@ def test_a_snapshot_is_taken_over(tmp_path: Path) -> None:
     imported = import_of(tmp_path, text)
 
     assert [(it.index, it.term) for it in imported.events if isinstance(it, SnapshotInstalled)] == [(90, 2)]
-    node = at_the_end(imported).nodes["n00001"]
+    node = state_of(imported).nodes["n00001"]
     assert (node.commit_index, node.log.last_index, node.last_applied) == (90, 90, UNKNOWN)
 
 
@@ -204,7 +180,7 @@ def test_a_second_start_is_a_restart_that_keeps_the_vote(tmp_path: Path) -> None
     imported = import_of(tmp_path, ONE + start + says(9.1, 1, 3, "became follower", last=8, last_term=3, commit=7))
 
     assert "NodeRestarted" in [type(event).__name__ for event in imported.events]
-    node = at_the_end(imported).nodes["n00001"]
+    node = state_of(imported).nodes["n00001"]
     assert (node.role, node.current_term, node.voted_for, node.commit_index) == (FOLLOWER, 3, "n00001", 7)
 
 
@@ -213,18 +189,18 @@ def test_a_log_of_warnings_only_still_tells_the_leader(tmp_path: Path) -> None:
 
     imported = import_of(tmp_path, quiet)
 
-    node = at_the_end(imported).nodes["n00001"]
+    node = state_of(imported).nodes["n00001"]
     assert (node.role, node.current_term, node.leader) == (LEADER, 3, "n00001")
     assert imported.knows == ()
     yields = says(3, 1, 3, "become followerKE after receiving higher term from n00002")
-    node = at_the_end(import_of(tmp_path, quiet + yields)).nodes["n00001"]
+    node = state_of(import_of(tmp_path, quiet + yields)).nodes["n00001"]
     assert (node.role, node.current_term, node.leader) == (FOLLOWER, UNKNOWN, UNKNOWN)
 
 
 def test_a_lost_election_in_a_log_of_warnings_only(tmp_path: Path) -> None:
     text = says(1, 1, 3, "became candidate") + says(2, 1, 3, "received 1 votes and 2 rejections, quorum is 2")
 
-    assert at_the_end(import_of(tmp_path, text)).nodes["n00001"].role is FOLLOWER
+    assert state_of(import_of(tmp_path, text)).nodes["n00001"].role is FOLLOWER
 
 
 def test_a_stamp_before_that_of_the_line_above_changes_no_order(tmp_path: Path) -> None:
@@ -239,7 +215,7 @@ def test_a_stamp_before_that_of_the_line_above_changes_no_order(tmp_path: Path) 
 
 
 def test_a_term_of_0_stands_for_an_entry_that_is_gone(tmp_path: Path) -> None:
-    log = at_the_end(import_of(tmp_path, says(0, 1, 5, "became follower", last_term=0))).nodes["n00001"].log
+    log = state_of(import_of(tmp_path, says(0, 1, 5, "became follower", last_term=0))).nodes["n00001"].log
 
     assert (log.last_index, log.last_term) == (7, UNKNOWN)
 
@@ -247,7 +223,7 @@ def test_a_term_of_0_stands_for_an_entry_that_is_gone(tmp_path: Path) -> None:
 def test_a_term_that_rose_without_a_word_leaves_the_vote_unknown(tmp_path: Path) -> None:
     text = says(1, 1, 2, "became follower") + says(2, 1, 4, "dropped proposal, no leader")
 
-    node = at_the_end(import_of(tmp_path, text)).nodes["n00001"]
+    node = state_of(import_of(tmp_path, text)).nodes["n00001"]
 
     assert (node.current_term, node.voted_for, node.leader) == (4, UNKNOWN, UNKNOWN)
 
@@ -258,7 +234,7 @@ def test_a_leader_that_made_it_follow_once_is_not_taken_for_the_next(tmp_path: P
 
     imported = import_of(tmp_path, text)
 
-    assert at_the_end(imported).nodes["n00001"].leader is UNKNOWN
+    assert state_of(imported).nodes["n00001"].leader is UNKNOWN
     last = [it for it in imported.events if type(it).__name__ == "BecameFollower"][-1]
     assert last.reason == ""  # type: ignore[attr-defined]
 
@@ -274,7 +250,7 @@ def test_of_several_shards_the_one_told_most_of(tmp_path: Path) -> None:
 
     imported = import_of(tmp_path, ONE + other)
 
-    assert at_the_end(imported).nodes["n00001"].role is LEADER
+    assert state_of(imported).nodes["n00001"].role is LEADER
     report = imported.files[0]
     assert report.skipped["not from 00040, the group with the most lines"] == 1
     assert report.lines == report.used + sum(report.skipped.values())
@@ -287,14 +263,6 @@ def test_two_leaders_of_one_term_are_noticed(tmp_path: Path) -> None:
 
 
 def test_a_candidate_stays_one_until_it_says_more(tmp_path: Path) -> None:
-    node = at_the_end(import_of(tmp_path, says(1, 1, 6, "became candidate at term 6"))).nodes["n00001"]
+    node = state_of(import_of(tmp_path, says(1, 1, 6, "became candidate at term 6"))).nodes["n00001"]
 
     assert (node.role, node.current_term, node.voted_for, node.leader) == (CANDIDATE, 6, "n00001", None)
-
-
-def test_without_a_line_of_rafts_it_says_what_one_looks_like(tmp_path: Path) -> None:
-    path = tmp_path / "none.log"
-    path.write_text("nothing\n")
-
-    with pytest.raises(TraceError, match="became leader"):
-        read([path], "dragonboat")

@@ -16,6 +16,7 @@ from msgspec.structs import replace
 from raftlab.importers import Imported, detect, read
 from raftlab.importers.etcd.log.envelopes import json_object
 from tests.importers import wrapping
+from tests.importers.looking import accounted
 from tests.importers.recordings import CAPNSLOG_COPY, COPY, logs
 from tests.importers.wrapping import NAMELESS, WRAPPERS, Wrapper
 
@@ -56,10 +57,6 @@ def each_nodes(imported: Imported) -> dict[str | None, list[Any]]:
     for event in imported.events:
         found.setdefault(event.node, []).append(replace(event, cause=None))
     return found
-
-
-def accounted(imported: Imported) -> bool:
-    return all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
 
 
 @RECORDINGS

@@ -9,11 +9,10 @@ from pathlib import Path
 import pytest
 
 from raftlab.core.events import BecameCandidate, BecameFollower, BecameLeader, NodeCrashed, SourceNoted
-from raftlab.core.invariants import Checker
 from raftlab.importers import Imported, detect, read
 from raftlab.importers.stamps import micros
 from tests.importers.lines import A, B, C, write, zap34
-from tests.importers.looking import of
+from tests.importers.looking import accounted, broken, of
 from tests.importers.recordings import COPY, RECORDINGS, logs
 from tests.importers.test_etcd_log_envelopes import each_nodes, lines_of
 
@@ -123,7 +122,7 @@ def test_a_rotated_log_is_one_story_whatever_the_order_of_its_files(cut: float, 
     for paths in ([*older, *newer], [*newer, *older]):
         imported = read(paths)
         assert imported.events == whole
-        assert all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
+        assert accounted(imported)
 
 
 def test_a_quiet_file_that_was_cut_from_no_log_at_hand_keeps_its_warning(tmp_path: Path) -> None:
@@ -282,13 +281,6 @@ def test_an_orderer_that_dies(tmp_path: Path) -> None:
 @pytest.mark.parametrize("recording", RECORDINGS, ids=lambda path: path.name)
 def test_no_recording_breaks_an_invariant(recording: Path) -> None:
     assert broken(read(logs(recording))) == []
-
-
-def broken(imported: Imported) -> list[str]:
-    checker = Checker()
-    for position, event in enumerate(imported.events):
-        checker.observe(position, event)
-    return [it.invariant for it in checker.broken]
 
 
 def test_a_second_leader_of_a_term_is_caught(tmp_path: Path) -> None:

@@ -21,6 +21,7 @@ from raftlab.core.events import (
 from raftlab.core.messages import AppendEntries
 from raftlab.core.model import Cluster, Entry
 from raftlab.importers import detect, read
+from tests.importers.looking import state_of
 from tests.importers.recordings import EXAMPLE, NO_SHARED
 
 if TYPE_CHECKING:
@@ -116,8 +117,7 @@ def test_a_follower_learns_its_leader_and_overwrites_what_conflicts(tmp_path: Pa
 
     imported = read([path])
 
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
+    cluster = state_of(imported)
     one = cluster.nodes["1"]
     assert (one.leader, one.current_term, one.role.value) == ("2", 3, "follower")
     assert list(one.log) == [Entry(1, 1, "noop"), Entry(2, 3, "noop")]
@@ -141,8 +141,7 @@ def test_a_vote_is_told_with_its_answer(tmp_path: Path) -> None:
     imported = read([path])
 
     assert [event.candidate for event in imported.events if isinstance(event, VoteGranted)] == ["1"]
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
+    cluster = state_of(imported)
     assert cluster.nodes["2"].voted_for == "1"
     assert len(cluster.flights) == 1
 
@@ -156,8 +155,7 @@ def test_a_second_start_is_a_restart(tmp_path: Path) -> None:
     imported = read([path])
 
     assert [type(event) for event in imported.events[2:4]] == [NodeCrashed, NodeRestarted]
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
+    cluster = state_of(imported)
     node = cluster.nodes["1"]
     assert (node.current_term, node.voted_for, node.commit_index, node.log.last_index) == (2, "1", 3, 5)
 

@@ -19,8 +19,8 @@ from raftlab.core.events import (
 from raftlab.core.model import FOLLOWER, UNKNOWN, UP
 from raftlab.importers import Imported, read
 from tests.importers.lines import A, B, write, zap34
-from tests.importers.looking import of, state_of
-from tests.importers.wires import IDS, START_S, broken, message, poll
+from tests.importers.looking import broken, of, state_of
+from tests.importers.wires import IDS, START_S, message, poll
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -127,7 +127,7 @@ def test_two_leaders_of_a_term_are_found(tmp_path: Path) -> None:
         tmp_path, poll(0, "n1", "Leader", 2, vote=N1, lead=N1), poll(50, "n3", "Leader", 2, vote=N3, lead=N3)
     )
 
-    assert [it.invariant for it in broken(imported)] == ["Election Safety"]
+    assert broken(imported) == ["Election Safety"]
 
 
 def test_etcds_endpoint_status_tells_less(tmp_path: Path) -> None:

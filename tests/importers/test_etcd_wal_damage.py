@@ -12,12 +12,11 @@ from hypothesis import strategies as st
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import EntryAppended, NodeObserved, SnapshotInstalled, SnapshotTaken, SourceNoted
-from raftlab.core.invariants import Checker
 from raftlab.core.model import Cluster
 from raftlab.importers import Imported, detect, read
 from raftlab.importers.etcd.wal.crc32c import extend, fastest_extend
 from tests.importers.lines import write, zap34
-from tests.importers.looking import of, state_of
+from tests.importers.looking import accounted, broken, of, state_of
 from tests.importers.wals import Writer, number
 from tests.importers.wals import crc32c as plain_crc32c
 
@@ -45,11 +44,6 @@ def _said(imported: Imported) -> str:
     return " / ".join(event.text for event in of(imported, SourceNoted))  # type: ignore[attr-defined]
 
 
-def _accounted(imported: Imported) -> None:
-    for report in imported.files:
-        assert report.lines == report.used + sum(report.skipped.values()), report
-
-
 def test_a_data_directory_with_all_that_etcd_leaves_in_it(tmp_path: Path) -> None:
     _a_member().write(tmp_path / "member" / "wal")
     (tmp_path / "member" / "wal" / "0.tmp").write_bytes(bytes(1024))
@@ -62,7 +56,7 @@ def test_a_data_directory_with_all_that_etcd_leaves_in_it(tmp_path: Path) -> Non
     assert [report.kind for report in imported.files] == ["etcd-wal", "unknown", "unknown"]
     assert _said(imported) == ""
     assert state_of(imported).nodes["a"].commit_index == 12
-    _accounted(imported)
+    assert accounted(imported)
 
 
 @pytest.mark.parametrize("packed", [False, True])
@@ -82,7 +76,7 @@ def test_a_flipped_bit_ends_what_is_used(tmp_path: Path, packed: bool) -> None:
     assert "checksum is wrong" in _said(imported)
     assert imported.files[0].skipped["damaged from here on"] == 1
     assert state_of(imported).nodes["a"].commit_index == 6
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def test_every_cut_is_a_torn_tail_and_leaves_what_was_whole(tmp_path: Path) -> None:
@@ -99,7 +93,7 @@ def test_every_cut_is_a_torn_tail_and_leaves_what_was_whole(tmp_path: Path) -> N
         assert imported.files[0].lines == len(whole), cut
         assert imported.files[0].skipped.get("incomplete last record", 0) == torn, cut
         assert ("is incomplete" in _said(imported)) == torn, cut
-        _accounted(imported)
+        assert accounted(imported)
 
 
 def test_a_record_whose_sector_never_reached_the_disk_is_torn_not_damaged(tmp_path: Path) -> None:
@@ -126,7 +120,7 @@ def test_bytes_after_the_end_are_not_lost_silently(tmp_path: Path) -> None:
 
     assert "12 bytes after this offset aren't zero" in _said(imported)
     assert imported.files[0].skipped["bytes after the end"] == 1
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def _three_segments() -> Writer:
@@ -153,7 +147,7 @@ def test_segments_carry_on_the_checksum_and_the_log(tmp_path: Path) -> None:
     assert [event.index for event in of(imported, SnapshotTaken)] == [16]  # type: ignore[attr-defined]
     assert _said(imported) == ""
     assert len(state_of(imported).nodes["a"].log) == 20
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def test_purged_segments_leave_a_beginning_that_is_not_known(tmp_path: Path) -> None:
@@ -168,7 +162,7 @@ def test_purged_segments_leave_a_beginning_that_is_not_known(tmp_path: Path) -> 
     assert seen.vote == "a"  # type: ignore[attr-defined]
     node = state_of(imported).nodes["a"]
     assert (node.current_term, node.voted_for, node.commit_index, node.log.last_index) == (2, "a", 20, 20)
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def test_a_missing_segment_between_is_a_gap(tmp_path: Path) -> None:
@@ -182,7 +176,7 @@ def test_a_missing_segment_between_is_a_gap(tmp_path: Path) -> None:
     log = state_of(imported).nodes["a"].log
     assert (log.entry(14), log.last_index) == (None, 20)
     assert imported.files[0].skipped["segments are missing"] == 1
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def test_a_segment_of_another_wal_does_not_carry_on(tmp_path: Path) -> None:
@@ -196,7 +190,7 @@ def test_a_segment_of_another_wal_does_not_carry_on(tmp_path: Path) -> None:
     assert _entries(imported) == list(range(1, 13))
     assert "damaged from here on" in imported.files[0].skipped
     assert "raftlab skips 1 later segment of the WAL" in _said(imported)
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def test_entries_that_are_left_out_are_said(tmp_path: Path) -> None:
@@ -233,7 +227,7 @@ def test_what_no_member_can_have_written_ends_what_is_used(
 
     assert says in _said(imported)
     assert _entries(imported) == list(range(1, 13))
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def test_the_term_rises_before_the_entries_that_were_stored_with_it(tmp_path: Path) -> None:
@@ -279,7 +273,7 @@ def test_an_index_beyond_all_bounds_costs_no_time(tmp_path: Path) -> None:
     wal.put(13, 2, b"after")
     wal.write(tmp_path)
 
-    _accounted(read([tmp_path]))
+    assert accounted(read([tmp_path]))
 
 
 @pytest.mark.parametrize("content", [b"", b"\0" * 4096, b"garbage" * 100])
@@ -295,16 +289,16 @@ def test_nothing_to_read_is_one_sentence(tmp_path: Path, content: bytes) -> None
 
 def test_in_a_directory_a_wal_that_cannot_be_read_is_counted_and_the_others_are_read(tmp_path: Path) -> None:
     _a_member().write(tmp_path / "a")
-    broken = bytearray(Writer(B).segments[0])
-    broken[broken.index(number(2, 0xC))] ^= 255
+    damaged = bytearray(Writer(B).segments[0])
+    damaged[damaged.index(number(2, 0xC))] ^= 255
     (tmp_path / "b").mkdir()
-    (tmp_path / "b" / "0000000000000000-0000000000000000.wal").write_bytes(bytes(broken))
+    (tmp_path / "b" / "0000000000000000-0000000000000000.wal").write_bytes(bytes(damaged))
 
     imported = read([tmp_path])
 
     assert _entries(imported) == list(range(1, 13))
     assert any("raftlab can't read any part of this WAL" in reason for reason in imported.files[1].skipped)
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def test_detected_by_its_first_record(tmp_path: Path) -> None:
@@ -342,7 +336,7 @@ def test_whatever_is_done_to_the_bytes_nothing_is_lost_silently(
     except TraceError:
         return
 
-    _accounted(imported)
+    assert accounted(imported)
     entries = _entries(imported)
     # A checksum covers what a record holds, not its type: an entry may be taken for something else. Its lack is told.
     holes = [(before, after) for before, after in pairwise([0, *entries]) if after > before + 1]
@@ -390,7 +384,7 @@ def test_a_damaged_wal_joined_with_its_log_tells_what_was_whole(tmp_path: Path) 
     node = state_of(imported).nodes["a"]
     assert (node.commit_index, node.log.last_index, node.log.entry(6) is None) == (12, 12, False)
     assert "a.wal is damaged" in imported.cut_short
-    _accounted(imported)
+    assert accounted(imported)
 
 
 def test_swapped_terms_are_caught(tmp_path: Path) -> None:
@@ -404,11 +398,7 @@ def test_swapped_terms_are_caught(tmp_path: Path) -> None:
     other.put(4, 2, b"k4")
     other.write(tmp_path / "b")
 
-    checker = Checker()
-    for position, event in enumerate(read([tmp_path]).events):
-        checker.observe(position, event)
-
-    assert checker.broken
+    assert broken(read([tmp_path]))
 
 
 def test_after_a_gap_a_snapshot_of_entries_that_are_missing_was_not_sent_by_a_leader(tmp_path: Path) -> None:

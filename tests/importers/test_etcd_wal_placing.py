@@ -26,6 +26,11 @@ BOOT = (
     zap34(400, "a became follower at term 2"),
     zap34(500, "raft.node: a elected leader b at term 2"),
 )
+RESTART = (
+    zap34(9000, "newRaft a [peers: [], term: 2, commit: 4, applied: 0, lastindex: 5, lastterm: 2]"),
+    zap34(9001, "a became follower at term 2"),
+    zap34(9400, "raft.node: a elected leader b at term 2"),
+)
 
 
 def _follower() -> Writer:
@@ -59,13 +64,7 @@ def test_an_entry_waits_for_the_restart_that_shows_the_log_without_it(tmp_path: 
     wal.put(6, 2, b"k6")
     wal.state(2, 0xB, 5)
     wal.write(tmp_path / "wal")
-    log = write(
-        tmp_path / "a.log",
-        *BOOT,
-        zap34(9000, "newRaft a [peers: [], term: 2, commit: 4, applied: 0, lastindex: 5, lastterm: 2]"),
-        zap34(9001, "a became follower at term 2"),
-        zap34(9400, "raft.node: a elected leader b at term 2"),
-    )
+    log = write(tmp_path / "a.log", *BOOT, *RESTART)
 
     imported = read([log, tmp_path / "wal"])
 
@@ -76,13 +75,7 @@ def test_a_commit_index_waits_for_the_restart_that_shows_a_lower_one(tmp_path: P
     wal = _follower()
     wal.state(2, 0xB, 5)
     wal.write(tmp_path / "wal")
-    log = write(
-        tmp_path / "a.log",
-        *BOOT,
-        zap34(9000, "newRaft a [peers: [], term: 2, commit: 4, applied: 0, lastindex: 5, lastterm: 2]"),
-        zap34(9001, "a became follower at term 2"),
-        zap34(9400, "raft.node: a elected leader b at term 2"),
-    )
+    log = write(tmp_path / "a.log", *BOOT, *RESTART)
 
     imported = read([log, tmp_path / "wal"])
 

@@ -20,11 +20,10 @@ from raftlab.core.events import (
     TermAdvanced,
     VoteGranted,
 )
-from raftlab.core.invariants import Checker
 from raftlab.core.model import UNKNOWN, Cluster, Config
 from raftlab.importers import Imported, read
 from tests.importers.agreement import agreement
-from tests.importers.looking import of, state_of
+from tests.importers.looking import broken, of, state_of
 from tests.importers.recordings import COPY, SHARED, logs
 from tests.importers.wals import Truth, fields, truth
 from tests.test_house import ROOT
@@ -122,12 +121,7 @@ def test_no_commit_is_beyond_the_wal_or_the_log(imported: Imported, recorded: tu
 
 
 def test_the_real_ones_keep_every_invariant(imported: Imported) -> None:
-    checker = Checker()
-
-    for position, event in enumerate(imported.events):
-        checker.observe(position, event)
-
-    assert checker.broken == []
+    assert broken(imported) == []
 
 
 def test_every_record_is_accounted_for(imported: Imported, recorded: tuple[Path, list[Path]]) -> None:

@@ -40,9 +40,9 @@ from raftlab.core.messages import (
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UNKNOWN, Config, Entry
 from raftlab.importers import Imported, read
 from tests.importers.lines import write
-from tests.importers.looking import of, state_of
+from tests.importers.looking import checked, of, state_of
 from tests.importers.recordings import COPY
-from tests.importers.wires import IDS, START_S, broken, files, lines_of, message, paired
+from tests.importers.wires import IDS, START_S, files, lines_of, message, paired
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -321,7 +321,7 @@ def test_a_second_leader_of_a_term_is_found(tmp_path: Path) -> None:
     ]
     assert doctored != lines
 
-    found = broken(capture(tmp_path, *doctored))
+    found = checked(capture(tmp_path, *doctored))
 
     assert {it.invariant for it in found} == {"Election Safety"}
 
@@ -332,6 +332,6 @@ def test_swapped_entries_are_found(tmp_path: Path) -> None:
     doctored = [line.replace("[[0, 2, 5, 133], [0, 2, 6, 132]", swapped, 1) for line in lines]
     place = next(i for i, line in enumerate(doctored) if line != lines[i])
 
-    found = broken(capture(tmp_path, *lines[:place], doctored[place], *lines[place + 1 :]))
+    found = checked(capture(tmp_path, *lines[:place], doctored[place], *lines[place + 1 :]))
 
     assert "Log Matching" in {it.invariant for it in found}

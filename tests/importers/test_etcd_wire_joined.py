@@ -26,14 +26,14 @@ from raftlab.core.events import (
     VoteRefused,
 )
 from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
-from raftlab.core.model import UNKNOWN, Cluster
+from raftlab.core.model import UNKNOWN
 from raftlab.importers import Imported, read
 from raftlab.importers.etcd.names import Names
 from tests.importers.agreement import agreement
 from tests.importers.lines import A, B, C, write, zap34
-from tests.importers.looking import of, state_of
+from tests.importers.looking import broken, of, state_of
 from tests.importers.recordings import COPY, RECORDINGS, SHARED
-from tests.importers.wires import IDS, broken, files, lines_of, message, paired, poll
+from tests.importers.wires import IDS, files, lines_of, message, paired, poll
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -308,8 +308,7 @@ def test_whatever_passes_is_told(tmp_path_factory: pytest.TempPathFactory, passe
     imported = read(sources)
 
     assert paired(imported) == len(passed)
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
+    cluster = state_of(imported)
     for node in cluster.nodes.values():
         indices = [entry.index for entry in node.log]
         assert indices == sorted(set(indices))

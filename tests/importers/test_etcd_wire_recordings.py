@@ -9,8 +9,9 @@ import pytest
 from raftlab.core.events import MessageSent
 from raftlab.importers import Imported, detect, read
 from tests.importers.agreement import agreement
+from tests.importers.looking import broken
 from tests.importers.recordings import COPY, RECORDINGS
-from tests.importers.wires import broken, contradictions, end_of, files, lines_of, paired
+from tests.importers.wires import contradictions, end_of, files, lines_of, paired
 
 SOURCES = [it for it in (COPY, *RECORDINGS) if list(it.glob("msgs.jsonl*"))]
 TOGETHER = {

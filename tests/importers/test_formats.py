@@ -46,6 +46,15 @@ def test_a_wrong_sample_in_a_users_file_is_reported(tmp_path: Path) -> None:
         opened(tmp_path, "won 1", kind=str(own))
 
 
+@pytest.mark.parametrize(
+    ("kind", "example"),
+    [("dragonboat", "became leader"), ("kafka-kraft", "Completed transition"), ("rabbitmq-ra", "candidate -> leader")],
+)
+def test_without_a_line_about_raft_the_error_shows_an_example(kind: str, example: str, tmp_path: Path) -> None:
+    with pytest.raises(TraceError, match=example):
+        opened(tmp_path, "nothing\n", kind=kind)
+
+
 def test_a_line_without_a_node_belongs_to_the_node_of_its_host(tmp_path: Path) -> None:
     imported = opened(
         tmp_path,

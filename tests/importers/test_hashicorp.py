@@ -9,14 +9,13 @@ from typing import TYPE_CHECKING
 import pytest
 
 from raftlab.core.events import BecameLeader, ConfigChanged, LogTruncated, SourceNoted, VoteRefused
-from raftlab.core.invariants import Checker
-from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN, Cluster
-from raftlab.importers import detect, read
+from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN
+from raftlab.importers import detect
+from tests.importers.looking import broken, import_of, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from raftlab.importers import Imported
 
 SERVERS = "[" + " ".join(f"{{Suffrage:Voter ID:s{n} Address:10.0.0.{n}:8300}}" for n in (1, 2, 3)) + "]"
 
@@ -76,20 +75,6 @@ JSON = "".join(as_json(line) for line in NEW.splitlines())
 FORMS = {"old": OLD, "new": NEW, "syslog": SYSLOG, "compose": COMPOSE, "json": JSON}
 
 
-def import_of(tmp_path: Path, *texts: str) -> Imported:
-    paths = []
-    for number, text in enumerate(texts):
-        paths.append(tmp_path / f"{number}.log")
-        paths[-1].write_text(text)
-    return read(paths)
-
-
-def at_the_end(imported: Imported) -> Cluster:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
-    return cluster
-
-
 @pytest.mark.parametrize("form", FORMS)
 def test_every_form_tells_the_same_story(form: str, tmp_path: Path) -> None:
     imported = import_of(tmp_path, FORMS[form])
@@ -112,14 +97,14 @@ def test_every_form_tells_the_same_story(form: str, tmp_path: Path) -> None:
 
 
 def test_a_follower_does_not_say_its_term_nor_its_leader(tmp_path: Path) -> None:
-    node = at_the_end(import_of(tmp_path, NEW)).nodes["s1"]
+    node = state_of(import_of(tmp_path, NEW)).nodes["s1"]
 
     assert node.role is FOLLOWER
     assert (node.current_term, node.voted_for, node.leader) == (UNKNOWN, UNKNOWN, UNKNOWN)
 
 
 def test_a_leader_says_both(tmp_path: Path) -> None:
-    node = at_the_end(import_of(tmp_path, "".join(NEW.splitlines(keepends=True)[:10]))).nodes["s1"]
+    node = state_of(import_of(tmp_path, "".join(NEW.splitlines(keepends=True)[:10]))).nodes["s1"]
 
     assert (node.role, node.current_term, node.voted_for, node.leader) == (LEADER, 7, "s1", "s1")
 
@@ -172,11 +157,8 @@ def test_a_pre_vote_is_no_candidacy_yet(tmp_path: Path) -> None:
 
 def test_two_leaders_of_one_term_are_noticed(tmp_path: Path) -> None:
     twin = NEW.replace("10.0.0.1:8300 [", "10.0.0.2:8300 [").replace("from=s1", "from=s2")
-    checker = Checker()
-    for position, event in enumerate(import_of(tmp_path, NEW, twin).events):
-        checker.observe(position, event)
 
-    assert [broken.invariant for broken in checker.broken] == ["Election Safety"]
+    assert broken(import_of(tmp_path, NEW, twin)) == ["Election Safety"]
 
 
 def test_a_note_says_whom_it_could_not_reach(tmp_path: Path) -> None:

@@ -7,17 +7,14 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from raftlab.core.errors import TraceError
 from raftlab.core.events import ConfigChanged, SourceNoted, VoteCounted
-from raftlab.core.invariants import Checker
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN, Cluster
-from raftlab.importers import detect, read
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
+from raftlab.importers import detect
 from raftlab.importers.stamps import micros
+from tests.importers.looking import accounted, broken, import_of, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
-
-    from raftlab.importers import Imported
 
 
 def enters(second: float, node: int, state: str, former: str = "null") -> str:
@@ -93,33 +90,12 @@ def stamped_twice(text: str) -> str:
     return "".join(f"2024-02-03T11:00:59.000000001Z {line}" for line in text.splitlines(keepends=True))
 
 
-def import_of(tmp_path: Path, *texts: str) -> Imported:
-    paths = []
-    for number, text in enumerate(texts):
-        paths.append(tmp_path / f"{number}.log")
-        paths[-1].write_text(text)
-    return read(paths)
-
-
-def at_the_end(imported: Imported) -> Cluster:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
-    return cluster
-
-
-def broken(imported: Imported) -> set[str]:
-    checker = Checker()
-    for position, event in enumerate(imported.events):
-        checker.observe(position, event)
-    return {it.invariant for it in checker.broken}
-
-
 @pytest.mark.parametrize("form", [str, older, spring, compose, stamped_twice])
 def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
     imported = import_of(tmp_path, *(form(text) for text in (ONE, TWO, THREE)))
 
     assert detect(tmp_path / "0.log") == "kafka-kraft"
-    nodes = at_the_end(imported).nodes
+    nodes = state_of(imported).nodes
     assert {
         name: (it.role, it.current_term, it.voted_for, it.leader, it.commit_index) for name, it in nodes.items()
     } == {
@@ -127,8 +103,8 @@ def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
         "2": (FOLLOWER, 5, "1", "1", 40),
         "3": (FOLLOWER, 5, UNKNOWN, "1", 40),
     }
-    assert broken(imported) == set()
-    assert all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
+    assert broken(imported) == []
+    assert accounted(imported)
     assert imported.files[0].skipped == {"not about raft": 1}
     assert [event.config.voters for event in imported.events if isinstance(event, ConfigChanged)] == [
         ("1", "2", "3")
@@ -168,9 +144,9 @@ def test_the_newest_states_with_pre_votes(tmp_path: Path) -> None:
         tmp_path, enters(0, 1, begin) + enters(1, 1, asks, begin) + announced + enters(1, 1, stands, asks)
     )
 
-    node = at_the_end(first).nodes["1"]
+    node = state_of(first).nodes["1"]
     assert (node.role, node.current_term, node.voted_for, node.leader) == (PRE_CANDIDATE, 0, None, "2")
-    node = at_the_end(imported).nodes["1"]
+    node = state_of(imported).nodes["1"]
     assert (node.role, node.current_term, node.voted_for, node.leader) == (CANDIDATE, 1, "1", None)
     counted = [(it.voter, it.pre) for it in imported.events if isinstance(it, VoteCounted)]
     assert counted == [("1", True), ("2", True), ("1", False)]
@@ -186,7 +162,7 @@ def test_the_leader_in_every_version(printed: str, tmp_path: Path) -> None:
         f"FollowerState(fetchTimeoutMs=2000, epoch=6, {printed}, votedKey=Optional[{KEY}], {V}, highWatermark={NONE})"
     )
 
-    node = at_the_end(import_of(tmp_path, enters(1, 3, state))).nodes["3"]
+    node = state_of(import_of(tmp_path, enters(1, 3, state))).nodes["3"]
 
     assert (node.role, node.current_term, node.voted_for, node.leader, node.commit_index) == (
         FOLLOWER,
@@ -200,7 +176,7 @@ def test_the_leader_in_every_version(printed: str, tmp_path: Path) -> None:
 def test_a_vote_that_was_told_is_kept_where_a_later_state_does_not_print_it(tmp_path: Path) -> None:
     text = ONE + enters(3, 1, FOLLOWS.replace("leaderId=1", "leaderId=2"), LEADS)
 
-    assert at_the_end(import_of(tmp_path, text)).nodes["1"].voted_for == "1"
+    assert state_of(import_of(tmp_path, text)).nodes["1"].voted_for == "1"
 
 
 def test_a_leader_that_resigns_and_starts_again(tmp_path: Path) -> None:
@@ -213,7 +189,7 @@ def test_a_leader_that_resigns_and_starts_again(tmp_path: Path) -> None:
     kinds = [type(event).__name__ for event in imported.events]
     assert kinds.count("NodeRestarted") == 1
     assert [it.reason for it in imported.events if type(it).__name__ == "BecameFollower"] == ["", "it resigns", ""]  # type: ignore[attr-defined]
-    node = at_the_end(imported).nodes["1"]
+    node = state_of(imported).nodes["1"]
     assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 5, "1", None)
 
 
@@ -237,9 +213,9 @@ def test_only_answers_are_counted_and_each_in_its_own_epoch(tmp_path: Path) -> N
 def test_states_at_the_beginning_of_a_log_tell_their_vote(tmp_path: Path) -> None:
     resigned = f"ResignedState(localId=1, epoch=5, {V}, electionTimeoutMs=9, unackedVoters=[], preferredSuccessors=[])"
 
-    assert at_the_end(import_of(tmp_path, enters(1, 1, resigned))).nodes["1"].voted_for == "1"
-    assert at_the_end(import_of(tmp_path, enters(1, 1, UNATTACHED))).nodes["1"].voted_for is None
-    assert at_the_end(import_of(tmp_path, enters(1, 2, VOTED))).nodes["2"].voted_for == "1"
+    assert state_of(import_of(tmp_path, enters(1, 1, resigned))).nodes["1"].voted_for == "1"
+    assert state_of(import_of(tmp_path, enters(1, 1, UNATTACHED))).nodes["1"].voted_for is None
+    assert state_of(import_of(tmp_path, enters(1, 2, VOTED))).nodes["2"].voted_for == "1"
 
 
 def test_who_gives_its_vote_becomes_no_follower_again(tmp_path: Path) -> None:
@@ -271,11 +247,3 @@ def test_two_leaders_of_one_epoch_are_noticed(tmp_path: Path) -> None:
     twin = ONE.replace("id=1]", "id=2]").replace("localId=1", "localId=2")
 
     assert "Election Safety" in broken(import_of(tmp_path, ONE, twin))
-
-
-def test_without_a_line_of_rafts_it_says_what_one_looks_like(tmp_path: Path) -> None:
-    path = tmp_path / "none.log"
-    path.write_text("nothing\n")
-
-    with pytest.raises(TraceError, match="Completed transition"):
-        read([path], "kafka-kraft")

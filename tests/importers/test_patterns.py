@@ -9,11 +9,11 @@ import pytest
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import BecameLeader, CommitAdvanced, EntryAppended, MessageReceived, MessageSent, VoteRefused
-from raftlab.core.invariants import Checker
 from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, RequestVoteReply
-from raftlab.core.model import LEADER, Cluster
+from raftlab.core.model import LEADER
 from raftlab.importers import read
 from raftlab.importers.regexes import patience
+from tests.importers.looking import broken, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -86,8 +86,7 @@ def patterns(folder: Path, text: str = PATTERNS) -> str:
 def test_lines_become_events_and_states(tmp_path: Path) -> None:
     imported = read(paths(tmp_path), patterns(tmp_path))
 
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
+    cluster = state_of(imported)
     one, two = cluster.nodes["n1"], cluster.nodes["n2"]
     assert (one.role, one.current_term, one.voted_for, one.commit_index) == (LEADER, 2, "n1", 4)
     assert [(entry.index, entry.term, entry.text) for entry in one.log] == [(4, 2, "x=1")]
@@ -116,9 +115,8 @@ def test_a_leader_of_an_unknown_term_comes_after_the_others(tmp_path: Path) -> N
     path.write_text(f"{TIME} [n1] elected\n{TIME} [n2] elected in term 3\n{TIME} [n3] elected\n")
     rules = "events: [{match: '^elected( in term (?<term>\\d+))?', event: BecameLeader}]"
     head = PATTERNS.partition("names:")[0]
-    cluster = Cluster.empty()
 
-    cluster.fold(read([path], patterns(tmp_path, head + rules)).events)
+    cluster = state_of(read([path], patterns(tmp_path, head + rules)))
 
     assert [node.name for node in cluster.leaders()] == ["n2", "n1", "n3"]
 
@@ -141,11 +139,7 @@ def test_the_checker_looks_at_it_too(tmp_path: Path) -> None:
     with files[1].open("a") as file:
         file.write("2026-11-23T10:00:01.000Z [10.0.0.2] elected in term 2\n")
 
-    checker = Checker()
-    for position, event in enumerate(read(files, patterns(tmp_path)).events):
-        checker.observe(position, event)
-
-    assert "Election Safety" in {broken.invariant for broken in checker.broken}
+    assert "Election Safety" in broken(read(files, patterns(tmp_path)))
 
 
 def test_vector_clocks_order_lines_that_have_no_time(tmp_path: Path) -> None:

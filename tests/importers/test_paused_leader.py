@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.invariants import Checker
 from raftlab.importers import read
 from tests.importers.agreement import agreement
+from tests.importers.looking import broken
 from tests.test_house import ROOT
 
 PAUSED = ROOT / "tests" / "data" / "etcd" / "paused_leader-zap351"
@@ -20,7 +20,4 @@ def test_it_agrees_with_the_live_members(more: list[str]) -> None:
     found = agreement(imported, PAUSED)
     assert found.differences == []
     assert found.agreeing == found.samples > 100
-    checker = Checker()
-    for position, event in enumerate(imported.events):
-        checker.observe(position, event)
-    assert checker.broken == []
+    assert broken(imported) == []

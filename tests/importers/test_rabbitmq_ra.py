@@ -7,16 +7,14 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from raftlab.core.errors import TraceError
 from raftlab.core.events import SourceNoted, VoteGranted, VoteRefused
-from raftlab.core.invariants import Checker
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN, Cluster
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
 from raftlab.importers import detect, read
+from tests.importers.looking import accounted, broken, import_of, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from raftlab.importers import Imported
 
 QUEUE = "queue 'orders' in vhost '/'"
 A, B, C = ("rabbit@red", "rabbit@green", "rabbit@blue")
@@ -92,41 +90,20 @@ def elixir(text: str) -> str:
     )
 
 
-def import_of(tmp_path: Path, *texts: str) -> Imported:
-    paths = []
-    for number, text in enumerate(texts):
-        paths.append(tmp_path / f"{number}.log")
-        paths[-1].write_text(text)
-    return read(paths)
-
-
-def at_the_end(imported: Imported) -> Cluster:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
-    return cluster
-
-
-def broken(imported: Imported) -> set[str]:
-    checker = Checker()
-    for position, event in enumerate(imported.events):
-        checker.observe(position, event)
-    return {it.invariant for it in checker.broken}
-
-
 @pytest.mark.parametrize("form", [str, of_2020, compose, elixir])
 def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
     imported = import_of(tmp_path, *(form(text) for text in (ONE, TWO, THREE)))
 
     assert detect(tmp_path / "0.log") == "rabbitmq-ra"
-    nodes = at_the_end(imported).nodes
+    nodes = state_of(imported).nodes
     assert {name: (it.role, it.current_term, it.voted_for, it.leader) for name, it in nodes.items()} == {
         A: (LEADER, 7, A, A),
         B: (FOLLOWER, 7, A, A),
         C: (FOLLOWER, 7, UNKNOWN, UNKNOWN),
     }
-    assert broken(imported) == set()
+    assert broken(imported) == []
     assert imported.knows == ("roles",)
-    assert all(it.lines == it.used + sum(it.skipped.values()) for it in imported.files)
+    assert accounted(imported)
     kinds = [(type(event).__name__, event.node) for event in imported.events]
     for kind in ("BecamePreCandidate", "BecameCandidate", "BecameLeader"):
         assert kinds.count((kind, A)) == 1
@@ -151,7 +128,7 @@ def test_a_vote_stands_behind_its_candidate_whatever_the_clocks_say(tmp_path: Pa
 
 
 def test_a_pre_vote_raises_no_term_and_leaves_the_vote_unknown(tmp_path: Path) -> None:
-    node = at_the_end(import_of(tmp_path, "".join(ONE.splitlines(keepends=True)[:7]))).nodes[A]
+    node = state_of(import_of(tmp_path, "".join(ONE.splitlines(keepends=True)[:7]))).nodes[A]
 
     assert (node.role, node.current_term, node.voted_for, node.leader) == (PRE_CANDIDATE, 6, UNKNOWN, None)
 
@@ -165,20 +142,20 @@ def test_a_pre_vote_raises_no_term_and_leaves_the_vote_unknown(tmp_path: Path) -
     ],
 )
 def test_after_a_pre_vote_a_vote_that_was_told_is_unknown(text: str, tmp_path: Path) -> None:
-    assert at_the_end(import_of(tmp_path, ONE, TWO)).nodes[B].voted_for == A
-    assert at_the_end(import_of(tmp_path, ONE, TWO + says(9, text))).nodes[B].voted_for is UNKNOWN
+    assert state_of(import_of(tmp_path, ONE, TWO)).nodes[B].voted_for == A
+    assert state_of(import_of(tmp_path, ONE, TWO + says(9, text))).nodes[B].voted_for is UNKNOWN
 
 
 def test_who_grants_a_vote_is_a_follower(tmp_path: Path) -> None:
     vote = f"granting vote for {member(A)} with last indexterm {{40,6}}for term 7 previous term was 6"
 
-    node = at_the_end(import_of(tmp_path, banner(B) + says(1, vote))).nodes[B]
+    node = state_of(import_of(tmp_path, banner(B) + says(1, vote))).nodes[B]
 
     assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 7, A, UNKNOWN)
 
 
 def test_who_detects_a_leader_is_a_follower(tmp_path: Path) -> None:
-    node = at_the_end(import_of(tmp_path, ONE + says(5, f"detected a new leader {member(B)} in term 8"))).nodes[A]
+    node = state_of(import_of(tmp_path, ONE + says(5, f"detected a new leader {member(B)} in term 8"))).nodes[A]
 
     assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 8, UNKNOWN, B)
 
@@ -186,7 +163,7 @@ def test_who_detects_a_leader_is_a_follower(tmp_path: Path) -> None:
 def test_a_vote_for_the_same_one_in_the_next_term_is_a_vote_again(tmp_path: Path) -> None:
     again = f"granting vote for {member(A)} with last indexterm {{40,6}} for term 8 previous term was 7"
 
-    node = at_the_end(import_of(tmp_path, ONE, TWO + says(9, again))).nodes[B]
+    node = state_of(import_of(tmp_path, ONE, TWO + says(9, again))).nodes[B]
 
     assert (node.current_term, node.voted_for) == (8, A)
 
@@ -194,7 +171,7 @@ def test_a_vote_for_the_same_one_in_the_next_term_is_a_vote_again(tmp_path: Path
 def test_a_request_for_a_pre_vote_raises_the_term_of_who_refuses_it(tmp_path: Path) -> None:
     asked = says(9, f"declining pre-vote for {member(B)} for term 9, candidate last log index term was: {{4,6}}")
 
-    assert at_the_end(import_of(tmp_path, TWO + asked)).nodes[B].current_term == 9
+    assert state_of(import_of(tmp_path, TWO + asked)).nodes[B].current_term == 9
 
 
 def test_votes_given(tmp_path: Path) -> None:
@@ -236,13 +213,13 @@ def test_a_log_without_debug_lines_tells_the_leaders(tmp_path: Path) -> None:
 
     imported = import_of(tmp_path, one, banner(B) + two)
 
-    nodes = at_the_end(imported).nodes
+    nodes = state_of(imported).nodes
     assert {name: (it.role, it.current_term, it.voted_for, it.leader) for name, it in nodes.items()} == {
         A: (LEADER, 7, A, A),
         B: (FOLLOWER, 7, A, A),
     }
     assert imported.knows == ()
-    assert broken(imported) == set()
+    assert broken(imported) == []
 
 
 def test_a_leader_that_hears_of_a_newer_term(tmp_path: Path) -> None:
@@ -253,14 +230,14 @@ def test_a_leader_that_hears_of_a_newer_term(tmp_path: Path) -> None:
 
     last = [it for it in imported.events if type(it).__name__ == "BecameFollower"][-1]
     assert last.reason == f"{B} has a higher term"  # type: ignore[attr-defined]
-    node = at_the_end(imported).nodes[A]
+    node = state_of(imported).nodes[A]
     assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 8, UNKNOWN, UNKNOWN)
 
 
 def test_a_leader_that_waits_may_or_may_not_lead(tmp_path: Path) -> None:
     text = ONE + says(5, f"leader -> await_condition in term: 7 {VERSION}", "notice")
 
-    node = at_the_end(import_of(tmp_path, text)).nodes[A]
+    node = state_of(import_of(tmp_path, text)).nodes[A]
 
     assert (node.role, node.current_term, node.leader) == (UNKNOWN, 7, UNKNOWN)
 
@@ -270,7 +247,7 @@ def test_recovering_again_is_a_restart(tmp_path: Path) -> None:
 
     kinds = [type(event).__name__ for event in imported.events]
     assert kinds.count("NodeRestarted") == 1
-    assert at_the_end(imported).nodes[A].role is FOLLOWER
+    assert state_of(imported).nodes[A].role is FOLLOWER
 
 
 def test_a_node_gets_its_name_from_a_line_and_never_from_its_file(tmp_path: Path) -> None:
@@ -295,7 +272,7 @@ def test_of_several_clusters_the_one_told_most_of(tmp_path: Path) -> None:
 
     imported = import_of(tmp_path, ONE + other + store)
 
-    assert at_the_end(imported).nodes[A].current_term == 7
+    assert state_of(imported).nodes[A].current_term == 7
     report = imported.files[0]
     assert [it.node for it in imported.events if isinstance(it, SourceNoted) and "another group" in it.text] == [A, A]
     assert report.lines == report.used + sum(report.skipped.values())
@@ -308,7 +285,7 @@ def test_a_candidate_and_what_else_it_says(tmp_path: Path) -> None:
 
     imported = import_of(tmp_path, text)
 
-    node = at_the_end(imported).nodes[A]
+    node = state_of(imported).nodes[A]
     assert (node.role, node.current_term, node.voted_for) == (CANDIDATE, 7, A)
     notes = [event.text for event in imported.events if isinstance(event, SourceNoted)]
     assert notes[-1] == "Leader monitor down with shutdown, setting election timeout"
@@ -318,11 +295,3 @@ def test_two_leaders_of_one_term_are_noticed(tmp_path: Path) -> None:
     twin = banner(C) + says(3, "candidate -> leader in term: 7", "notice")
 
     assert "Election Safety" in broken(import_of(tmp_path, ONE, twin))
-
-
-def test_without_a_line_of_rafts_it_says_what_one_looks_like(tmp_path: Path) -> None:
-    path = tmp_path / "none.log"
-    path.write_text("nothing\n")
-
-    with pytest.raises(TraceError, match="candidate -> leader"):
-        read([path], "rabbitmq-ra")

@@ -8,15 +8,13 @@ import pytest
 
 from raftlab.cli.output import iso
 from raftlab.core.events import BecameLeader, MessageReceived, MessageSent, VoteGranted, VoteRefused
-from raftlab.core.invariants import Checker
-from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN, Cluster
-from raftlab.importers import detect, read
-from tests.importers.looking import of
+from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN
+from raftlab.importers import detect
+from tests.importers.looking import accounted, broken, import_of, of, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from raftlab.importers import Imported
 
 CONFIG = (
     "Configuration { voters: Configuration { incoming: Configuration { voters: {32833, 32834, 32835} }, "
@@ -75,24 +73,10 @@ TWO = "".join(
 )
 
 
-def import_of(tmp_path: Path, *texts: str) -> Imported:
-    paths = []
-    for number, text in enumerate(texts):
-        paths.append(tmp_path / f"{number}.log")
-        paths[-1].write_text(text)
-    return read(paths)
-
-
-def at_the_end(imported: Imported) -> Cluster:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
-    return cluster
-
-
 def test_an_election_in_a_region(tmp_path: Path) -> None:
     imported = import_of(tmp_path, ONE, TWO)
 
-    nodes = at_the_end(imported).nodes
+    nodes = state_of(imported).nodes
     leader, voter = nodes["32835"], nodes["32834"]
     assert detect(tmp_path / "0.log") == "raft-rs"
     assert (leader.role, leader.current_term, leader.voted_for, leader.id) == (LEADER, 8, "32835", "32835")
@@ -117,21 +101,19 @@ def test_the_request_and_its_answer_are_paired(tmp_path: Path) -> None:
 
 
 def test_every_line_is_accounted_for_and_other_regions_are_told(tmp_path: Path) -> None:
-    for report in import_of(tmp_path, ONE, TWO).files:
-        assert report.lines == report.used + sum(report.skipped.values())
-    first = import_of(tmp_path, ONE, TWO).files[0]
-    assert first.skipped["not from 32832, the group with the most lines"] == 1
+    imported = import_of(tmp_path, ONE, TWO)
+
+    assert accounted(imported)
+    assert imported.files[0].skipped["not from 32832, the group with the most lines"] == 1
 
 
 def test_real_imports_are_clean_and_a_second_leader_is_caught(tmp_path: Path) -> None:
     second = tikv(54.8, "became candidate at term 8", "[term=8]", 32834) + tikv(
         54.9, "became leader at term 8", "[term=8]", 32834
     )
-    for more, broken in (("", False), (second, True)):
-        checker = Checker()
-        for position, event in enumerate(import_of(tmp_path, ONE, TWO + more).events):
-            checker.observe(position, event)
-        assert ("Election Safety" in {it.invariant for it in checker.broken}) is broken
+
+    assert "Election Safety" not in broken(import_of(tmp_path, ONE, TWO))
+    assert "Election Safety" in broken(import_of(tmp_path, ONE, TWO + second))
 
 
 @pytest.mark.parametrize(
@@ -188,7 +170,7 @@ def test_a_request_is_not_paired_with_one_of_another_term(tmp_path: Path) -> Non
 
 
 def test_the_log_of_a_leader_grows_without_lines(tmp_path: Path) -> None:
-    leader = at_the_end(import_of(tmp_path, ONE)).nodes["32835"]
+    leader = state_of(import_of(tmp_path, ONE)).nodes["32835"]
 
     assert (leader.commit_index, leader.log.last_index) == (UNKNOWN, UNKNOWN)
 

@@ -9,6 +9,7 @@ import pytest
 from raftlab.core.errors import TraceError
 from raftlab.core.events import SourceNoted
 from raftlab.importers import detect, read
+from tests.importers.looking import accounted
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -44,10 +45,6 @@ def causes(imported: Imported) -> dict[str, str]:
             assert isinstance(led, SourceNoted)
             found[event.text] = led.text
     return found
-
-
-def accounted(imported: Imported) -> bool:
-    return all(report.lines == report.used + sum(report.skipped.values()) for report in imported.files)
 
 
 def test_a_receipt_comes_after_what_it_knows_of(tmp_path: Path) -> None:

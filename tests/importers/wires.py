@@ -9,9 +9,9 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core.events import MessageReceived, MessageSent
-from raftlab.core.invariants import Broken, Checker
 from raftlab.core.model import UNKNOWN, Cluster, Node
 from raftlab.importers.stamps import micros
+from tests.importers.looking import state_of
 from tests.importers.recordings import logs
 
 if TYPE_CHECKING:
@@ -56,14 +56,6 @@ def lines_of(path: Path) -> list[str]:
     return (gzip.decompress(data) if data.startswith(b"\x1f\x8b") else data).decode().splitlines(keepends=True)
 
 
-def broken(imported: Imported) -> list[Broken]:
-    """What the checker finds."""
-    checker = Checker()
-    for position, event in enumerate(imported.events):
-        checker.observe(position, event)
-    return checker.broken
-
-
 def paired(imported: Imported) -> int:
     """How many receipts have their sending: before them, of the same message, and no other receipt's."""
     causes = Counter(
@@ -87,7 +79,7 @@ def contradictions(imported: Imported, recording: Path, end_us: int) -> tuple[Co
     """
     whole_seconds = 1_000_000 if "-capns" in recording.name and len(imported.files) > 2 else 0
     history = _history(imported)
-    names = {node.id or name: name for name, node in _end(imported).nodes.items()}
+    names = {node.id or name: name for name, node in state_of(imported).nodes.items()}
     compared: Counter[str] = Counter()
     wrong = []
     for number, line in enumerate(lines_of(next(recording.glob("status.jsonl*"))), 1):
@@ -148,12 +140,6 @@ def _claims(node: Node) -> dict[str, Any]:
         "last": node.log.last_index if leads else UNKNOWN,
         "match": {peer: it.match_index for peer, it in node.progress.items()} if leads else UNKNOWN,
     }  # fmt: skip
-
-
-def _end(imported: Imported) -> Cluster:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
-    return cluster
 
 
 def end_of(recording: Path) -> int:
