@@ -1,4 +1,4 @@
-"""Find the voters, the size of a majority, the committed entries and the age of a lease. Write counts such as "3 of 5".
+"""Find the voters, the size of a majority, the committed entries and the age of a lease.
 
 This code looks at the whole cluster, which no node can do. So the engine and the checker count their own majorities.
 """
@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UNKNOWN, UP, Config
-from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -79,16 +78,6 @@ def uncounted_voters(cluster: Cluster, name: str) -> list[str]:
     return [it.name for it in yes if it is not own and it.name not in own.votes]
 
 
-def count_words(config: Config, names: Collection[str]) -> str:
-    """Return how many of the voters are in `names`: "3 of 5", or "1 of 3 old and 2 of 3 new"."""
-    return _share(config, sum(name in names for name in config.voters), sum(name in names for name in config.outgoing))
-
-
-def need_words(config: Config) -> str:
-    """Return how many voters a majority needs: "3 of 5", or "2 of 3 old and 2 of 3 new"."""
-    return _share(config, majority(len(config.voters)), majority(len(config.outgoing)))
-
-
 def committed_index(cluster: Cluster, node: Node) -> int:
     """Return the index of the last entry in a node's log that is known to be committed, or 0.
 
@@ -111,13 +100,6 @@ def committed_index(cluster: Cluster, node: Node) -> int:
 
 def _or_zero(index: int) -> int:
     return 0 if index is UNKNOWN else index
-
-
-def _share(config: Config, new: int, old: int) -> str:
-    voters, outgoing = len(config.voters), len(config.outgoing)
-    if not outgoing:
-        return tr("{new} of {voters}", new=new, voters=voters)
-    return tr("{old} of {outgoing} old and {new} of {voters} new", new=new, voters=voters, old=old, outgoing=outgoing)
 
 
 def lease_age_us(leader: Node, cluster: Cluster) -> int:

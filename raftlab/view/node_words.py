@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER, PRE_CANDIDATE, REMOVED, is_etcd_id
-from raftlab.core.quorum import need_words
 from raftlab.core.times import format_span, format_us
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import with_commas
@@ -15,6 +14,7 @@ from raftlab.view.command_words import CLOCK_FIELD, clock_text, timer_name
 from raftlab.view.describe.phrases import read_name
 from raftlab.view.looks import Look, look_of, state_word
 from raftlab.view.message_words import config_text, entry_text
+from raftlab.view.voter_words import need_words
 
 if TYPE_CHECKING:
     from raftlab.core.machine import Machine

@@ -5,8 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import Config
-from raftlab.core.quorum import count_words, voters_of
+from raftlab.core.quorum import voters_of
 from raftlab.scene.story.beat import Beat
+from raftlab.view.voter_words import count_words
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

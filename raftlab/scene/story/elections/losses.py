@@ -6,12 +6,13 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.messages import RequestVote, RequestVoteReply
 from raftlab.core.model import Config
-from raftlab.core.quorum import count_words, is_quorum, majority, need_words
+from raftlab.core.quorum import is_quorum, majority
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import groups, messages_on_their_way, reached, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import ElectionResult, SplitVote
 from raftlab.scene.words import list_or_count
+from raftlab.view.voter_words import count_words, need_words
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster

@@ -13,13 +13,14 @@ from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
-from raftlab.core.quorum import count_words, counted_voters, missed_configuration
+from raftlab.core.quorum import counted_voters, missed_configuration
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import both_shares, config_of, runs
 from raftlab.scene.story.beat import Draft, Wording
 from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult
 from raftlab.scene.story.elections.refusals import refusal_of
 from raftlab.scene.words import list_or_count
+from raftlab.view.voter_words import count_words
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.events import MessageDropped
 from raftlab.core.messages import RequestVote
-from raftlab.core.quorum import count_words, is_quorum, need_words, voters_of
+from raftlab.core.quorum import is_quorum, voters_of
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import both_shares, enough, messages_on_their_way
 from raftlab.scene.story.beat import Draft, Wording
@@ -17,6 +17,7 @@ from raftlab.scene.story.elections.losses import add_loss
 from raftlab.scene.story.elections.records import close_us, win_beat
 from raftlab.scene.story.elections.refusals import why_refused
 from raftlab.scene.words import list_or_count
+from raftlab.view.voter_words import count_words, need_words
 
 if TYPE_CHECKING:
     from raftlab.scene.story.beat import Beat

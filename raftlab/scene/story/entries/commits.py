@@ -10,7 +10,7 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
-from raftlab.core.quorum import need_words, voters_of
+from raftlab.core.quorum import voters_of
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, confirmed_by, enough, own_copy, reached
 from raftlab.scene.story.beat import Beat, Draft, Look, Wording
@@ -18,6 +18,7 @@ from raftlab.scene.story.beat_families import Commit, WaitingEntries
 from raftlab.scene.story.entries.blocked import NAMED_ENTRIES
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.message_words import indices
+from raftlab.view.voter_words import need_words
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

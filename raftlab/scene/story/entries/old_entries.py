@@ -8,13 +8,14 @@ from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
-from raftlab.core.quorum import count_words, is_quorum, voters_of
+from raftlab.core.quorum import is_quorum, voters_of
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.reach import config_of, confirmed_by
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import CatchUp, Deletion, OldEntry, OldEntryCopy
 from raftlab.scene.words import entry_name, list_or_count
 from raftlab.view.message_words import indices
+from raftlab.view.voter_words import count_words
 
 if TYPE_CHECKING:
     from raftlab.core.log import Entry, Log

@@ -8,12 +8,13 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE, CRASHED
-from raftlab.core.quorum import count_words, counted_voters, need_words, uncounted_voters, voters_of
+from raftlab.core.quorum import counted_voters, uncounted_voters, voters_of
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import commits_lists_first, config_of, has_majority, members, messages_on_their_way, runs
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult, StepDown
 from raftlab.scene.words import list_or_count
+from raftlab.view.voter_words import count_words, need_words
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster

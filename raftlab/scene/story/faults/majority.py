@@ -6,10 +6,11 @@ from itertools import permutations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
-from raftlab.core.quorum import configuration, count_words, is_quorum, voters_of
+from raftlab.core.quorum import configuration, is_quorum, voters_of
 from raftlab.language import sentences, tr, tr_as, tr_count
 from raftlab.scene.reach import is_voter, loses_all, reached, runs, share_in_words, sides, weakest
 from raftlab.scene.words import list_or_count
+from raftlab.view.voter_words import count_words
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Config

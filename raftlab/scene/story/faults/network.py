@@ -7,12 +7,13 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Config
-from raftlab.core.quorum import configuration, count_words, is_quorum, majority, voters_of
+from raftlab.core.quorum import configuration, is_quorum, majority, voters_of
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, has_majority, loses_all, members, reached, runs, share_in_words, sides
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.faults.majority import can_elect, no_part
 from raftlab.scene.words import list_or_count
+from raftlab.view.voter_words import count_words
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
