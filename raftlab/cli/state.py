@@ -165,7 +165,7 @@ def node_document(node: Node, log: int | None, knows: tuple[str, ...]) -> dict[s
         values["log"] = [[entry.index, entry.term, entry.kind, entry.text] for entry in entries]
     if node.log.last_index is not UNKNOWN:
         # The log can still have entries that the snapshot covers, because slow followers need them.
-        values["snapshot_index"] = node.log.snapshot_index if node.snapshot is None else node.snapshot.index
+        values["snapshot_index"] = node.newest_snapshot_index
     if running and node.role is LEADER and node.progress:
         values["progress"] = {
             peer: {"match": it.match_index, "next": it.next_index, "state": it.state}

@@ -7,16 +7,14 @@ from itertools import groupby, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.clock_jumps import JUMP_US, Corrections, Link, Log, undo_jumps
-from raftlab.importers.etcd.pairing import arrived_key, sent_key
+from raftlab.importers.etcd.pairing import arrived_key, group_by_key, sent_key
 from raftlab.importers.etcd.wire.joining import wire_key
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
 
-    from raftlab.importers.etcd.pairing import Key
+    from raftlab.importers.etcd.pairing import ByKey
     from raftlab.importers.fact import Fact, Stream
-
-    ByKey = dict[Key, list[Fact]]
 
 _REACHES: Final = frozenset({"became_follower", "became_candidate", "became_leader"})
 _CONNECTION: Final = re.compile(r"peer became (?:in)?active|failed to read \w+ on stream")
@@ -62,20 +60,12 @@ def _links(streams: Sequence[Stream]) -> Iterator[Link]:
     """Yield the causes and effects that we can match without looking at their times."""
     stream_of = {fact: stream for stream in streams for fact in stream.facts}
     facts = list(stream_of)
-    sendings, arrivals = _by_key(facts, sent_key), _by_key(facts, arrived_key)
+    sendings, arrivals = group_by_key(facts, sent_key), group_by_key(facts, arrived_key)
     pairs = *_logged(sendings, arrivals), *_elected(facts), *_captured(stream_of, sendings, arrivals), *_polled(facts)
     for cause, effect in pairs:
         there, here = stream_of[cause], stream_of[effect]
         if there.clock is not None and here.clock is not None:
             yield Link(there.clock, here.clock, cause, effect, max(there.resolution_us, here.resolution_us))
-
-
-def _by_key(facts: Sequence[Fact], key_of: Callable[[Fact], Key | None]) -> ByKey:
-    found: ByKey = {}
-    for fact in facts:
-        if (key := key_of(fact)) is not None:
-            found.setdefault(key, []).append(fact)
-    return found
 
 
 def _logged(sendings: ByKey, arrivals: ByKey) -> Iterator[tuple[Fact, Fact]]:
@@ -95,7 +85,7 @@ def _elected(facts: Sequence[Fact]) -> Iterator[tuple[Fact, Fact]]:
 
 def _captured(stream_of: dict[Fact, Stream], sendings: ByKey, arrivals: ByKey) -> Iterator[tuple[Fact, Fact]]:
     """Yield the pairs (sending, capture) and (capture, arrival) for each message that was captured only once."""
-    for key, captured in _by_key([it for it in stream_of if it.form == "wire"], wire_key).items():
+    for key, captured in group_by_key([it for it in stream_of if it.form == "wire"], wire_key).items():
         if len(captured) == 1:
             sent, arrived = sendings.get(key, []), arrivals.get(key, [])
             if len(sent) == 1:

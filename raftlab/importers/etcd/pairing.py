@@ -28,7 +28,7 @@ from raftlab.importers.etcd.messages import FROM_LEADER, PRE_VOTES, VOTES
 from raftlab.importers.fact import Fact
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Iterable, Sequence
 
 _CLOCK_ERROR_US: Final = 50_000
 """A sending can seem to come this much later than its arrival, because the nodes' clocks differ a little."""
@@ -45,16 +45,25 @@ class Key(Struct, frozen=True, gc=False):
     detail: str = ""  # a term or a log index
 
 
+ByKey = dict[Key, list[Fact]]
+
+
+def group_by_key(facts: Iterable[Fact], key_of: Callable[[Fact], Key | None]) -> ByKey:
+    """Return the facts with each key, in their original order. Leave out the facts without a key."""
+    found: ByKey = {}
+    for fact in facts:
+        if (key := key_of(fact)) is not None:
+            found.setdefault(key, []).append(fact)
+    return found
+
+
 def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
     """Link sent and received messages. Return each term's leader: its "became_leader" fact, or else its id."""
     facts = sorted((fact for stream in streams for fact in stream), key=attrgetter("at_us"))
-    sendings: dict[Key, list[Fact]] = {}
+    sendings = group_by_key(facts, sent_key)
     leaders: dict[str, Fact | str] = {}
     asked: dict[tuple[str, str], list[Fact]] = {}  # the vote requests, by (candidate, voter)
     for fact in facts:
-        key = sent_key(fact)
-        if key is not None:
-            sendings.setdefault(key, []).append(fact)
         if fact.form == "vote_sent":
             asked.setdefault((fact.node, VoteRequest(*fact.args).to), []).append(fact)
         if fact.form == "became_leader":

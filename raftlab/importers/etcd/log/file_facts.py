@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from itertools import groupby
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -219,11 +220,7 @@ def _program(key: Key) -> Key:
 
 def _ids_in_order(facts: Sequence[Fact]) -> list[str]:
     """Return the node ids of the facts in order. For example, a, a, b, a gives a, b, a."""
-    ids: list[str] = []
-    for fact in facts:
-        if fact.node and (not ids or ids[-1] != fact.node):
-            ids.append(fact.node)
-    return ids
+    return [node for node, _ in groupby(fact.node for fact in facts if fact.node)]
 
 
 def _changes_only_at_starts(facts: Sequence[Fact]) -> bool:

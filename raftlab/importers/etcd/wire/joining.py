@@ -18,7 +18,7 @@ from raftlab.importers.etcd.line_values import (
     VoteRequest,
 )
 from raftlab.importers.etcd.messages import BY_LEADER, FROM_LEADER, PRE_VOTES, VOTES, WITHOUT_TERM
-from raftlab.importers.etcd.pairing import ONCE_A_TERM, Key, arrived_key, sent_key, vote_key
+from raftlab.importers.etcd.pairing import ONCE_A_TERM, ByKey, Key, arrived_key, group_by_key, sent_key, vote_key
 from raftlab.importers.etcd.wire.reader import Wire
 
 if TYPE_CHECKING:
@@ -33,9 +33,6 @@ _COARSE_STAMP_US: Final = 1_050_000
 """A line and a capture can seem to be in the wrong order by this much, because some stamps have only whole seconds."""
 _THREAD_DELAY_US: Final = 3_000
 """Even exact stamps from one machine can be out of order by this much, because several threads write them."""
-
-Captured = dict[Key, list["Fact"]]
-"""The captured messages with each key, in the order of time."""
 
 
 def settle_names(streams: Iterable[Stream], names: Names) -> None:
@@ -53,7 +50,7 @@ def join(streams: Sequence[Sequence[Fact]]) -> None:
     if not wires:
         return
     logs = sorted((it for facts in streams for it in facts if it.form not in OBSERVED), key=attrgetter("at_us"))
-    by_key, by_term = _tables(wires)
+    by_key, by_term = group_by_key(wires, wire_key), group_by_key(wires, _term_key)
     for fact in logs:
         key = sent_key(fact)
         if key is not None:
@@ -66,7 +63,7 @@ def join(streams: Sequence[Sequence[Fact]]) -> None:
     _wait_for_leader_messages(by_term, logs)
 
 
-def _arrived_message(line: Fact, by_key: Captured, by_term: Captured) -> Fact | None:
+def _arrived_message(line: Fact, by_key: ByKey, by_term: ByKey) -> Fact | None:
     """Return the captured message whose arrival a line reports, or None."""
     if line.form == "append_rejected":
         refusal = AppendRefusal(*line.args)
@@ -102,20 +99,12 @@ def wire_key(fact: Fact) -> Key | None:
     return None
 
 
-def _tables(wires: Iterable[Fact]) -> tuple[Captured, Captured]:
-    """Return the messages by their `wire_key`, and by a key whose detail is their term."""
-    by_key: Captured = {}
-    by_term: Captured = {}
-    for fact in wires:
-        key = wire_key(fact)
-        if key is not None:
-            by_key.setdefault(key, []).append(fact)
-        wire = fact.payload
-        by_term.setdefault(Key(wire.type, fact.node, fact.receiver, str(wire.term)), []).append(fact)
-    return by_key, by_term
+def _term_key(fact: Fact) -> Key:
+    """Return a key for a captured message. The key's detail is the message's term."""
+    return Key(fact.payload.type, fact.node, fact.receiver, str(fact.payload.term))
 
 
-def _join_sending(sent: Fact, key: Key, by_key: Captured) -> None:
+def _join_sending(sent: Fact, key: Key, by_key: ByKey) -> None:
     """Link a captured message with the sender's log line, and with the receiver's log line if there is one."""
     messages = by_key.get(key, [])
     delays_us = {it: it.at_us - sent.at_us for it in messages if it.sending is None and _fits(sent, it)}
@@ -131,7 +120,7 @@ def _join_sending(sent: Fact, key: Key, by_key: Captured) -> None:
         found.needs = (*found.needs, sent)
 
 
-def _match_arrival(line: Fact, key: Key, captured: Captured) -> Fact | None:
+def _match_arrival(line: Fact, key: Key, captured: ByKey) -> Fact | None:
     """Return the best message with this key that has no line about its arrival yet, or None."""
     messages = captured.get(key, [])
     delays_us = {it: line.at_us - it.at_us for it in messages if it.arrival is None and _fits(line, it)}
@@ -177,7 +166,7 @@ def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
             fact.needs += (line,)
 
 
-def _wait_for_leader_messages(by_term: Captured, logs: Iterable[Fact]) -> None:
+def _wait_for_leader_messages(by_term: ByKey, logs: Iterable[Fact]) -> None:
     """Make a node's line about its new leader come after the leader's first message to that node."""
     for fact in logs:
         if fact.form == "leader_learned" and (known := KnownLeader(*fact.args)).leader != fact.node:
