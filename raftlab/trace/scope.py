@@ -5,14 +5,14 @@ The module `query` describes and parses the language. `node_view` has the fields
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Iterable
 from operator import attrgetter
 from typing import Any, Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN, Log
 from raftlab.core.model import CRASHED, LEADER, REMOVED, UP, Cluster
-from raftlab.core.quorum import majority
+from raftlab.core.quorum import configuration, majority
 from raftlab.trace.node_view import NodeView
 from raftlab.trace.terms import event_terms, message_type
 
@@ -132,18 +132,6 @@ def _logs_equal(cluster: Cluster) -> bool:
     return all(_same_log(log, logs[0]) for log in logs)
 
 
-def _voters(cluster: Cluster) -> Collection[str]:
-    """Return the voters.
-
-    Try the leader's configuration first, then those of the other nodes. If the trace shows no voters, return all nodes.
-    """
-    leader = cluster.leader()
-    for node in ([] if leader is None else [leader]) + list(cluster.nodes.values()):
-        if node.config is not UNKNOWN and node.config.voters:
-            return node.config.voters
-    return cluster.nodes
-
-
 def _same_log(one: Log, other: Log) -> bool:
     """Return whether two logs end at the same entry and have equal entries. Don't compare compacted entries."""
     start = max(one.snapshot_index, other.snapshot_index) + 1
@@ -168,7 +156,7 @@ _OF_CLUSTER: Final[dict[str, Callable[[Cluster], object]]] = {
     "leaders": _leaders,
     "term": lambda cluster: _highest(node.current_term for node in cluster.nodes.values()),
     "commit": lambda cluster: _highest(node.commit_index for node in cluster.nodes.values()),
-    "quorum": lambda cluster: majority(len(_voters(cluster))),
+    "quorum": lambda cluster: majority(len(configuration(cluster).voters)),
     "seconds": lambda cluster: cluster.now_us / _SECOND_US,
     "at": lambda cluster: cluster.now_us / _SECOND_US,
     "cut": lambda cluster: any(link.cut for ways in cluster.links.values() for link in ways.values()),

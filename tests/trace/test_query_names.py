@@ -93,6 +93,8 @@ def test_a_quorum_is_one_of_the_voters() -> None:
     assert holds("quorum == 2", folded(*joined))
     leads = [e.BecameLeader(2, "n1", None, None, 1), e.ConfigChanged(3, "n1", None, None, five, 1)]
     assert holds("quorum == 3", folded(*joined, *leads))
+    crash = [e.NodeCrashed(2, "n1", None, None), e.ConfigChanged(3, "n2", None, None, five, 1)]
+    assert holds("quorum == 3", folded(*joined, *crash))
 
 
 def test_snapshots_disks_and_machines() -> None:
