@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -11,6 +12,7 @@ from raftlab.core.invariants import Checker
 from raftlab.core.scenario import Scenario
 from raftlab.sim import Simulation
 from raftlab.sim.chaos import campaign
+from raftlab.trace import Timeline, TraceHeader
 
 BUSY_CRASH = str(Path(__file__).parent / "data" / "leader-crash.yaml")
 """In this scenario, the leader crashes while a client sends many commands."""
@@ -29,3 +31,11 @@ def record(scenario: Scenario) -> tuple[list[Event], Simulation]:
     simulation = Simulation.begin(scenario, events.append, checker=Checker())
     simulation.run(scenario.end_us or 0)
     return events, simulation
+
+
+def timeline_of(events: Iterable[Event], header: TraceHeader | None = None) -> Timeline:
+    """Return a timeline in memory with these events."""
+    timeline = Timeline(header)
+    for event in events:
+        timeline.append(event)
+    return timeline

@@ -40,6 +40,7 @@ from raftlab.tui.real_etcd import RealEtcdScreen
 from raftlab.tui.starting import debug_screen
 from tests.lab import faults, killed
 from tests.lab.conftest import etcd_of
+from tests.runs import timeline_of
 from tests.tui.screens import SMALL, showing, words_in, words_on
 
 
@@ -285,9 +286,9 @@ def test_three_confirmations_are_not_counted_as_two() -> None:
     write = run.postings("CommandGiven")[-1]
     commit = next(it for it in run.postings("CommitAdvanced") if it > write)
     progress = run.event(max(it for it in run.postings("ProgressChanged") if it < commit))
-    timeline = Timeline(run.header)
-    for event in (*islice(run, commit), replace(progress, peer="n3", match_index=10), run.event(commit)):
-        timeline.append(event)
+    timeline = timeline_of(
+        (*islice(run, commit), replace(progress, peer="n3", match_index=10), run.event(commit)), run.header
+    )
 
     confirmed = next(it for it in tell(timeline, start=write).beats if it.kind == "entry.yes")
 

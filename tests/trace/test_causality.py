@@ -14,7 +14,7 @@ from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.why import MOST, explain
 from raftlab.view.message_words import is_reply
-from tests.runs import faulted, record
+from tests.runs import faulted, record, timeline_of
 from tests.trace.causality import Causality, why
 
 
@@ -23,10 +23,7 @@ def recorded(name: str, end_us: int | None = None, off: tuple[str, ...] = ()) ->
 
     scenario = open_scenario(name)
     scenario = replace(scenario, end_us=end_us or scenario.end_us, off=off)
-    timeline = Timeline(TraceHeader.of(scenario))
-    for event in record(scenario)[0]:
-        timeline.append(event)
-    return timeline
+    return timeline_of(record(scenario)[0], TraceHeader.of(scenario))
 
 
 @pytest.fixture(scope="module")
@@ -39,10 +36,7 @@ def kinds(timeline: Timeline, chain: list[int]) -> list[str]:
 
 
 def told(*events: e.Event) -> Timeline:
-    timeline = Timeline(TraceHeader(VERSION, nodes=("n1", "n2", "n3")))
-    for event in events:
-        timeline.append(event)
-    return timeline
+    return timeline_of(events, TraceHeader(VERSION, nodes=("n1", "n2", "n3")))
 
 
 # --- happens-before ---------------------------------------------------------------------------------------------------
@@ -64,9 +58,7 @@ def _pasts(events: list[e.Event]) -> list[set[int]]:
 @pytest.mark.parametrize("seed", [3, 10, 21])
 def test_before_is_what_a_search_through_the_graph_finds(seed: int) -> None:
     events = record(faulted(seed, 1_200_000))[0][:1500]
-    timeline = Timeline()  # names no nodes: each gets its lane when an event speaks of it
-    for event in events:
-        timeline.append(event)
+    timeline = timeline_of(events)  # names no nodes: each gets its lane when an event speaks of it
     causality, pasts = Causality(timeline), _pasts(events)
 
     chance = random.Random(seed)

@@ -16,7 +16,7 @@ from raftlab.trace.query import Query
 from raftlab.trace.search import QueryMatcher, nearest, sweep
 from raftlab.trace.terms import event_terms, message_type
 from raftlab.trace.writer import TraceWriter
-from tests.runs import faulted, record
+from tests.runs import faulted, record, timeline_of
 from tests.view.samples import every_event
 
 SCENARIO = faulted(10, 2_500_000)
@@ -109,9 +109,7 @@ def test_the_first_lists_go_on_from_where_they_end() -> None:
 
 
 def test_a_timeline_that_is_appended_to_and_its_forks(timeline: Timeline) -> None:
-    live = Timeline()
-    for event in EVENTS[:700]:
-        live.append(event)
+    live = timeline_of(EVENTS[:700])
     assert lists_in(live.posted) == lists_of(EVENTS[:700])
     for event in EVENTS[700:1400]:
         live.append(event)
@@ -194,6 +192,4 @@ def test_searches_find_what_looking_at_every_event_finds(text: str, start: int, 
         assert nearest(timeline, QueryMatcher(query), start, stop, way) == next(iter(found), None)
 
 
-TIMELINE = Timeline()
-for _event in EVENTS:
-    TIMELINE.append(_event)
+TIMELINE = timeline_of(EVENTS)

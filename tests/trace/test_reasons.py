@@ -11,10 +11,11 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import Entry
 from raftlab.core.model import LEADER
-from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace import TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.reasons import reasons
 from raftlab.trace.why import MOST
+from tests.runs import timeline_of
 from tests.trace.causality import why
 
 CREATED = e.ClusterCreated(0, None, None, None, ("n1", "n2", "n3"))
@@ -22,9 +23,7 @@ CREATED = e.ClusterCreated(0, None, None, None, ("n1", "n2", "n3"))
 
 def explained_by(*events: e.Event) -> list[int]:
     """The positions of the events that explain the last one."""
-    timeline = Timeline()
-    for event in (CREATED, *events):
-        timeline.append(event)
+    timeline = timeline_of((CREATED, *events))
     return [reason.position for reason in reasons(timeline, len(events))]
 
 
@@ -63,9 +62,7 @@ def test_a_long_explanation_has_the_nearest_events() -> None:
     causes = [e.TermAdvanced(0, "n2", at or None, None, 1) for at in range(80)]
     near = e.TermAdvanced(1, "n3", None, None, 1)
     votes = [e.VoteCounted(2, "n1", cause, None, voter, True, 1) for cause, voter in ((80, "n2"), (81, "n3"))]
-    timeline = Timeline()
-    for event in (CREATED, *causes, near, *votes, e.BecameLeader(3, "n1", None, None, 1)):
-        timeline.append(event)
+    timeline = timeline_of((CREATED, *causes, near, *votes, e.BecameLeader(3, "n1", None, None, 1)))
 
     found = why(timeline, 84)
 
@@ -506,9 +503,7 @@ WITH_REASONS = (
 @pytest.mark.parametrize("name", REASONS)
 def test_an_event_is_explained_in_these_words(name: str) -> None:
     events, expected = REASONS[name]
-    timeline = Timeline(TraceHeader(VERSION, nodes=("n1", "n2", "n3")))
-    for event in (CREATED, *events):
-        timeline.append(event)
+    timeline = timeline_of((CREATED, *events), TraceHeader(VERSION, nodes=("n1", "n2", "n3")))
 
     found = reasons(timeline, len(events))
 

@@ -18,18 +18,11 @@ from raftlab.trace.scope import UNASKED_KINDS
 from raftlab.trace.search import KeyMatcher, QueryMatcher, TextMatcher, nearest, sweep
 from raftlab.trace.sentences import Sentences
 from raftlab.view.describe import describe
-from tests.runs import faulted, record
+from tests.runs import faulted, record, timeline_of
 
 EVENTS, _ = record(faulted(10, 2_500_000))
 OTHERS, _ = record(faulted(23, 2_000_000))
 SENTENCES = [describe(event).lower() for event in EVENTS]
-
-
-def timeline_of(events: list[Event]) -> Timeline:
-    timeline = Timeline()
-    for event in events:
-        timeline.append(event)
-    return timeline
 
 
 TIMELINE = timeline_of(EVENTS)

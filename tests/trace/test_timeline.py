@@ -22,7 +22,7 @@ from raftlab.trace.codec import BLOCK
 from raftlab.trace.postings import Postings
 from raftlab.trace.store import MemoryStore
 from raftlab.trace.writer import TraceWriter
-from tests.runs import faulted, record
+from tests.runs import faulted, record, timeline_of
 
 SCENARIO = faulted(10, 2_500_000)
 EVENTS, SIMULATION = record(SCENARIO)
@@ -320,9 +320,7 @@ def test_a_fork_knows_the_times_and_the_origins_of_both_its_parts() -> None:
 
 @pytest.mark.parametrize("length", [1, 511, 512, 513, 1024])
 def test_a_fork_that_goes_another_way_has_states_of_its_own(length: int) -> None:
-    timeline = Timeline(TraceHeader.of(SCENARIO))
-    for event in EVENTS[:2100]:
-        timeline.append(event)
+    timeline = timeline_of(EVENTS[:2100], TraceHeader.of(SCENARIO))
     fork = timeline.fork(length - 1)
     expected = timeline.state(length - 1)
 
@@ -364,9 +362,7 @@ def test_an_empty_timeline_answers_all_the_same() -> None:
 
 
 def test_a_step_begins_with_the_last_event_that_starts_one() -> None:
-    timeline = Timeline()
-    for event in EVENTS[:600]:
-        timeline.append(event)
+    timeline = timeline_of(EVENTS[:600])
 
     for position in range(600):
         assert timeline.step_start(position) == max(at for at in range(position + 1) if EVENTS[at].starts_step)

@@ -9,6 +9,7 @@ from functools import cache
 import pytest
 
 from raftlab.core import events as e
+from raftlab.core.commands import Crash
 from raftlab.core.log import Entry
 from raftlab.core.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raftlab.core.model import Cluster
@@ -22,29 +23,22 @@ from raftlab.view.space_time.moments import lane_of
 from raftlab.view.space_time.order import Relation, relation_of, relations
 from raftlab.view.space_time.window import EVERYTHING, REACH, Window, taking_part, window_at, window_between
 from raftlab.view.space_time.words import moment_sign, moment_words
-from tests.runs import BUSY_CRASH, faulted, record
+from tests.runs import BUSY_CRASH, faulted, record, timeline_of
 
 NODES = ("n1", "n2", "n3")
 VOTE = RequestVote(1, 0, 0)
 YES = RequestVoteReply(1, True)
 
 
-def timeline_of(*events: e.Event) -> Timeline:
+def recording_of(*events: e.Event) -> Timeline:
     """A recording of these events, after the one that says who is there."""
-    timeline = Timeline(TraceHeader(VERSION, nodes=NODES))
-    timeline.append(e.ClusterCreated(0, None, None, None, NODES))
-    for event in events:
-        timeline.append(event)
-    return timeline
+    return timeline_of((e.ClusterCreated(0, None, None, None, NODES), *events), TraceHeader(VERSION, nodes=NODES))
 
 
 @cache
 def run(name: str = BUSY_CRASH) -> Timeline:
     scenario = open_scenario(name)
-    timeline = Timeline(TraceHeader.of(scenario))
-    for event in record(scenario)[0]:
-        timeline.append(event)
-    return timeline
+    return timeline_of(record(scenario)[0], TraceHeader.of(scenario))
 
 
 def lanes(window: Window) -> list[tuple[str | None, int]]:
@@ -56,7 +50,7 @@ def lanes(window: Window) -> list[tuple[str | None, int]]:
 
 
 def test_what_a_node_does_at_one_instant_is_one_moment() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.TimerFired(5, "n1", None, None, "election"),
         e.TermAdvanced(5, "n1", 1, None, 1),
         e.BecameCandidate(5, "n1", 1, None, 1),
@@ -69,7 +63,7 @@ def test_what_a_node_does_at_one_instant_is_one_moment() -> None:
 
 
 def test_two_receipts_of_one_instant_are_two_moments() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.MessageSent(5, "n1", None, None, "n2", VOTE),
         e.MessageSent(5, "n3", None, None, "n2", VOTE),
         e.MessageReceived(7, "n2", 1, None, "n1", VOTE),
@@ -80,7 +74,7 @@ def test_two_receipts_of_one_instant_are_two_moments() -> None:
 
 
 def test_two_timers_of_one_instant_are_two_moments() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.TimerFired(5, "n1", None, None, "heartbeat"),
         e.TimerSet(5, "n1", 1, None, "heartbeat", 9),
         e.TimerFired(5, "n1", None, None, "quorum"),
@@ -90,7 +84,7 @@ def test_two_timers_of_one_instant_are_two_moments() -> None:
 
 
 def test_what_another_node_brought_about_begins_a_moment_though_no_message_is_told() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.BecameLeader(5, "n1", None, None, 1),
         e.TermAdvanced(5, "n2", None, None, 1),
         e.LeaderLearned(5, "n2", 1, None, "n1", 1),
@@ -100,7 +94,7 @@ def test_what_another_node_brought_about_begins_a_moment_though_no_message_is_to
 
 
 def test_a_loss_stands_on_no_lane() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.MessageSent(5, "n1", None, None, "n2", VOTE), e.MessageDropped(7, "n2", 1, None, "n1", "lose")
     )
     window = window_between(timeline, 0, 3, EVERYTHING)
@@ -124,7 +118,7 @@ def test_a_moment_says_what_matters_most_in_it() -> None:
 
 
 def test_every_end_that_a_message_may_have_is_told_apart() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.MessageSent(1, "n1", None, None, "n2", VOTE),
         e.MessageSent(1, "n1", None, None, "n3", VOTE),
         e.MessageSent(1, "n3", None, None, "n1", VOTE),
@@ -147,7 +141,7 @@ def test_every_end_that_a_message_may_have_is_told_apart() -> None:
 
 
 def test_a_message_sent_before_the_window_is_known_by_what_was_under_way() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.MessageSent(1, "n1", None, None, "n2", VOTE),
         e.MessageSent(1, "n1", None, None, "n3", VOTE),
         e.TermAdvanced(2, "n3", None, None, 1),
@@ -165,7 +159,7 @@ def test_a_message_sent_before_the_window_is_known_by_what_was_under_way() -> No
 def replicated() -> Timeline:
     """A heartbeat and its answer that change nothing, an entry and its answer that commits it, a refusal."""
     beat, entry = AppendEntries(1, 0, 0), AppendEntries(1, 0, 0, (Entry(1, 1),))
-    return timeline_of(
+    return recording_of(
         e.MessageSent(1, "n1", None, None, "n2", beat),
         e.MessageReceived(2, "n2", 1, None, "n1", beat),
         e.MessageSent(2, "n2", 2, None, "n1", AppendEntriesReply(1, True)),
@@ -207,7 +201,7 @@ def test_the_cursors_own_event_is_shown_though_it_is_noise() -> None:
 
 
 def test_a_lost_heartbeat_is_noise_and_a_lost_vote_is_not() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.MessageSent(1, "n1", None, None, "n2", AppendEntries(1, 0, 0)),
         e.MessageSent(1, "n1", None, None, "n3", VOTE),
         e.MessageDropped(2, "n2", 1, None, "n1", "lose"),
@@ -301,9 +295,7 @@ def influences(events: list[e.Event], first: int) -> list[set[int]]:
 
 @pytest.mark.parametrize("seed", [3, 11, 20])
 def test_before_after_and_concurrent_are_lamports(seed: int) -> None:
-    timeline = Timeline(TraceHeader(VERSION, nodes=NODES))
-    for event in record(faulted(seed))[0][:700]:
-        timeline.append(event)
+    timeline = timeline_of(record(faulted(seed))[0][:700], TraceHeader(VERSION, nodes=NODES))
     window = window_between(timeline, 150, 520)
     moments = [row.moment for row in window.moments]
     before = influences(window.events, window.first)
@@ -323,13 +315,13 @@ def test_before_after_and_concurrent_are_lamports(seed: int) -> None:
 
 
 def test_causes_and_consequences_are_those_that_the_trace_tells() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.BecameCandidate(1, "n1", None, None, 1),
         e.MessageSent(1, "n1", 1, None, "n2", VOTE),
         e.TermAdvanced(2, "n2", None, None, 1),
         e.MessageReceived(3, "n2", 2, None, "n1", VOTE),
         e.MessageSent(3, "n2", 4, None, "n1", YES),
-        e.CommandGiven(4, "n3", None, None, command=_crash()),
+        e.CommandGiven(4, "n3", None, None, command=Crash("n3")),
         e.MessageReceived(5, "n1", 5, None, "n2", YES),
         e.TermAdvanced(6, "n1", None, None, 2),
     )
@@ -343,7 +335,7 @@ def test_causes_and_consequences_are_those_that_the_trace_tells() -> None:
 
 
 def test_what_is_sent_before_an_event_of_the_same_moment_does_not_come_after_it() -> None:
-    timeline = timeline_of(
+    timeline = recording_of(
         e.MessageSent(1, "n1", None, None, "n2", VOTE),
         e.TermAdvanced(1, "n1", None, None, 1),
         e.MessageReceived(2, "n2", 1, None, "n1", VOTE),
@@ -388,9 +380,3 @@ def test_the_state_before_a_window_stays_the_timelines_own() -> None:
     window_between(timeline, 100, 400)
 
     assert timeline.state(99) == before
-
-
-def _crash() -> object:
-    from raftlab.core.commands import Crash
-
-    return Crash("n3")
