@@ -86,9 +86,7 @@ class Overview:
     def _join(self, event: e.NodeJoined) -> None:
         self.nodes[str(event.node)] = None
 
-    def _learn_term(
-        self, event: e.TermAdvanced | e.BecameFollower | e.BecameCandidate | e.BecameLeader | e.NodeObserved
-    ) -> None:
+    def _learn_term(self, event: e.TermAdvanced | e.BecameFollower | e.BecameCandidate | e.BecameLeader) -> None:
         if event.term is not UNKNOWN:
             self._terms[str(event.node)] = event.term
 
@@ -110,6 +108,8 @@ class Overview:
             self._led, self._since_us = led, event.at_us
 
     def _observe(self, event: e.NodeObserved) -> None:
+        if event.term is not UNKNOWN:
+            self._terms[str(event.node)] = event.term
         if event.status in (CRASHED, REMOVED) or event.role not in (UNKNOWN, LEADER):
             self._stop_leading(event)
         elif event.role is LEADER or (event.term is not UNKNOWN and event.node in self._leading):
@@ -157,5 +157,5 @@ _HANDLERS: Final[dict[type[e.Event], tuple[Callable[[Overview, Any], None], ...]
     e.NodeCrashed: (Overview._stop_leading,),
     e.NodeRestarted: (Overview._stop_leading,),
     e.NodeRemoved: (Overview._stop_leading,),
-    e.NodeObserved: (Overview._learn_term, Overview._observe),
+    e.NodeObserved: (Overview._observe,),
 }
