@@ -100,10 +100,11 @@ def _remembers(table: Table, timeline: Timeline, position: int) -> Iterator[tupl
         if node is None or node.status is CRASHED:
             yield (Box(_DOWN if node else _NONE, "muted"),)
             continue
-        vote = tr("term {term}, voted for {node}") if node.voted_for else tr("term {term}, no vote")
+        term, vote = (node.disk.term, node.disk.vote) if node.disk else (node.current_term, node.voted_for)
+        words = tr("on disk: term {term}, voted for {node}") if vote else tr("on disk: term {term}, no vote")
         saved = tr("entries on disk: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)
         yield (
-            Box(vote.format(term=node.current_term, node=node.voted_for), "strong"),
+            Box(words.format(term=term, node=vote), "strong"),
             Box(saved if node.log.last_index else tr("empty log")),
         )
 

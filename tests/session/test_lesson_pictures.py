@@ -275,9 +275,9 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
 @pytest.mark.parametrize(
     ("step", "label", "check", "result"),
     [
-        (4, "x=5", "entry 4 from term 2?", "No"),
-        (7, "x=3", "entry 2 from term 1?", "Yes"),
-        (9, "x=2", "entry 1 from term 1?", "Yes"),
+        (5, "x=5", "entry 4 from term 2?", "No"),
+        (8, "x=3", "entry 2 from term 1?", "Yes"),
+        (10, "x=2", "entry 1 from term 1?", "Yes"),
     ],
 )
 def test_a_question_about_a_message_shows_its_check(step: int, label: str, check: str, result: str) -> None:
@@ -289,7 +289,7 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
     assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
-@pytest.mark.parametrize("step", [4, 7])
+@pytest.mark.parametrize("step", [5, 8])
 def test_the_check_covers_no_entry(step: int) -> None:
     next(results(show := at("log-replication", step)))
     boxes = {it.key: it for it in Drawing(DARK).nodes(show.players[0].scene()).still if isinstance(it, Box)}
@@ -299,12 +299,12 @@ def test_the_check_covers_no_entry(step: int) -> None:
 
 
 def test_on_a_phone_the_checked_entries_show_their_terms() -> None:
-    scene = at("log-replication", 7).players[0].scene()
+    scene = at("log-replication", 8).players[0].scene()
     frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=True, is_still=True)).nodes(scene)
     assert {"n4 entry 4 2 term", "n5 entry 4 1 term"} <= {it.key for it in frame.still}
 
 
-@pytest.mark.parametrize(("step", "failed"), [(4, (5,)), (7, (3, 4, 5)), (9, ())])
+@pytest.mark.parametrize(("step", "failed"), [(5, (5,)), (8, (3, 4, 5)), (10, ())])
 def test_a_check_shows_the_earlier_steps_of_the_search(step: int, failed: tuple[int, ...]) -> None:
     scene = at("log-replication", step).players[0].scene()
 
@@ -320,7 +320,7 @@ def test_on_a_phone_a_candidate_has_a_label() -> None:
 
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
-    show, checks = at("log-replication", 3), []
+    show, checks = at("log-replication", 4), []
     for _ in range(5):
         show.solve()
         for player in show.players:
@@ -331,7 +331,7 @@ def test_the_check_goes_back_until_an_entry_matches() -> None:
 
 
 def test_a_deletion_highlights_the_conflict_and_still_shows_the_check() -> None:
-    show = at("log-replication", 7)
+    show = at("log-replication", 8)
     ends = [show.players[0].scene().after for _ in results(show)]
     assert {(it.lit, it.check.index) for it in ends if it.check} == {(3, 2)}
 
@@ -344,11 +344,11 @@ def test_a_deletion_shows_the_check_at_the_node_that_deletes() -> None:
 
 
 def test_the_suggested_command_continues_the_log_of_the_leader() -> None:
-    assert next_value(at("log-replication", 10).play.session.state()) == "x=3"
+    assert next_value(at("log-replication", 11).play.session.state()) == "x=3"
 
 
 def test_an_entry_names_its_term_with_a_word() -> None:
-    assert all("term 2" in it for it in texts_in(at("log-replication", 7).players[0].scene()))
+    assert all("term 2" in it for it in texts_in(at("log-replication", 8).players[0].scene()))
 
 
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
@@ -359,7 +359,7 @@ def test_the_picture_shows_who_knows_about_a_commit() -> None:
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
-    scene = at("log-replication", 9).players[0].scene()
+    scene = at("log-replication", 10).players[0].scene()
     without_message = replace(scene, flying=())
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
@@ -505,7 +505,7 @@ def test_a_heartbeat_visibly_refills_the_timer_of_each_follower() -> None:
 
 
 def test_going_back_too_far_in_a_hidden_log_takes_too_many_messages() -> None:
-    show = at("log-replication", 11)
+    show = at("log-replication", 12)
 
     for index in "72345":
         show.move(f"send {index}")
@@ -515,7 +515,7 @@ def test_going_back_too_far_in_a_hidden_log_takes_too_many_messages() -> None:
 
 
 def test_a_lucky_guess_does_not_replace_the_search_in_a_hidden_log() -> None:
-    show = at("log-replication", 11)
+    show = at("log-replication", 12)
 
     show.move("send 5")
 
@@ -618,7 +618,7 @@ def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_
 
 
 def test_deleted_entries_stay_in_their_columns() -> None:
-    show = at("log-replication", 7)
+    show = at("log-replication", 8)
     show.solve()
     show.finish()
 
@@ -845,7 +845,7 @@ def test_only_one_node_asks_for_votes_after_a_cut_that_makes_two_leaders(side: t
 
 
 def test_after_going_back_the_picture_still_has_the_deleted_entries() -> None:
-    controls = LessonControls(at("log-replication", 8).play, lambda: None)
+    controls = LessonControls(at("log-replication", 9).play, lambda: None)
 
     controls.back()
 
@@ -875,14 +875,14 @@ def test_the_refusal_of_an_early_membership_change_stays_on_the_screen() -> None
 
 
 def test_a_refusal_names_the_leader() -> None:
-    controls = LessonControls(at("log-replication", 10).play, lambda: None)
+    controls = LessonControls(at("log-replication", 11).play, lambda: None)
     controls.give(Propose("x=3", "n3"))
 
     assert controls.message == "n3 refuses `x=3`, because it isn't the leader. Send it to n2."
 
 
 def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
-    play = at("log-replication", 10).play
+    play = at("log-replication", 11).play
 
     for node in ("n3", "n2"):
         play.do(Propose("x=3", node))
@@ -1134,7 +1134,7 @@ def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
     show.play.do(Restart("n2"))
     show.show_still()
 
-    assert (before, show.tables()[0][1].text) == ("term 1, voted for n1", "term 1, no vote")
+    assert (before, show.tables()[0][1].text) == ("on disk: term 1, voted for n1", "on disk: term 1, no vote")
 
 
 def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
@@ -1215,7 +1215,7 @@ def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_
 
 
 def test_a_conflict_highlights_only_the_checked_entry_and_the_deleted_entries_keep_their_term() -> None:
-    show = at("log-replication", 7)
+    show = at("log-replication", 8)
     show.solve()
     show.finish()
     scene = show.players[0].scene()
@@ -1274,7 +1274,7 @@ def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -
 
 
 def test_the_caption_does_not_give_away_an_open_task() -> None:
-    show = at("log-replication", 10)
+    show = at("log-replication", 11)
 
     show.do(Propose("x=3", node="n3"))
     show.finish()
@@ -1403,11 +1403,11 @@ def test_the_caption_names_the_leaders_list_if_other_nodes_have_an_old_list() ->
 
 
 def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts() -> None:
-    scene = at("log-replication", 4).labelled_scene(0)
+    scene = at("log-replication", 5).labelled_scene(0)
     assert scene.sentence == "n4's message is on its way to n5."
     assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
-    assert at("log-replication", 10).labelled_scene(0).reason == "The message checks entry 2, and brings no entry."
+    assert at("log-replication", 11).labelled_scene(0).reason == "The message checks entry 2, and brings no entry."
 
 
 def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:
@@ -1488,7 +1488,7 @@ def test_logs_from_the_lessons_file_explain_their_dashes() -> None:
 
 
 def test_a_step_without_an_animation_can_have_its_own_caption() -> None:
-    assert at("log-replication", 12).players[0].scene().sentence == "In our first cluster, n4 has repaired n5's log."
+    assert at("log-replication", 13).players[0].scene().sentence == "In our first cluster, n4 has repaired n5's log."
 
 
 def test_an_ignored_vote_request_gets_no_answer() -> None:
@@ -1631,7 +1631,7 @@ def test_the_loser_with_the_long_log_has_as_many_votes_as_the_explanation_says()
 
 
 def test_the_repair_of_a_hidden_log_goes_on_after_a_skipped_entry() -> None:
-    show = at("log-replication", 11)
+    show = at("log-replication", 12)
 
     for index in "75767":
         assert show.play.verdict is None
@@ -1641,7 +1641,7 @@ def test_the_repair_of_a_hidden_log_goes_on_after_a_skipped_entry() -> None:
 
 
 def test_a_page_of_a_board_stays_until_people_have_read_its_second_sentence() -> None:
-    show = at("log-replication", 6)
+    show = at("log-replication", 7)
     show.answer("all-match")
 
     show.tick(3_000)
@@ -1727,7 +1727,7 @@ def test_the_lost_log_ends_with_the_two_entries_and_without_a_bar() -> None:
 
 
 def test_each_yes_of_the_hidden_follower_names_its_entry() -> None:
-    show = at("log-replication", 11)
+    show = at("log-replication", 12)
     show.solve()
 
     assert [it.answer.partition("“")[2] for it in show.play.boards[-3:]] == [

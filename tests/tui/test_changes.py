@@ -108,7 +108,7 @@ def test_a_node_that_forgets_its_vote_is_not_said_to_read_it() -> None:
 
     show.do(Restart("n3"))
 
-    assert "but not its vote" in show.players[0].show.beats[0].reason
+    assert "but has lost its vote" in show.players[0].show.beats[0].reason
 
 
 @pytest.mark.sample
