@@ -120,7 +120,8 @@ class Cells(Widget):
 
     def render_lines(self, crop: Region) -> list[Strip]:
         """Return the lines of a region. To save time, skip Textual's styling if there is colour and no border."""
-        if self.canvas is None or self.outer_size != (self.canvas.width, self.canvas.height) or self.app.no_color:
+        needs_styling = self.app.no_color or self.styles.outline
+        if self.canvas is None or self.outer_size != (self.canvas.width, self.canvas.height) or needs_styling:
             return super().render_lines(crop)
         return [_kept_strip(tuple(row)).crop(crop.x, crop.right) for row in self.canvas.rows[crop.y : crop.bottom]]
 

@@ -113,10 +113,10 @@ class Chooser(Modal[str]):
         least = max(40, cell_len(self._title) + 2) if self.has_class("at-top") and not self._hint else 48
         return max(least, min(wanted, self.app.size.width - 8))
 
-    def _foot(self) -> list[Line]:
+    def _foot(self, hint: str) -> list[Line]:
         """Return the lines under the list: the hint, the current note if some note is too long, and the keys."""
         width = self._width() - 2
-        rows = [*wrap(self._hint, width), ""] if self._hint else []
+        rows = [*wrap(hint, width), ""] if hint else []
         if self._longest_note > self._room_for_notes:
             note = wrap(self._options[self._current].note, width) if self._options else []
             height = max((len(wrap(option.note, width)) for option in self._all), default=0)
@@ -133,8 +133,9 @@ class Chooser(Modal[str]):
         found = tr("{typed!r} matches {count} of {total}", typed=self._typed, count=count, total=total)
         return join([found, tr("backspace: delete a letter · esc: delete all")])
 
-    def refresh_lines(self) -> None:
-        lines, foot = self.lines(), self._foot()
+    def refresh_lines(self, refusal: str = "") -> None:
+        """Show the list. A `refusal` replaces the hint until the next change."""
+        lines, foot = self.lines(), self._foot(refusal or self._hint)
         pane, foot_pane = self.pane, self._foot_pane
         headings = len({option.group for option in self._all if option.group})
         foot_rows = foot_pane.height_of(foot, self._width())
@@ -171,8 +172,7 @@ class Chooser(Modal[str]):
         if place < len(self._options) and self._options[place].possible:
             self.dismiss(self._options[place].value)
         elif place < len(self._options):
-            self._hint = tr("You can't choose this now: {option}", option=self._options[place].label.strip())
-            self.refresh_lines()
+            self.refresh_lines(tr("You can't choose this now: {option}", option=self._options[place].label.strip()))
         else:
             self.app.bell()
 

@@ -25,9 +25,8 @@ if TYPE_CHECKING:
 _ALWAYS: Final = ("q", "?")
 """These keys come last in the line. In a narrow window, the other keys disappear first."""
 
-_ASK_FOR_HINT: Final = "do('hint')"
-_RETRY: Final = "do('reset')"
-"""In a lesson, the keys of these two actions can take the place of `q`."""
+_FOR_HARD_TASKS: Final = ("do('hint')", "do('reset')")
+"""In a lesson, the keys of these two actions stay in the line, even if other keys must disappear."""
 
 _DISPLAY: Final = {
     "right": "→", "left": "←", "up": "↑", "down": "↓", "question_mark": "?", "slash": "/", "colon": ":", "plus": "+",
@@ -141,15 +140,13 @@ class KeyLine(Cells):
         # If there is little room, the status message hides some keys. `?` still lists them all.
         status = fit(self._status, canvas.width - last_width - 2)
         room = canvas.width - (cell_len(status) + 2 if status else 0)
-        fitting = _fitting(others, room - last_width - margin, gap)
-        without_quit = _fitting(others, room - last[-1].width, gap) if last else []
-        needed = [it for it in others[len(fitting) :] if it.action == _ASK_FOR_HINT]
-        if any(it.action == _RETRY for it in without_quit[len(fitting) :]):
-            visible = [*without_quit, last[-1]]  # The text of a task often says "press `t`".
-        elif needed:
-            visible = [*fitting, *needed, *last[1:]]  # In a hard task, a learner needs `h` more than `q`.
-        else:
-            visible = [*fitting, *last]
+        visible = [*_fitting(others, room - last_width - margin, gap), *last]
+        needed = [it for it in others if it.action in _FOR_HARD_TASKS]
+        if not set(needed) <= set(visible):  # First `q` gives up its room, then the label of `?`, then other keys.
+            visible = [*_fitting(others, room - last[-1].width, gap), last[-1]]
+        if not set(needed) <= set(visible):
+            kept = _fitting([*needed, *(it for it in others if it not in needed)], room - 1, gap)
+            visible = [*(it for it in others if it in kept), last[-1]._replace(label="")]
         x, self._columns = 1, {}
         for key in visible:
             canvas.text(x, 0, key.name, theme.ink, "", BOLD)

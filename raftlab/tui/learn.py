@@ -10,7 +10,7 @@ from textual.containers import Container, Vertical
 
 from raftlab.core.errors import LessonError, RaftlabError
 from raftlab.core.widths import cells
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.session.lesson.controls import LessonControls
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
@@ -40,6 +40,7 @@ from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
 from raftlab.tui.terminal import Size
 from raftlab.tutor.course import lesson_after, lesson_number
+from raftlab.tutor.exam import result_sheet
 from raftlab.tutor.library import last_change, open_lesson
 from raftlab.tutor.report import free_path, write_report
 
@@ -68,7 +69,8 @@ class LearnScreen(Acting):
         super().__init__()
         self.controls = LessonControls(play, self._enter_step, self._end)
         if play.is_repeated and not self.controls.message:
-            self.controls.message = REPEATED
+            score = result_sheet(play.lesson, play.progress.lesson(play.lesson.name)).sentence
+            self.controls.message = sentences(score, REPEATED) if play.lesson.exam else REPEATED
         self.text, self.pictures = LessonText(self), LessonPictures(self)
         self._notice = ""  # The learner has already seen this notice about saving.
         self._last_change = last_change(play.lesson)  # If the lesson's files change, the screen loads them again.
@@ -198,6 +200,8 @@ class LearnScreen(Acting):
 
     def _enter_step(self) -> None:
         self.text.wants_picture, self.pictures.is_turned = None, False
+        if self.controls.is_over:  # A second `enter` would close the summary.
+            self.pause.begin()
 
     def _end(self) -> None:
         """Open the next lesson. After the last lesson, close this screen."""

@@ -18,7 +18,7 @@ from raftlab.tui.task import step_parts
 if TYPE_CHECKING:
     from raftlab.tui.learn import LearnScreen
 
-REPEATED: Final = tr("You have finished this lesson before. Press n to skip a step.")
+REPEATED: Final = tr("You have finished this lesson before. `n` skips a step, and `N` skips all.")
 _ABOVE_TABLE: Final = 4
 """The sentences of a board need this many lines."""
 _WIDTH_BESIDE: Final = 41
@@ -87,8 +87,10 @@ class LessonText:
         layout = _Layout(height) if screen.beside else self._small_layout(heights, lines_below, lines_alone)
         self.with_picture, self.is_too_long = layout.with_picture, layout.is_too_long
         screen.query_one("#lesson").set_class(screen.beside, "beside").set_class(layout.has_border, "ruled")
+        screen.set_class(screen.beside, "text-beside", update=False)
         screen.set_class(self.with_picture and not screen.beside, "text-below", update=False)
-        screen.query_one("#clusters").display = self.with_picture or bool(screen.play.step.tables)
+        screen.query_one("#clusters").display = has_drawing = self.with_picture or bool(screen.play.step.tables)
+        pane.set_class(has_drawing and not screen.beside and not layout.has_border, "barred")
         pane.is_shaded = not screen.beside
         pane.styles.height = layout.lines + 1 if layout.has_border else layout.lines
         to_picture = [] if self.with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]

@@ -52,6 +52,7 @@ class Window(ModalScreen[Result | None], Generic[Result]):
                 then(result)
 
         self.set_class(below.has_class("text-below"), "at-top", update=False)
+        self.set_class(below.has_class("text-beside"), "at-right", update=False)
         below.app.push_screen(self, closed)
 
     def action_close(self) -> None:

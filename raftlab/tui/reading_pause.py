@@ -1,4 +1,4 @@
-"""Keeps a result on the screen when somebody taps `enter` through the animation before it."""
+"""Keeps a result or a summary on the screen when somebody presses `enter` too often."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ LONGEST_S: Final = 3.0
 
 
 class ReadingPause:
-    """A short pause in which `enter` and `n` don't work. The last line asks the user to read the result."""
+    """A short pause in which `enter` and `n` don't work. The last line asks the user to read the text."""
 
     def __init__(self, keys: KeyLine) -> None:
         self._keys = keys
@@ -48,6 +48,6 @@ class ReadingPause:
 
     def _show(self) -> None:
         left_s = self._end_s - monotonic()
-        self._keys.say(tr("Read the result first.") if left_s > 0 else "")
+        self._keys.say(tr("Read the text first.") if left_s > 0 else "")
         if left_s > 0:
             self._keys.set_timer(left_s, self._show)

@@ -157,7 +157,7 @@ def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
 
 
 @pytest.mark.parametrize(
-    ("lesson", "step", "allowed"), [("elections", 5, {"partition", "heal"}), ("log-replication", 10, {"propose"})]
+    ("lesson", "step", "allowed"), [("elections", 5, {"partition", "heal"}), ("log-replication", 11, {"propose"})]
 )
 def test_an_early_task_offers_no_spare_commands(lesson: str, step: int, allowed: set[str]) -> None:
     assert screen_at(lesson, step).play.allowed == allowed

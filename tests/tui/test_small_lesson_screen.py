@@ -38,7 +38,7 @@ async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytes
     async with showing(lambda: screen, SMALL) as (app, pilot):
         await pilot.press(*["enter"] * 30)
         assert "enter" not in words_in(app, "#keys")
-        assert "Read the result first." in words_in(app, "#keys")
+        assert "Read the text first." in words_in(app, "#keys")
 
         now_s = 2.0
         while "Read" in words_in(app, "#keys"):  # A timer ends the pause, without any key.
@@ -211,7 +211,7 @@ async def test_you_can_type_your_own_command_into_a_list_of_commands() -> None:
 
 
 async def test_the_keys_for_a_hidden_log_appear_as_one_range() -> None:
-    async with showing(lambda: screen_at("log-replication", 11), SMALL) as (app, _):
+    async with showing(lambda: screen_at("log-replication", 12), SMALL) as (app, _):
         assert "1-7 send this entry" in words_in(app, "#keys")
 
 
@@ -253,6 +253,32 @@ async def test_a_dialog_covers_neither_the_task_nor_its_table(lesson: str, step:
         assert not any(dialog.overlaps(it.region) for it in screen.query("#text, #tables"))
 
 
+async def test_in_a_wide_window_a_dialog_stays_beside_the_text() -> None:
+    screen = screen_at("single-server-changes", 3)
+    async with showing(lambda: screen, (124, 28)) as (app, pilot):
+        await pilot.press("m")
+        await pilot.pause()
+
+        assert not app.screen.query_one(".box").region.overlaps(screen.query_one("#text").region)
+
+
+async def test_without_room_for_a_border_a_bar_marks_the_text() -> None:
+    async with showing(lambda: screen_at("partition-recovery", 3), SMALL, with_frames=True) as (app, _):
+        rows = [it.text for it in app.screen._compositor.render_strips()]
+
+        assert any(it.startswith("┃ We go back") for it in rows)
+
+
+async def test_a_double_enter_does_not_skip_the_summary(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: 0.0)
+    screen = screen_at("disks", 8)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("1", "enter", "enter", "enter")
+
+        assert app.screen is screen
+        assert screen.controls.is_over
+
+
 @pytest.mark.parametrize("moved", ["", "12345"])
 async def test_a_cut_with_an_empty_side_says_what_is_wrong(moved: str) -> None:
     async with showing(lambda: screen_at("partition-recovery", 4), SMALL) as (app, pilot):
@@ -279,7 +305,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
     ("lesson", "step", "keys", "expected"),
     [
         ("why-logs", 1, "enter n", "┆tea=2┆"),
-        ("log-replication", 11, "s n", "its old log t1 t1 t1 t1 × t1 × t1"),
+        ("log-replication", 12, "s n", "its old log t1 t1 t1 t1 × t1 × t1"),
         ("single-server-changes", 5, "s enter enter enter", "n1 its voters: n1 n2 n3 n4"),
         ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· gone"),
@@ -290,12 +316,13 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("etcd-from-zero", 2, "e n 7 enter", "ETCD_NAME=n7"),
         ("etcd-from-zero", 2, "e right 7 enter", "ETCD_NAME=n17"),
         ("etcd-from-zero", 7, "s n", "x=1 +n2 x=2"),
-        ("log-replication", 10, "s n", "node entry 1 2 3 4"),
+        ("log-replication", 11, "s n", "node entry 1 2 3 4"),
         ("snapshots", 3, "", "node …entry 3 4"),
         ("why-logs", 5, "c 1 p enter n", "n2 leads now. Send your value again."),
         ("quorum-math", 4, "slash 4 5 enter c 1 p enter n", "has at least 3 nodes. enter next step"),
         ("odd-node-sizing", 1, "enter n", "3 of 4 confirmed"),
         ("disks", 4, "c 2 r 1", "You can't choose this now: ♛ n1"),
+        ("disks", 3, "", "n2 on disk: term 1, voted for n1"),
     ],
 )
 async def test_the_picture_fits_the_text(lesson: str, step: int, keys: str, expected: str) -> None:
@@ -337,7 +364,7 @@ async def test_only_one_key_offers_to_start_an_animation() -> None:
 
 
 async def test_your_right_answer_gets_a_tick() -> None:
-    async with showing(lambda: screen_at("log-replication", 6), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("log-replication", 7), SMALL) as (app, pilot):
         assert "✓" not in words_on(app)
         await pilot.press("2", "enter", "n")
         assert "✓ No. They must match" in words_on(app)
@@ -353,6 +380,8 @@ async def test_your_right_answer_gets_a_tick() -> None:
         ("partition-recovery", 9, "", "┆t1 x=7┆", 2),
         ("commit", 4, "", "t1 x=", 4),
         ("commit", 4, "question_mark", "delete the last digit", 0),
+        ("disks", 4, "c 2 r 1 down", "You can't choose this now", 0),
+        ("disks", 4, "c 4 9", "enter: choose", 1),
         ("commit", 10, "question_mark", "show the solution", 0),
         ("odd-node-sizing", 3, "slash 1 2 enter n", "test the cluster with p.", 1),
         ("uses", 7, "1 enter n", "✓lock,file=bob", 3),
@@ -389,12 +418,15 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("odd-node-sizing", 2, "", ["b back", "q quit"]),
         ("tuning", 4, "", ["b back", "q quit"]),
         ("odd-node-sizing", 7, "1 enter", ["s solution", "b back"]),
-        ("log-replication", 11, "h h h t", ["solution", "b back", "q quit"]),
+        ("log-replication", 12, "h h h t", ["solution", "b back", "q quit"]),
+        ("disks", 4, "", ["e election", "x repair", "space play", "h hint", "t retry  ?"]),
+        ("figure-8", 4, "", ["e election", "x repair", "h hint", "t retry  ?"]),
+        ("quorum-math", 6, "s e v e n", ["Type your answer in digits."]),
         ("reads", 6, "n", ["×"]),
         ("split-votes", 4, "2 enter n", ["still has no leader.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),
         ("cost", 12, "", ["┃ at 30 ms"]),
-        ("log-replication", 5, "2 enter", ["The right move is to check entry 3."]),
-        ("log-replication", 11, "", ["If you send entry 7, your message checks entry 6."]),
+        ("log-replication", 6, "2 enter", ["The right move is to check entry 3."]),
+        ("log-replication", 12, "", ["If you send entry 7, your message checks entry 6."]),
         ("joint-consensus", 11, "", [CROWN]),
         ("reads", 4, "2 enter n", ["Bob gets x="]),
     ],

@@ -207,7 +207,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
     (progress := Progress()).finish_lesson(lesson.name)
     screen = LearnScreen(LessonPlay(lesson, words, progress))
     async with showing(lambda: screen) as (app, pilot):
-        assert "Press n to skip a step" in words_on(app)
+        assert "n skips a step" in words_on(app)
         for index in range(1, len(lesson.steps)):
             await pilot.press("n")
             assert screen.play.index == index
@@ -222,7 +222,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
     [
         ("odd-node-sizing", 5, "1 enter n", "2 of 4 confirmed"),
         ("split-votes", 4, "1 enter n", "1 of 3 votes"),
-        ("log-replication", 11, "s n", "its old log"),
+        ("log-replication", 12, "s n", "its old log"),
         ("snapshots", 4, "s n", "n3 installs the snapshot."),
         ("reads", 3, "s n", "This value is old."),
         ("tuning", 7, "s n", "x=6 → n2"),

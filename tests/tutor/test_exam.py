@@ -200,6 +200,20 @@ async def test_the_code_saves_before_it_answers_and_fits_a_small_screen(step: st
         assert line in words_on(app)
 
 
+async def test_a_finished_exam_shows_its_score_and_one_key_opens_its_result() -> None:
+    lesson, words = opened("final-exam")
+    progress = Progress()
+    for step in lesson.steps:
+        progress.finish_step(lesson.name, step.id, StepRecord(1, 0, False, 3))
+    progress.move_to(lesson.name, lesson.steps[-1].id)
+    progress.finish_lesson(lesson.name)
+    async with showing(lambda: LearnScreen(LessonPlay(lesson, words, progress)), SMALL) as (app, pilot):
+        assert "You got 0 of 20" in words_on(app)
+
+        await pilot.press("N")
+        assert "If a box is dashed" in words_on(app)
+
+
 @pytest.mark.parametrize("saved_at", [0, -1])
 def test_you_can_not_skip_a_new_question_of_a_finished_exam(saved_at: int) -> None:
     lesson, words = opened("final-exam")

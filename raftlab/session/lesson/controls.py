@@ -269,7 +269,7 @@ class LessonControls:
         """Return what the learner must do before the next step. In a task, also name the help that is left."""
         play = self.play
         if not play.step.is_task:
-            return play.step.wanted
+            return sentences(play.step.wanted, tr("Type your answer in digits.") if play.asks_number else "")
         if play.passed:
             return tr("You have solved this task before. Press n for the next step.")
         offer = tr("If you need a hint, press h.") if play.hints_left else tr("Press s for the solution.")
@@ -286,6 +286,10 @@ class LessonControls:
         """Go to the step with this number, but not past `LessonPlay.last_open`."""
         self.play.go(index)
         self._begin_step()
+
+    def skip_all(self) -> None:
+        """Skip the steps that the learner has finished before."""
+        self.go(self.play.last_open)
 
     def reset(self) -> None:
         """Begin the step again. After a prediction, keep the answer, and only show the result again."""
