@@ -21,7 +21,7 @@ from raftlab.scene.acts.director import Act, Director
 from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.details.commands import repeated_key, with_request_numbers
-from raftlab.scene.details.links import with_network
+from raftlab.scene.details.links import with_network, with_pre_vote
 from raftlab.scene.details.nodes import with_value
 from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture.acts import LectureActs
@@ -133,9 +133,9 @@ class BeatActs:
         if number and self._beats[number - 1].look.has_timers and beat.is_about("elect.start", "elect.two"):
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         if self._order and not self._lecture and not self.details:  # A lesson draws its links between the rows.
-            act = act.changed(lambda it: with_network(it, self._timeline))
             if key := self._repeated_key:
                 act = with_value(with_request_numbers(act, beat, self._timeline), key, self._timeline)
+            act = act.changed(lambda it: with_pre_vote(with_network(it, self._timeline), self._timeline))
         for detail in self.details:
             act = detail(act, beat, self._timeline)
         if self._lecture and beat.is_about("message"):

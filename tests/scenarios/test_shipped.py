@@ -265,8 +265,8 @@ def test_transfer_aborted() -> None:
 def test_bridge_partition() -> None:
     run = shipped("bridge-partition")
 
-    assert len(run.all(e.LinkChanged, 2, 3, cut=True)) == 10, "each of five reaches two others"
-    assert run.leaders(2, 3.5) == ["n2", "n1"] * 3
+    assert len(run.all(e.LinkChanged, 2, 3, cut=True)) == 2, "one link breaks, in both directions"
+    assert run.leaders(2, 3.5) == ["n3", "n1"] * 3
     assert run.leaders(3.5) == []
     assert run.committed(3.5, 8) == 1
 

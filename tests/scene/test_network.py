@@ -1,5 +1,6 @@
 """If the rows can't show all broken links, a map shows the whole network."""
 
+from itertools import combinations
 from pathlib import Path
 
 import pytest
@@ -11,11 +12,13 @@ from raftlab.scene.shapes import Path as Line
 from raftlab.scene.show import Show
 from tests.scene.shows import show
 
+RING = "tests/data/stories/ring.yaml"
+
 
 @pytest.mark.parametrize(
     ("name", "links"),
     [
-        ("bridge-partition", ["n1 n3", "n1 n4", "n2 n4", "n2 n5", "n3 n5"]),
+        (RING, ["n1 n3", "n1 n4", "n2 n4", "n2 n5", "n3 n5"]),
         ("symmetric-partition", []),
         ("one-way-partition", []),
     ],
@@ -38,11 +41,33 @@ def test_a_crashed_node_has_no_working_link() -> None:
     assert [it.key[-5:] for it in shapes if isinstance(it, Line)] == ["n2 n5", "n3 n5", "n4 n5"]
 
 
-@pytest.mark.parametrize("name", ["bridge-partition", "star-partition"])
+@pytest.mark.parametrize("name", [RING, "star-partition"])
 def test_the_map_stays_in_one_place(name: str) -> None:
     pictures = (show(name).act(number).end for number in range(1, len(show(name).beats)))
 
     assert len({draw_network(Drawing(DARK).painting(it))[0] for it in pictures}) == 1
+
+
+def test_the_links_of_a_ring_do_not_cross() -> None:
+    shapes = draw_network(Drawing(DARK).painting(show(RING).act(1).end))
+    lines = [(complex(*it.points[:2]), complex(*it.points[2:])) for it in shapes if isinstance(it, Line)]
+
+    def separates(a: complex, b: complex, c: complex, d: complex) -> bool:
+        return ((c - a) / (b - a)).imag * ((d - a) / (b - a)).imag < -1e-9
+
+    assert not any(separates(*one, *other) for one, other in combinations(lines, 2))
+
+
+def test_three_rows_show_the_broken_link_the_bridge_and_pre_vote() -> None:
+    story = show("bridge-partition")
+    switch = [it.sentence for it in story.beats].index("The cluster now uses PreVote.")
+
+    for number in range(1, len(story.beats)):
+        picture = story.act(number).end
+
+        assert picture.broken or any(map(picture.is_cut, picture.rows))
+        assert ["bridge" in it.remark for it in picture.rows] == [False, True, False]
+        assert {"PreVote on" in it.remark for it in picture.rows} == {number >= switch}
 
 
 def _with_triangle_cut(path: Path, nodes: str, more: str = "") -> Show:

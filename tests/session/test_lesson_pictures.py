@@ -589,7 +589,7 @@ def test_a_candidate_of_an_older_term_gets_no_bar_beside_the_winner() -> None:
 
 
 def test_each_pre_vote_request_keeps_its_arrow() -> None:
-    story = shows.show("bridge-partition")
+    story = shows.show("tests/data/stories/ring.yaml")
 
     flights = story.act([it.kind for it in story.beats].index("message")).flights
 

@@ -37,8 +37,8 @@ def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
         ("exactly-once", "applies only entry 2", "2 c > 1 r > > > >", "n3 hasn't applied entry 2 yet."),
         ("exactly-once", "Leader n1 crashes", "2 c > > >", "Alice sends `add x 1` again. n3 knows no leader"),
         ("exactly-once", "leader of term 2", "3 c > >", "n2 sends `add x 1`, but nobody can answer."),
-        ("bridge-partition", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
-        ("bridge-partition", "still leads", "4 c > >", "but it doesn't step down"),
+        ("tests/data/stories/ring.yaml", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
+        ("tests/data/stories/ring.yaml", "still leads", "4 c > >", "but it doesn't step down"),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),
     ],
 )

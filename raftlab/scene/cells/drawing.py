@@ -65,7 +65,7 @@ class CellDrawing:
         elif painting.picture.broken and not (is_sliding or scene.question):  # A message covers only a part of a link.
             paint_links(painting)
         paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_sliding)])
-        if scene.question is not None:
+        if scene.question is not None and not is_sliding:
             paint_options(painting, scene.question, scene.lit, is_revealed=scene.is_revealed)
         self._words(painting.canvas, scene)
         if self.ascii:

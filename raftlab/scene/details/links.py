@@ -9,11 +9,14 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core.quorum import uncounted_voters
+from raftlab.language import tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.reach import loses_all
 
 if TYPE_CHECKING:
+    from collections.abc import Container
+
     from raftlab.core.model import Cluster
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
@@ -70,7 +73,7 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
 
 
 def with_network(picture: Picture, timeline: Timeline) -> Picture:
-    """Return the picture with a map of the network, if partition lines leave more than two broken links unexplained."""
+    """Return the picture with the broken links that no partition line explains. More than two links get a map."""
     cluster, side = timeline.state(picture.position), picture.sides()
 
     def is_cut(one: str, other: str) -> bool:
@@ -80,7 +83,23 @@ def with_network(picture: Picture, timeline: Timeline) -> Picture:
     if len(side) > 7 or any(is_cut(a, b) != is_cut(b, a) for a, b in links):  # The map is small, and has no arrows.
         return picture
     unexplained = [(a, b) for a, b in links if is_cut(a, b) and side[a] == side[b]]
+    if len(unexplained) == 1 and len(side) == 3:  # These rows always have room for one broken link.
+        is_bridge = unexplained == [links[1]] and not picture.cuts and all(it.status == "up" for it in picture.rows)
+        picture = _with_remark(picture, [picture.rows[1].name] if is_bridge else [], tr("the bridge"))
+        return replace(_with_links(picture, cluster), intact=())
     return replace(picture, on_map=tuple(it for it in links if not is_cut(*it))) if len(unexplained) > 2 else picture
+
+
+def with_pre_vote(picture: Picture, timeline: Timeline) -> Picture:
+    """Return the picture with a remark at each node, if PreVote has been switched on during the run."""
+    was_on, is_on = (timeline.state(it).parameters.pre_vote for it in (0, picture.position))
+    return _with_remark(picture, picture.sides(), tr("PreVote on")) if is_on and not was_on else picture
+
+
+def _with_remark(picture: Picture, names: Container[str], text: str) -> Picture:
+    return picture.with_each_row(
+        lambda it: replace(it, remark=", ".join(filter(None, (it.remark, text)))) if it.name in names else it
+    )
 
 
 def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:

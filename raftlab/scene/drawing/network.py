@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
+from itertools import combinations, permutations
 from math import cos, sin, tau
 from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
 from raftlab.scene.drawing.parts import draw_label
+from raftlab.scene.measure import size_to_fit
 from raftlab.scene.shapes import Box, Circle, Path, Shape, moved
 from raftlab.scene.short_names import short_name
 
@@ -27,16 +30,33 @@ def draw_network(layout: Layout) -> list[Shape]:
     top = next((it for it in _TOPS if free <= it <= free + room - _HEIGHT), None)
     if top is None:
         return []
-    angles = {row.name: tau * place / len(picture.rows) for place, row in enumerate(picture.rows)}
-    at = {name: (_WIDTH / 2 + 160 * sin(it), 160 - 72 * cos(it)) for name, it in angles.items()}
+    ring = _ring(tuple(layout.rows), picture.on_map)
+    turn = 0 if len(ring) % 2 else 0.5  # The ring is flat, so two nodes above each other would touch.
+    angles = {name: tau * (place - turn) / len(ring) for place, name in enumerate(ring)}
+    high, low = max(map(cos, angles.values())), min(map(cos, angles.values()))
+    at = {name: (_WIDTH / 2 + 176 * sin(it), 92 + 134 * (high - cos(it)) / (high - low)) for name, it in angles.items()}
     running = {row.name for row in picture.rows if row.status != "crashed"}
     found: list[Shape] = [Box("ground", 1, 0, 0, _WIDTH, _HEIGHT, 20, theme.lane)]
-    found.append(draw_label("title", _WIDTH / 2, 40, tr("links that work"), 36, theme.muted))
-    found += (Path(f"{a} {b}", 1, (*at[a], *at[b]), theme.ink, 4) for a, b in picture.on_map if {a, b} <= running)
+    found.append(draw_label("title", _WIDTH / 2, 38, tr("links that work"), 36, theme.ink))
+    found += (Path(f"{a} {b}", 1, (*at[a], *at[b]), theme.ink, 6) for a, b in picture.on_map if {a, b} <= running)
+    radius, size = (38, 44) if len(ring) <= 6 else (33, 36)
     for row in picture.rows:
         rim = theme.bad if row.status == "crashed" else theme.ring if row.role == "leader" else theme.muted
-        x, y = at[row.name]
-        found.append(Circle(row.name, 1, x, y, 33, theme.ground, rim, 4))
-        found.append(draw_label(f"{row.name} name", x, y + 12, short_name(row.name), 36, theme.ink))
+        (x, y), name = at[row.name], short_name(row.name)
+        fitting = max(36, size_to_fit(name, size, 1.6 * radius, bold=True))
+        found.append(Circle(row.name, 1, x, y, radius, theme.ground, rim, 6))
+        found.append(draw_label(f"{row.name} name", x, y + fitting / 3, name, fitting, theme.ink))
     # Each place has its own keys. So the map fades to the other place, and doesn't move across a bar.
     return moved(found, places.margin, top, name=f"network {top} ")  # not translated
+
+
+@lru_cache(maxsize=16)
+def _ring(names: tuple[str, ...], links: tuple[tuple[str, str], ...]) -> tuple[str, ...]:
+    """Return the order of the nodes in which the fewest links cross. The best connected node is first."""
+
+    def crossings(ring: tuple[str, ...]) -> int:
+        ends = sorted(sorted(map(ring.index, it)) for it in links)
+        return sum(a < c < b < d for (a, b), (c, d) in combinations(ends, 2))
+
+    first = max(names, key=lambda name: sum(name in it for it in links))
+    return min(((first, *it) for it in permutations(name for name in names if name != first)), key=crossings)
