@@ -1295,6 +1295,7 @@ def test_a_node_whose_vote_is_counted_has_the_term_of_the_candidate(name: str, s
         ("stale-read", "A client asks n1", "x", "n1 refuses the read."),
         ("stale-read", "A client asks n1", "1 w x", "n1 refuses the read. It isn't the leader"),
         ("snapshot-install", "sends n3 a snapshot", "1 c", "n1 isn't running, but its snapshot was already on its way"),
+        ("tests/data/stories/snapshot-drops-change.yaml", "", "", "n1 deletes its uncommitted list of voters"),
         ("figure-7", "no entry 9 either", "1 c", "Node f deletes 8 entries."),
     ],
 )
@@ -1357,7 +1358,7 @@ def test_the_map_moves_to_the_middle_if_both_corners_are_taken() -> None:
         assert any(shape.key.startswith("network") for shape in (*frame.still, *frame.moving))
 
 
-@pytest.mark.parametrize(("name", "repairs"), [("bridge-partition", True), ("healthy-cluster", False)])
+@pytest.mark.parametrize(("name", "repairs"), [(BUSY_BRIDGE, True), ("healthy-cluster", False)])
 def test_a_partition_that_repairs_links_says_so(name: str, repairs: bool) -> None:
     it = presenter(name)
     it.player.go(3)
@@ -1393,7 +1394,7 @@ def test_the_clock_of_a_refusal_includes_the_votes_in_its_bar() -> None:
 @pytest.mark.parametrize(
     ("name", "sentence", "keys", "words", "times"),
     [
-        ("bridge-partition", "says no", "4 c", "n1 reaches no majority", 2),
+        ("tests/data/stories/ring.yaml", "says no", "4 c", "n1 reaches no majority", 2),
         ("star-partition", "n3 still hears", "x", "The repair came too late.", 1),
     ],
 )

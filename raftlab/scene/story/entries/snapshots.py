@@ -59,5 +59,14 @@ class Snapshots:
         is_simulation = timeline.header.is_simulation  # Log files can't prove that the sender has stopped before.
         if is_simulation and isinstance(arrival, e.MessageReceived) and not runs(self.walk.cluster, arrival.sender):
             because = tr("{node} isn't running, but its snapshot was already on its way.", node=arrival.sender)
+        if is_simulation and self._drops_config(event):
+            because = tr("{node} deletes its uncommitted list of voters, and uses the snapshot's list.", node=name)
         draft = Draft(tr("{node} installs the snapshot.", node=name), because)
         self.walk.note(EntryBeat("snap.have", *self.walk.now, node=name, index=index, draft=draft))
+
+    def _drops_config(self, event: e.SnapshotInstalled) -> bool:
+        """Return whether a snapshot replaces the node's list of voters, which was never committed."""
+        node = self.walk.timeline.state(self.walk.position - 1).nodes[str(event.node)]
+        index = node.config_index
+        is_replaced = node.commit_index < index <= max(event.index, event.deleted_up_to)
+        return is_replaced and not self.walk.commits.has(index, node.log.term_at(index) or 0)
