@@ -1582,6 +1582,10 @@ def test_the_last_slide_leaves_out_skipped_scenes_and_offers_the_next_extra_scen
 
     assert it.view().rules == tuple((number, it.parts[number - 1].rule) for number in (1, 2, 3, 4, 5, 6, 7, 10))
     assert it.view().keys == (("s", "extra scenes, from scene 11 on"),)
+    press(it, "pagedown")
+    assert it.view().keys == (("PageDown", "extra scenes, from scene 11 on"),)
+    press(it, "pagedown")
+    assert (it.part, it.shows_rules) == (it.planned[10], False)
 
 
 def test_captions_name_the_old_list_and_a_candidate_without_old_votes() -> None:
@@ -1647,7 +1651,7 @@ def test_a_cut_at_a_request_keeps_the_entry_from_all_followers(scene: int, step:
 
 
 def test_an_error_about_a_key_stays_out_of_the_frame_of_a_rule() -> None:
-    shapes = {it.key: it for it in LectureDrawing(DARK).frame(acted(3, 99, "1r").view()).moving}
+    shapes = {it.key: it for it in LectureDrawing(DARK).frame(acted(2, 99, "1r").view()).moving}
 
     assert shapes["message"].y > 1000
     assert "reason" in shapes

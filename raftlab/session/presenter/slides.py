@@ -71,9 +71,17 @@ class PartTitle(TitleSlide):
 class RuleList(Layer):
     """The last picture of a lecture. It lists the taught rules, or all rules if there are none yet."""
 
+    # A remote control has no `s`, so PageDown also leads to an extra part. But one click too many must not do this.
+    _offers_extra = False
+
     def press(self, key: str) -> None:
+        following = self.presenter.parts[self.presenter.at + 1 :]
         if key in BACK:
             self.close()
+        elif key in NEXT and self._offers_extra:
+            self.presenter.open_part(following[0])
+        elif key in NEXT:
+            self._offers_extra = bool(following) and following[0].is_extra
         elif key == "home":
             self.close()
             self.presenter.player.go(0)
@@ -86,5 +94,6 @@ class RuleList(Layer):
         hints: tuple[Key, ...] = GENERAL_HINTS if presenter.reply.shows_help else ()
         extra = next((part for part in presenter.parts[presenter.at + 1 :] if part.is_extra), None)
         if extra and not hints:
-            hints = (("s", tr("extra scenes, from scene {number} on", number=presenter.planned.index(extra) + 1)),)
+            words = tr("extra scenes, from scene {number} on", number=presenter.planned.index(extra) + 1)
+            hints = (("PageDown" if self._offers_extra else "s", words),)
         return LectureScreen(rules=taught or presenter.rules, scene=presenter.player.scene(), keys=hints)
