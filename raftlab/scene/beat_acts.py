@@ -20,9 +20,8 @@ from raftlab.scene.acts.choosing import act_for
 from raftlab.scene.acts.director import Act, Director
 from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
-from raftlab.scene.details.commands import repeated_key, with_request_numbers
+from raftlab.scene.details.commands import repeat_in, with_repeat, with_request_numbers
 from raftlab.scene.details.links import with_network
-from raftlab.scene.details.nodes import with_value
 from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture.acts import LectureActs
 from raftlab.scene.lecture.details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
@@ -63,7 +62,7 @@ class BeatActs:
         self._with_all_nodes: set[int] = set()  # These beats end without pale nodes.
         self.details: list[Detail] = []
         self.hides_terms = False
-        self._repeated_key = repeated_key(story.timeline) if self._order else ""
+        self._repeat = repeat_in(story.timeline) if self._order else None
         self._acts: dict[int, Act] = {}
 
     def add_detail(self, detail: Detail) -> None:
@@ -75,7 +74,7 @@ class BeatActs:
         self._acts.clear()
 
     def hide_repeats(self) -> None:
-        self._repeated_key = ""
+        self._repeat = None
         self._acts.clear()
 
     def show_all_nodes(self, number: int) -> None:
@@ -134,8 +133,8 @@ class BeatActs:
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         if self._order and not self._lecture and not self.details:  # A lesson draws its links between the rows.
             act = act.changed(lambda it: with_network(it, self._timeline))
-            if key := self._repeated_key:
-                act = with_value(with_request_numbers(act, beat, self._timeline), key, self._timeline)
+            if self._repeat:
+                act = with_repeat(with_request_numbers(act, beat, self._timeline), self._repeat, self._timeline)
         for detail in self.details:
             act = detail(act, beat, self._timeline)
         if self._lecture and beat.is_about("message"):

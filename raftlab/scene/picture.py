@@ -62,6 +62,7 @@ class Cell(Struct, frozen=True):
     was_committed: bool = False  # Only a broken rule lets a node lose a committed entry.
     effects: tuple[str, ...] = ()  # If `command` is too long, a terminal tries these ever shorter labels before `text`.
     is_skipped: bool = False  # If true, the node has skipped this repeated request. `text` begins with "✗".
+    request: str = ""  # This names a request of a session, such as "Alice #1". `command` begins with this number.
 
     def crossed_out(self) -> Cell:
         """Return the entry with the state "lost"."""
@@ -116,6 +117,7 @@ class Row(Struct, frozen=True):
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
         group: This label says which voters the node belongs to, or gives a fact such as "ignores the request".
         remark: This text follows the node's last entry, such as "voted for n1".
+        memory: These lines show the node's state machine: a value such as "x = 5", and then a client's session.
         fault: This red text names the node's part in a mistake, such as "never won term 2" or "forgot its vote".
         has_newer: If true, the log goes on after the last visible entry.
         is_recorded: If true, the row comes from a recording of a user's own Raft.
@@ -151,6 +153,7 @@ class Row(Struct, frozen=True):
     unlisted_by: str = ""
     lost_way: Literal["", "in", "out"] = ""
     remark: str = ""
+    memory: tuple[str, ...] = ()
     fault: str = ""
     has_newer: bool = False
     is_recorded: bool = False
@@ -160,6 +163,11 @@ class Row(Struct, frozen=True):
     def label(self) -> str:
         """Return the label that says which node this is, and whether it was removed. Most nodes have none."""
         return " · ".join(filter(None, (self.identity, tr("removed") if self.is_removed else "")))
+
+    @property
+    def memory_line(self) -> str:
+        """Return `memory` in one line."""
+        return " · ".join(filter(None, (*self.memory[:1], " ".join(self.memory[1:]))))
 
     def with_log_of(self, other: Row) -> Row:
         """Return this row with everything that the `other` row shows about its log."""

@@ -80,7 +80,7 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
         yield tr("Its term is {term}.", term=row.term)
     if row.time_left:
         yield tr("Its election timer runs out in {time}.", time=row.time_left)
-    for label in filter(None, (row.fault, row.remark)):
+    for label in filter(None, (row.fault, row.remark, row.memory_line)):
         yield tr("Its label says: “{label}”.", label=label)
     if shown.is_cut(row):
         yield tr("At least one of its links is cut.")

@@ -464,11 +464,11 @@ def test_exactly_once() -> None:
     run = shipped("exactly-once")
 
     assert len(run.all(e.ClientAsked, sequence=1, client="Alice")) >= 2
-    adding = [entry for entry in run.cluster.nodes["n3"].log.between(1, 9) if entry.text == "add x 1"]
+    adding = [entry for entry in run.cluster.nodes["n3"].log.between(1, 9) if entry.text == "add x 5"]
     assert [(entry.client, entry.sequence) for entry in adding] == [("Alice", 1)] * 2
     (answer,) = run.all(e.ClientAnswered, 2.1, outcome="ok")
-    assert answer.answer == "1"
-    assert run.values("x") == {"1"}
+    assert answer.answer == "5"
+    assert run.values("x") == {"5"}
 
 
 def test_redirects() -> None:

@@ -380,7 +380,7 @@ def test_the_picture_names_the_client_of_the_sentence() -> None:
     number = next(number for number, beat in enumerate(beats) if beat.kind == "client.again")
     client = show("exactly-once").act(number).start.client
 
-    assert beats[number].sentence.startswith("Alice sends `add x 1` again")
+    assert beats[number].sentence.startswith("Alice sends `add x 5` again")
     assert client is not None
     assert client.name == "Alice"
 
@@ -391,7 +391,7 @@ def test_only_a_client_without_an_answer_cannot_know_what_has_happened() -> None
     )
 
     assert refused.reason == "The client still has no result."
-    assert unheard.reason == "Alice got no answer and can't know whether `add x 1` has worked."
+    assert unheard.reason == "Alice got no answer and can't know whether `add x 5` has worked."
 
 
 def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:

@@ -1047,7 +1047,7 @@ def test_raft_without_sessions_is_not_called_modified_or_broken(step: int) -> No
     show.solve()
 
     assert not show.play.label
-    assert not re.search("breaks|request 1|sessions", captions(show))
+    assert not re.search("breaks|request #?1|sessions", captions(show))
 
 
 def test_the_task_about_a_safe_command_shows_only_the_old_value_and_the_learners_entries() -> None:

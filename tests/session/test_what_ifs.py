@@ -2,7 +2,10 @@
 
 import pytest
 
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.scene import Scene
+from raftlab.scene.shapes import Text
 from raftlab.session.parts import scenario_part
 from raftlab.session.presenter import Presenter
 
@@ -28,15 +31,41 @@ def scene_after(name: str, caption: str, keys: str) -> Scene:
 def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
     rows = scene_after("exactly-once", "applies only entry 2", "").after.rows
 
-    assert [it.log[2].text for it in rows[1:]] == ["✗#1 add x 1", "#1 add x 1"]
+    assert [it.log[2].text for it in rows[1:]] == ["✗#1 add x 5", "#1 add x 5"]
+
+
+@pytest.mark.parametrize(
+    ("caption", "keys", "texts"),
+    [
+        ("Leader n1 crashes", "", {"client Alice words": "waits", "n1 memory 0": "", "n3 memory 0": "x = 0"}),
+        ("applies only entry 2", "", {"client Alice words": "waits", "n2 entry 3 2 request": "Alice #1"}),
+        ("n1 gets entry 3", "", {"client Alice words": None, "n1 memory 0": "x = 5", "n1 memory 1": "Alice #1"}),
+        ("", "o >", {"n2 memory 0": "x = 10", "n2 memory 1": None, "n2 entry 3 2 skipped": None}),
+    ],
+)
+def test_the_picture_shows_who_waits_and_what_a_node_remembers(
+    caption: str, keys: str, texts: dict[str, str | None]
+) -> None:
+    shapes = Drawing(DARK).frame(scene_after("exactly-once", caption, keys)).still
+    drawn = {it.key: it.text for it in shapes if isinstance(it, Text)}
+
+    assert {key: drawn.get(key) for key in texts} == texts
+
+
+def test_a_skipped_entry_is_struck_out_and_has_another_colour() -> None:
+    scene = scene_after("exactly-once", "applies only entry 2", "")
+    shapes = {it.key: it for it in Drawing(DARK).frame(scene).still}
+
+    assert [key for key in shapes if key.endswith("strike")] == ["n2 entry 3 2 strike"]
+    assert shapes["n2 entry 3 2"].fill != shapes["n3 entry 3 2"].fill
 
 
 @pytest.mark.parametrize(
     ("name", "caption", "keys", "words"),
     [
         ("exactly-once", "applies only entry 2", "2 c > 1 r > > > >", "n3 hasn't applied entry 2 yet."),
-        ("exactly-once", "Leader n1 crashes", "2 c > > >", "Alice sends `add x 1` again. n3 knows no leader"),
-        ("exactly-once", "leader of term 2", "3 c > >", "n2 sends `add x 1`, but nobody can answer."),
+        ("exactly-once", "Leader n1 crashes", "2 c > > >", "Alice sends `add x 5` again. n3 knows no leader"),
+        ("exactly-once", "leader of term 2", "3 c > >", "n2 sends `add x 5`, but nobody can answer."),
         ("bridge-partition", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
         ("bridge-partition", "still leads", "4 c > >", "but it doesn't step down"),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),

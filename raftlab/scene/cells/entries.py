@@ -41,7 +41,10 @@ def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette
     """Draw an entry: filled if it is committed, dashed if it isn't, and with a cross if it will be deleted."""
     canvas, term, high, width = painting.canvas, hue(cell.term), painting.places.high, painting.places.entry_width - 1
     heading, tag, lines, indent, needs_gap = _labels(painting, cell, width)
-    if cell.state == "committed":
+    if cell.is_skipped and heading:  # A low entry has room only for its "✗".
+        ink, term_ink, heading = palette.muted, palette.ink, cut(tr_as("entry", "skipped"), width)
+        canvas.frame(x - 1, y, width + 2, palette.lines[term], high=high, dashed=False, lines=len(lines))
+    elif cell.state == "committed":
         ink, term_ink = palette.on_fills[term], palette.on_ends[term]
         canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
         canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))

@@ -82,6 +82,18 @@ def paint_log(painting: Painting, row: Row) -> None:
     elif columns and row.log and row.log[-1].index < columns[0]:
         _hidden_end(painting, row.log[-1], y)
     _deleted(painting, row, palette)
+    _memory(painting, row, y)
+
+
+def _memory(painting: Painting, row: Row, y: int) -> None:
+    """Write the node's state machine at its left, unless bars or a client need this room."""
+    if painting.picture.bars or (painting.client and painting.client.node == row.name):
+        return
+    for label in filter(None, (row.memory_line, *row.memory[:1])):
+        x = painting.x(row) - 1 - cells(label)
+        if x >= 0 and painting.canvas.is_free(x, y, cells(label)):
+            painting.canvas.text(x, y, label, painting.palette.ink)
+            return
 
 
 def _hidden_end(painting: Painting, last: Cell | LogEnd, y: int) -> None:

@@ -1,15 +1,18 @@
-"""Change the labels of the clients' entries."""
+"""Change the labels of the clients' entries, and show what happens to a repeated request."""
 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec.structs import replace
 
 from raftlab.core.events import ClientAsked
+from raftlab.core.model import CRASHED
 from raftlab.core.widths import cut
+from raftlab.language import tr_as
 from raftlab.scene.acts.director import Act
+from raftlab.scene.picture import Client
 from raftlab.scene.story.explanations.lessons import outcomes_in
 from raftlab.scene.words import is_person
 
@@ -17,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from raftlab.core.model import Node
-    from raftlab.scene.picture import Cell, Row
+    from raftlab.scene.picture import Cell, Picture, Row
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
 
@@ -25,13 +28,49 @@ _LONGEST_LABEL: Final = 11
 _FIRST_REQUESTS: Final = 10
 
 
-def repeated_key(timeline: Timeline) -> str:
-    """If a run begins with a person's `add` that the person can repeat, return its key. Otherwise return ""."""
+class Repeat(NamedTuple):
+    """A person who can repeat an `add`, and the key that this command changes."""
+
+    client: str
+    key: str
+
+
+def repeat_in(timeline: Timeline) -> Repeat | None:
+    """If a run begins with a person's `add` that the person can repeat, return both. Otherwise return None."""
     for it in map(timeline.event, timeline.postings("ClientAsked")[:_FIRST_REQUESTS]):
-        text = it.text if isinstance(it, ClientAsked) and it.retry_us and is_person(it.client) else ""
-        if found := re.match(r"add (\w+) ", text):  # not translated
-            return found[1]
-    return ""
+        if not (isinstance(it, ClientAsked) and it.retry_us and is_person(it.client)):
+            continue
+        if found := re.match(r"add (\w+) ", it.text):  # not translated
+            return Repeat(it.client, found[1])
+    return None
+
+
+def with_repeat(act: Act, repeat: Repeat, timeline: Timeline) -> Act:
+    """Return the animation with each node's value and session, and with the person who waits for an answer."""
+    client, key = repeat
+
+    def memory(node: Node) -> tuple[str, ...]:
+        value, last = node.machine.value(key), node.machine.last_result(client)
+        if node.status is CRASHED or value is None:
+            return ("",)
+        if last is None:
+            return (f"{key} = {value}",)
+        return f"{key} = {value}", f"{client} #{last.sequence}", tr_as("request", "is done")
+
+    def asked_node(picture: Picture) -> str | None:
+        person = timeline.state(picture.position).clients.get(client)
+        return next((it.asked for it in person.outstanding), None) if person else None
+
+    def detailed(picture: Picture) -> Picture:
+        nodes = timeline.state(picture.position).nodes
+        picture = picture.with_each_row(lambda it: replace(it, memory=memory(nodes[it.name])))
+        row = picture.row(asked_node(picture) or asked_node(act.start) or "")  # The answer gets a beat of its own.
+        is_crowded = len(picture.bars) > (1 if len(picture.rows) <= 3 else 0)
+        if picture.client or row is None or is_crowded:
+            return picture
+        return replace(picture, client=Client(client, tr_as("client", "waits"), row.name, has_left=not row.has_crown))
+
+    return act.changed(detailed)
 
 
 def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -40,13 +79,15 @@ def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
     When a node has skipped a repeated request, this node's entry gets a "✗".
     """
     nodes = (node for it in (act.start, act.end) for node in timeline.state(it.position).nodes.values())
-    numbers = {(it.index, it.term): f"#{it.sequence} " for node in nodes for it in node.log if it.client}
+    requests = {(it.index, it.term): it for node in nodes for it in node.log if it.client}
     outcomes = outcomes_in(timeline)
 
     def labelled(cell: Cell, node: Node) -> Cell:
+        if (entry := requests.get((cell.index, cell.term))) is None:
+            return replace(cell, text=cut(cell.command, _LONGEST_LABEL))
         is_skipped = cell.index <= node.last_applied and outcomes.get(cell.index) == "repeated"
-        text = ("✗" if is_skipped else "") + numbers.get((cell.index, cell.term), "") + cell.command
-        return replace(cell, text=cut(text, _LONGEST_LABEL), command=text, is_skipped=is_skipped)
+        text, request = f"{'✗' * is_skipped}#{entry.sequence} {cell.command}", f"{entry.client} #{entry.sequence}"
+        return replace(cell, text=cut(text, _LONGEST_LABEL), command=text, is_skipped=is_skipped, request=request)
 
     return _with_labels(act, timeline, labelled)
 

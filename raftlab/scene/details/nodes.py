@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
-from raftlab.core.model import CANDIDATE, LEADER
+from raftlab.core.model import CANDIDATE
 from raftlab.core.quorum import lease_age_us, voters_of
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act
@@ -137,16 +137,6 @@ def with_snapshot_ends(act: Act, beat: Beat, timeline: Timeline) -> Act:
         return picture.with_each_row(lambda it: replace(it, has_longer_snapshot=longer_end(cluster.nodes[it.name]) > 0))
 
     return _with_remarks(act, timeline, remark).changed(marked)
-
-
-def with_value(act: Act, key: str, timeline: Timeline) -> Act:
-    """Label each leader with its value of a key. A follower's value can lag behind the commits in the picture."""
-
-    def remark(node: Node, _: Cluster) -> str:
-        value = node.machine.value(key) if node.role is LEADER else None
-        return "" if value is None else tr("{key} is {value} on {node}", key=key, value=value, node=node.name)
-
-    return _with_remarks(act, timeline, remark)
 
 
 def _with_remarks(act: Act, timeline: Timeline, remark: Callable[[Node, Cluster], str]) -> Act:

@@ -12,7 +12,7 @@ from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on
 from raftlab.scene.drawing.layout import ENTRY_GAP, WITH_STRIPE, Layout
 from raftlab.scene.drawing.parts import draw_label, draw_snapshot_lines, inner_edges
 from raftlab.scene.measure import baseline, size_to_fit, width_of
-from raftlab.scene.picture import JOINT, LEARNER, snapshot_text
+from raftlab.scene.picture import JOINT, LEARNER, shortened, snapshot_text
 from raftlab.scene.shapes import DASHED, SOLID, Box, Path, Shape, Text
 
 if TYPE_CHECKING:
@@ -31,7 +31,10 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     top = y - height / 2
     if cell.state == "lost":
         return draw_crossed_out(layout, key, cell, x, y, height)
-    if cell.state == "committed":
+    if cell.is_skipped:  # This entry is committed, so its outline is solid. But it has no effect, so it is grey.
+        ink, fill = theme.ink, mix(theme.ground, theme.muted, 0.15)
+        box = Box(key, 1, *inner_edges(x, top, width, height, 2), 11, fill, term_line(term, theme), 4)
+    elif cell.state == "committed":
         ink = text_on_term(term)
         fill = term_colour(term)
         line = term_line(term, theme) if theme.name == "light" else fill
@@ -48,10 +51,14 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
         cell, words = replace(cell, text=cell.text.removeprefix("✗")), tr_as("entry", "skipped")
         size = size_to_fit(words, 34, width, bold=True)
         found.append(draw_label(f"{key} skipped", x + width / 2, top - 12, words, size, theme.ink))
-    notch, inset = 0.0, 0 if cell.state == "committed" else 4
+    notch, inset = 0.0, 0 if cell.state == "committed" and not cell.is_skipped else 4
     needs_two_lines = _two_lines(cell.text) and size_to_fit(cell.text, 36, width - 26, mono=True) < 30
     if height >= WITH_STRIPE and not needs_two_lines and layout.picture.names_terms:
         stripe, left, above = _draw_stripe(layout, key, term, x, top, height, inset, ink)
+        if cell.request and layout.has_tall_entries:
+            size = size_to_fit(cell.request, 38, width - 22, bold=True)
+            found.append(draw_label(f"{key} request", x + width / 2, y + 10, cell.request, size, ink))
+            cell, above = replace(cell, text=shortened(cell.command.partition(" ")[2])), 80
         return [*found, *stripe, *_cell_text(layout, key, cell, x + left, y + above / 2, width - left, ink)]
     is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
     is_first = cell.starts_term or cell.index == layout.columns[0]
@@ -135,7 +142,9 @@ def _cell_text(
             Text(f"{key} text {line}", 1, x + room / 2, y + down * size, line, size, colour, "middle", mono=True)
             for line, down in zip(lines, (-0.08, 0.76), strict=True)
         ]
-    return [Text(f"{key} text", 1, x + room / 2, baseline(y, size), cell.text, size, colour, "middle", mono=True)]
+    text = Text(f"{key} text", 1, x + room / 2, baseline(y, size), cell.text, size, colour, "middle", mono=True)
+    ends = (x + 8, y + size / 12, x + room - 8, y + size / 12)
+    return [text, Path(f"{key} strike", 1, ends, colour, size / 12)] if cell.is_skipped else [text]
 
 
 def draw_mark(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:

@@ -22,6 +22,9 @@ CLIENT_ROOM: Final = 170
 """A client or a bar needs this vertical distance from the next thing at the left of the nodes."""
 ENTRY_GAP: Final = 8
 _GROUP_ROOM: Final = 142
+_MEMORY_ROOM: Final = 120
+_MEMORY_LOG: Final = 600
+"""The logs move this far to the left, and get this width, so that each node's memory fits behind them."""
 SMALLEST: Final = 36
 """Labels normally have at least this font size. The terms of entries and column numbers can be smaller."""
 WITH_STRIPE: Final = 78
@@ -48,10 +51,14 @@ class Layout:
         alone = picture.rows[-1].name if len(picture.rows) - 1 in picture.cuts else None
         if picture.client and picture.client.node == alone and any(it.node == alone for it in picture.bars):
             picture = replace(picture, client=None)  # The client would push the bar across the partition line.
-        # Only a wide picture has room for the groups behind the logs, where no message covers them.
-        self.groups = dict(picture.groups) if places.width == WIDTH and places.columns <= COLUMNS else {}
-        if self.groups:
-            places = replace(places, follower_x=places.follower_x - _GROUP_ROOM, log_x=places.log_x - _GROUP_ROOM)
+        # Only a wide picture has room for groups or memories behind the logs, where no message covers them.
+        has_room = places.width == WIDTH and places.columns <= COLUMNS
+        self.groups = dict(picture.groups) if has_room else {}
+        self.has_memory_column = has_room and any(it.memory for it in picture.rows)
+        if room := _MEMORY_ROOM if self.has_memory_column else _GROUP_ROOM if self.groups else 0:
+            places = replace(places, follower_x=places.follower_x - room, log_x=places.log_x - room)
+        if self.has_memory_column:
+            places = replace(places, column=min(places.column, _MEMORY_LOG / places.columns))
         # A lecture has large entries. Wide entries are large too, and have their term at the left.
         self.has_large_entries = picture.has_large_entries and places.width == WIDTH
         self.has_wide_entries = self.has_large_entries and places.columns <= 2 and not self.groups
@@ -79,6 +86,9 @@ class Layout:
         if self.has_large_entries and self.row_height >= 100:
             self.cell_height = min(94.0, self.row_height - 20)
             self.command_size = 58 if self.has_wide_entries else self.cell_height - 44
+        self.has_tall_entries = self.has_memory_column and self.row_height >= 200  # They can name their clients.
+        if self.has_tall_entries:
+            self.cell_height, self.command_size = 140, 44
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
         self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
 

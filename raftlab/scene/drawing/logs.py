@@ -1,4 +1,4 @@
-"""Draw the labels around the logs: the indices of the columns, remarks, groups and commit indices."""
+"""Draw the labels around the logs: the indices of the columns, remarks, memories, groups and commit indices."""
 
 from __future__ import annotations
 
@@ -35,6 +35,8 @@ def draw_columns(layout: Layout) -> list[Shape]:
             Text("accepted", 1, x, y, tr_as("heading", "accepted"), 34, theme.muted),
         ]
     found += _title(layout)
+    if layout.has_memory_column:
+        found.append(Text("memory", 1, places.right - 94, places.top - 14, tr("memory"), 34, theme.muted, "middle"))
     last = picture.last_index
     for place, index in enumerate(it for it in layout.columns if it <= last):
         x, lit = places.log_x + place * places.column, index in (picture.lit, *picture.also_lit)
@@ -99,6 +101,24 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
         Text(f"{row.name} remark{' end' * at}", 1, x, top + at * size * 1.1, line, size, layout.theme.ink)
         for at, line in enumerate(lines)
     ]
+
+
+def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
+    """Draw the node's state machine in a box behind the logs. Without room there, write it below the log."""
+    places, theme, key = layout.places, layout.theme, f"{row.name} memory"  # not translated
+    if not layout.has_memory_column:
+        if not any(row.memory) or layout.are_rows_close or has_deleted_below(layout, row):
+            return []
+        size = size_to_fit(row.memory_line, 34, places.right - places.log_x)
+        return [Text(key, 1, places.log_x, y + layout.cell_height / 2 + 34, row.memory_line, size, theme.ink)]
+    x = places.log_x + max(3, places.columns) * places.column + 12
+    width, height = places.right - x, min(172, layout.row_height - 12)
+    scale, middle = height / 172, x + width / 2
+    found: list[Shape] = [Box(key, 1, x, y - height / 2, width, height, 11, "", theme.muted, 3)]
+    for at, (line, down, most) in enumerate(zip(row.memory, (-24, 28, 68), (60, 38, 38), strict=False)):
+        size = size_to_fit(line, most * scale, width - 20, bold=True)
+        found.append(draw_label(f"{key} {at}", middle, y + down * scale, line, size, theme.ink))
+    return found
 
 
 def draw_group(layout: Layout, row: Row, y: float) -> list[Shape]:

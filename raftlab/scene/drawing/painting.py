@@ -22,7 +22,14 @@ from raftlab.scene.drawing.deleted import draw_deleted
 from raftlab.scene.drawing.diagrams import draw_newer_logs, draw_roles
 from raftlab.scene.drawing.entries import draw_cell, draw_mark, draw_newer, draw_older, draw_snapshot
 from raftlab.scene.drawing.layout import CLIENT_ROOM, Layout
-from raftlab.scene.drawing.logs import draw_columns, draw_commit_index, draw_group, draw_last_terms, draw_remark
+from raftlab.scene.drawing.logs import (
+    draw_columns,
+    draw_commit_index,
+    draw_group,
+    draw_last_terms,
+    draw_memory,
+    draw_remark,
+)
 from raftlab.scene.drawing.network import draw_network
 from raftlab.scene.drawing.nodes import (
     draw_beside,
@@ -164,7 +171,7 @@ def _row(layout: Layout, row: Row) -> list[Shape]:
     found += draw_beside(layout, row, "fault", row.fault, layout.theme.bad) + draw_node(layout, row)
     if row.is_dim:  # Pale texts get the main text colour, so that they stay readable.
         found = [faded(replace(it, colour=layout.theme.ink) if isinstance(it, Text) else it, DIM) for it in found]
-    return _log(layout, row, y) + found + draw_time_left(layout, row, y)
+    return _log(layout, row, y) + draw_memory(layout, row, y) + found + draw_time_left(layout, row, y)
 
 
 def _log(layout: Layout, row: Row, y: float) -> list[Shape]:
