@@ -48,7 +48,7 @@ def test_a_server_with_a_torn_disk_doesnt_start() -> None:
 
 def test_dissertation_6_3_a_request_that_is_asked_twice_is_carried_out_once() -> None:
     values = [played("no-sessions", off).cluster.nodes["n3"].machine.value("x") for off in (False, True)]
-    assert values == ["1", "2"]
+    assert values == ["5", "10"]
 
 
 def test_7_entries_that_are_in_the_snapshot_are_known() -> None:

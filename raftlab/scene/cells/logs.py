@@ -86,8 +86,8 @@ def paint_log(painting: Painting, row: Row) -> None:
 
 
 def _memory(painting: Painting, row: Row, y: int) -> None:
-    """Write the node's state machine at its left, unless bars or a client need this room."""
-    if painting.picture.bars or (painting.client and painting.client.node == row.name):
+    """Write the node's state machine at its left, unless bars, options or a client need this room."""
+    if painting.picture.bars or painting.picture.is_asked or (painting.client and painting.client.node == row.name):
         return
     for label in filter(None, (row.memory_line, *row.memory[:1])):
         x = painting.x(row) - 1 - cells(label)
