@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
+from raftlab.core.invariants.mirror import listed_in_english
 from raftlab.core.invariants.recorded.findings import Assumption, Findings
-from raftlab.core.invariants.recorded.proofs import Proof, by_time, commits, in_order, stores
+from raftlab.core.invariants.recorded.proofs import Proof, commits, in_order, proof, stores
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.language import stored
 
@@ -67,64 +68,43 @@ class Commits:
         can_follow_figure_2 = not state.stays_leader and self.highest > old.commit
         if state.restarted or can_follow_figure_2:
             return
-        text = stored(
-            "{node} lowers its commit index from {commit} to {lower}.",
-            node=state.node,
-            commit=old.commit,
-            lower=state.commit,
-        )
+        text = old.fill_in(stored("{node} lowers its commit index from {commit} to {lower}."), lower=state.commit)
         needs = () if state.stays_leader else (Assumption.EVERY_CHANGE, Assumption.ORDER)
         self._found.add("Monotonic Commit", text, _commit_index(old), _commit_index(state), needs=needs)
 
     def _report_beyond_log(self, state: State, last_index: int) -> None:
-        old, node, commit = state.previous, state.node, state.commit
-        words = stored(
-            "The commit index of {node} is {commit}, but {node} has no such entry.", node=node, commit=commit
-        )
+        old = state.previous
+        words = stored("The commit index of {node} is {commit}, but {node} has no such entry.")
         if last_index < old.log.last_index:
             words = stored(
                 "The commit index of {node} is {commit}. In the same change, the end of its log moves back from "
-                "index {old} to {new}.",
-                node=node, commit=commit, old=old.log.last_index, new=last_index,
-            )  # fmt: skip
-        text = stored(
-            "{node} commits entry {commit}, but its log ends at index {last_index}.",
-            node=node,
-            commit=commit,
-            last_index=last_index,
-        )
-        self._found.add("Commit Within Log", text, _commit_index(old), Proof(state, "commit", words))
+                "index {old} to {new}."
+            )
+        text = stored("{node} commits entry {commit}, but its log ends at index {last_index}.")
+        now = proof(state, "commit", words, old=old.log.last_index, new=last_index)
+        self._found.add("Commit Within Log", state.fill_in(text, last_index=last_index), _commit_index(old), now)
 
     def _check_own_term(self, leader: State, entry: Entry) -> None:
         """Check that the last entry that a leader commits is from its own term."""
-        node, index, size = leader.node, entry.index, self._found.size
+        index, size = entry.index, self._found.size
         if entry.term >= leader.term or size == 1:  # The only voter can safely commit any entry.
             return
         is_harmless = sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size
         if is_harmless:
             words = stored(
                 "{node} commits this entry before it commits an entry from its own term {term}. This time the "
-                "commit is safe, because all nodes have the entry. But that can be just luck.",
-                node=node,
-                term=leader.term,
+                "commit is safe, because all nodes have the entry. But that can be just luck."
             )
         elif index > leader.previous.commit + 1:
             words = stored(
                 "{node} commits this entry and all earlier entries, before it commits an entry from its own term "
-                "{term}.",
-                node=node,
-                term=leader.term,
+                "{term}."
             )
         else:
-            words = stored(
-                "{node} commits this entry before it commits an entry from its own term {term}.",
-                node=node,
-                term=leader.term,
-            )
-        text = stored(
-            "Leader {node} commits entry {index}, but the entry is from an older term.", node=node, index=index
-        )
-        proofs = stores(leader, entry), Proof(leader, "commit", words)
+            words = stored("{node} commits this entry before it commits an entry from its own term {term}.")
+        text = stored("Leader {node} commits entry {index}, but the entry is from an older term.")
+        text = leader.fill_in(text, index=index)
+        proofs = stores(leader, entry), proof(leader, "commit", words)
         self._found.add("Own Term", text, *proofs, needs=(Assumption.VOTERS,), index=index, is_harmless=is_harmless)
 
     def _check_majority(self, state: State, entry: Entry) -> None:
@@ -137,13 +117,8 @@ class Commits:
             if state.role is LEADER:
                 found.doubt(Assumption.MAJORITIES, "Quorum Commit", state)
             return
-        text = stored(
-            "{node} commits entry {index}, but the entry is on only {copies} of {size} nodes.",
-            node=state.node,
-            index=entry.index,
-            copies=copies,
-            size=found.size,
-        )
+        text = stored("{node} commits entry {index}, but the entry is on only {copies} of {size} nodes.")
+        text = state.fill_in(text, index=entry.index, copies=copies, size=found.size)
         stores_and_commits = state.since(entry) is state  # Don't quote the same line twice.
         start = _commit_index(state.previous) if stores_and_commits else stores(state, entry)
         # `lacks` treats term 0 as unknown. But a copy with this term doesn't count, so the proof must show it.
@@ -164,7 +139,7 @@ class Commits:
 
     def _check_same_entries(self, state: State, index: int) -> None:
         """Check that a node commits the same entries up to `index` as the nodes that committed them first."""
-        if self._found.has("State Machine Safety", (Assumption.ENTRIES,)):
+        if not self._found.is_new("State Machine Safety"):
             return  # The search for the first difference can be long, so do it only once.
         first_new = state.previous.commit + 1
         if index := next((it for it in self._to_compare(first_new, index) if self._differs(state, it)), 0):
@@ -175,8 +150,7 @@ class Commits:
     def _to_compare(self, first: int, last: int) -> range:
         """Return the indexes at which to compare two logs. Until Log Matching breaks, the last index is enough."""
         indexes = range(first, last + 1)
-        can_differ_earlier = self._found.has("Log Matching", (Assumption.ENTRIES,))
-        return indexes[-_MOST_COMPARED:] if can_differ_earlier else indexes[-1:]
+        return indexes[-1:] if self._found.is_new("Log Matching") else indexes[-_MOST_COMPARED:]
 
     def _report_different_commits(self, state: State, entry: Entry) -> None:
         """Report a second committed entry at one index. Also show the node's leader, if it has the first entry."""
@@ -188,14 +162,10 @@ class Commits:
         if leader and (has := self._logs.proof_that_leader_has(leader, first.entry)):
             text = stored(
                 "{node} raises its commit index from {old} to {commit}. But its entry {index} is from term {term}, so "
-                "its log differs from the leader's.",
-                node=state.node,
-                old=state.previous.commit,
-                commit=state.commit,
-                index=entry.index,
-                term=entry.term,
+                "its log differs from the leader's."
             )
-            proofs, mine = in_order([*proofs, has]), Proof(state, "commit", text)
+            mine = proof(state, "commit", text, old=state.previous.commit, index=entry.index, term=entry.term)
+            proofs = in_order([*proofs, has])
             if entry.term == state.term and entry.text and entry.text == first.entry.text:
                 changed = _changes_term(state, entry, first.entry)
                 if changed.state is state:
@@ -212,20 +182,20 @@ class Commits:
 
     def check_snapshot(self, state: State) -> None:
         """Check that a new snapshot has the term of the committed entry at its index."""
-        node, index, term = state.node, state.log.snapshot_index, state.log.snapshot_term
+        index, term = state.log.snapshot_index, state.log.snapshot_term
         first = self._by_index.get(index)
         if not term or first is None or first.entry.term == term:
             return
         if state.previous.commit < index <= state.commit and self._differs(state, index):
             return  # The same line also commits a wrong entry. So the mistake is the commit, not the snapshot.
-        text = stored("The snapshot of {node} has the wrong term for entry {index}.", node=node, index=index)
-        says = stored("{node} says that entry {index} is from term {term}.", node=node, index=index, term=term)
-        proofs = commits(first.state, first.entry), Proof(state, "before", says)
+        text = state.fill_in(stored("The snapshot of {node} has the wrong term for entry {index}."), index=index)
+        says = stored("{node} says that entry {index} is from term {term}.")
+        proofs = commits(first.state, first.entry), proof(state, "before", says, index=index, term=term)
         self._found.add("Snapshot Term", text, *proofs, index=index)
 
     def check_after_snapshot(self, state: State) -> None:
         """Check that a follower keeps the committed entries after a new snapshot, if the majority needs its copies."""
-        found, old, node = self._found, state.previous, state.node
+        found, old = self._found, state.previous
         first = self._by_index.get(min(self.highest, old.log.last_index))
         if first is None or state.restarted or state.role is LEADER:
             return
@@ -235,9 +205,9 @@ class Commits:
         remaining = sum(not it.lacks(entry) for it in found.latest.values())
         if found.is_majority(max(remaining, self._logs.copies(entry, state) - 1)):
             return  # Perhaps the node has never confirmed the entry.
-        text = stored("{node} deletes the committed entry {index}.", node=node, index=index)
-        words = stored("{node} has a new snapshot that ends before this entry. The entry is gone.", node=node)
-        proofs = *in_order([stores(old, entry), commits(first.state, entry)]), Proof(state, "last", words)
+        text = state.fill_in(stored("{node} deletes the committed entry {index}."), index=index)
+        words = stored("{node} has a new snapshot that ends before this entry. The entry is gone.")
+        proofs = *in_order([stores(old, entry), commits(first.state, entry)]), proof(state, "last", words)
         needs = Assumption.NUMBERED, Assumption.ORDER, Assumption.EVERY_CHANGE, Assumption.VOTERS
         found.add("Needless Truncation", text, *proofs, needs=needs, index=index)
 
@@ -253,20 +223,16 @@ class Commits:
             return
         while (earlier := log.entry(entry.index - 1)) and leader.lacks(earlier):
             entry = earlier  # The user looks for the first difference.
-        node, index = leader.node, entry.index
-        values = {"node": node, "term": leader.term, "index": index}
+        index = entry.index
         if index > leader.log.last_index:
-            text = stored("{node} leads term {term}, but doesn't have the committed entry {index}.", **values)
+            text = stored("{node} leads term {term}, but doesn't have the committed entry {index}.")
         else:
-            text = stored(
-                "{node} leads term {term}, but has a different entry {index} than the committed one.", **values
-            )
+            text = stored("{node} leads term {term}, but has a different entry {index} than the committed one.")
         before = [commits(committer, entry)]
-        if deletion := self._logs.last_deletion(node, entry):
-            loses = stored("{node} loses its copy of entry {index}.", node=node, index=index)
-            before.append(Proof(deletion, "last", loses))
-        leads = Proof(leader, "role", stored("{node} is the leader, but it doesn't have this entry.", node=node))
-        self._found.add("Leader Completeness", text, *by_time(before), leads, index=index)
+        if deletion := self._logs.last_deletion(leader.node, entry):
+            before.append(proof(deletion, "last", stored("{node} loses its copy of entry {index}."), index=index))
+        leads = proof(leader, "role", stored("{node} is the leader, but it doesn't have this entry."))
+        self._found.add("Leader Completeness", leader.fill_in(text, index=index), *in_order(before), leads, index=index)
 
 
 def _commits_as_leader(leader: State, entry: Entry) -> bool:
@@ -286,47 +252,36 @@ def _commit_without(state: State, lacking: list[State], entry: Entry) -> list[Pr
     short = sorted(it.node for it in lacking if it.log.last_index < entry.index)
     if len(short) < 3:
         return [*(_lacking(it, entry) for it in lacking), commits(state, entry)]
-    nodes = f"{', '.join(short[:-1])} and {short[-1]}"  # not translated
-    text = stored(
-        "{node} commits entry {index}, but {nodes} don't have it.", node=state.node, index=entry.index, nodes=nodes
-    )
-    return [*(_lacking(it, entry) for it in lacking if it.node not in short), Proof(state, "commit", text)]
+    text = stored("{node} commits entry {index}, but {nodes} don't have it.")
+    commit = proof(state, "commit", text, index=entry.index, nodes=listed_in_english(short))
+    return [*(_lacking(it, entry) for it in lacking if it.node not in short), commit]
 
 
 def _lacking(state: State, entry: Entry) -> Proof:
     """Return the proof that a node has another entry at this index, or that its log is too short."""
-    node, index, last = state.node, entry.index, state.log.last_index
+    index, last, term = entry.index, state.log.last_index, state.log.term_at(entry.index)
     if index <= last:
-        term = state.log.term_at(index)
         text = stored(
-            "At the time of the commit, {node} has a different entry {index} (term {term}, not {committed_term}).",
-            committed_term=entry.term,
-            node=node,
-            index=index,
-            term=term,
+            "At the time of the commit, {node} has a different entry {index} (term {term}, not {committed_term})."
         )
         if (own := state.log.entry(index)) and own in (storing := state.since(own)).added:
             text = stored(
                 "{node} stores entry {index} from term {term}. "
                 "It still has this entry when a different entry {index} (term {committed_term}) is committed."
             )
-            return Proof(storing, "log", text.format(node=node, index=index, term=term, committed_term=entry.term))
+            return proof(storing, "log", text, index=index, term=term, committed_term=entry.term)
     elif last:
         text = stored(
             "The log of {node} ends at index {last}, so {node} doesn't have entry {index}. "
-            "This is the last state of {node} before the commit.",
-            node=node,
-            last=last,
-            index=index,
+            "This is the last state of {node} before the commit."
         )
     else:
-        text = stored("The log of {node} is empty. This is the last state of {node} before the commit.", node=node)
-    return Proof(state, "last", text)
+        text = stored("The log of {node} is empty. This is the last state of {node} before the commit.")
+    return proof(state, "last", text, index=index, last=last, term=term, committed_term=entry.term)
 
 
 def _commit_index(state: State) -> Proof:
-    text = stored("The commit index of {node} is {commit}.", node=state.node, commit=state.commit)
-    return Proof(state, "commit", text)
+    return proof(state, "commit", stored("The commit index of {node} is {commit}."))
 
 
 def _changes_term(state: State, entry: Entry, original: Entry) -> Proof:
@@ -337,4 +292,4 @@ def _changes_term(state: State, entry: Entry, original: Entry) -> Proof:
         text = stored(
             "{node} stores and commits entry {index} with term {term}, but its leader has this entry with term {other}."
         )
-    return Proof(storing, "log", text.format(node=state.node, index=entry.index, term=entry.term, other=original.term))
+    return proof(storing, "log", text, index=entry.index, term=entry.term, other=original.term)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded.findings import Assumption, Findings
-from raftlab.core.invariants.recorded.proofs import Proof, in_term
+from raftlab.core.invariants.recorded.proofs import Proof, in_term, proof
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.language import stored
 
@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 KILL_US: Final = 5_000
 """A test first disconnects a node's network and disk. The test kills the node at most this many microseconds later."""
+_ALL_COPIES: Final = (Assumption.NUMBERED, Assumption.EVERY_CHANGE, Assumption.VOTERS)
 
 
 class Disks:
@@ -47,22 +48,11 @@ class Disks:
             return  # Many implementations save snapshots in code that doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader is allowed to send unsaved entries (dissertation 10.2.1). See `check_commit`.
-        if state.has_new_vote and state.vote == node:
-            text = stored("{node} votes for itself, but doesn't save its vote.", node=node)
-        elif state.has_new_vote:
-            text = stored("{node} votes for {vote}, but doesn't save its vote.", node=node, vote=state.vote)
-        elif state.term != old.term:
-            text = stored("{node} moves to term {term}, but doesn't save this term.", node=node, term=state.term)
-        elif state.log is not old.log:
-            text = _unsaved_log(state)
-        else:
-            text = stored("{node} changes its state, but doesn't save the change.", node=node)
         evidence = stored(
             "The recording marks this state of {node} as not saved. This is a bug if {node} tells others "
-            "about the change before it saves.",
-            node=node,
+            "about the change before it saves."
         )
-        self._found.add("Saved Before Seen", text, Proof(state, "unsaved", evidence))
+        self._found.add("Saved Before Seen", _unsaved_change(state), proof(state, "unsaved", evidence))
 
     def check_commit(self, state: State) -> None:
         """Check that a leader doesn't count its own unsaved copy of an entry as part of a majority."""
@@ -70,16 +60,14 @@ class Disks:
             return
         if entry.index != state.log.last_index:
             return  # While newer entries wait for the disk, `unsaved` says nothing about the committed entry.
-        node, storing = state.node, state.since(entry)
+        storing = state.since(entry)
         is_unsaved = storing.unsaved and storing.log.snapshot_index == state.log.snapshot_index
         if is_unsaved and not self._found.is_majority(self._logs.copies(entry, state) - 1):
-            text = stored(
-                "Leader {node} commits entry {index} before it has saved this entry.", node=node, index=entry.index
-            )
-            words = stored("{node} commits this entry. Without its unsaved copy, no majority has the entry.", node=node)
-            proofs = Proof(storing, "unsaved", _unsaved_log(storing)), Proof(state, "commit", words)
-            needs = (Assumption.NUMBERED, Assumption.EVERY_CHANGE, Assumption.VOTERS)
-            self._found.add("Saved Before Seen", text, *proofs, needs=needs, index=entry.index)
+            text = stored("Leader {node} commits entry {index} before it has saved this entry.")
+            text = state.fill_in(text, index=entry.index)
+            words = stored("{node} commits this entry. Without its unsaved copy, no majority has the entry.")
+            proofs = Proof(storing, "unsaved", _unsaved_log(storing)), proof(state, "commit", words)
+            self._found.add("Saved Before Seen", text, *proofs, needs=_ALL_COPIES, index=entry.index)
 
     def check_restart(self, restart: State) -> None:
         """Check that a node still has its term, its vote and its log. It can lose changes that nobody relied on."""
@@ -114,11 +102,9 @@ class Disks:
     def _needs_copy(self, state: State, entry: Entry, restart: State) -> bool:
         """Return whether a commit relies on the copy of an entry that a node stores in `state`."""
         found, copies = self._found, self._logs.copies(entry, restart)
-        if state.role is LEADER:  # A majority of followers is enough, without the leader's disk (dissertation 10.2.1).
-            shows_all_copies = found.assumptions >= {Assumption.NUMBERED, Assumption.EVERY_CHANGE, Assumption.VOTERS}
-            if found.is_majority(copies - 1) or not shows_all_copies:
-                return False
-        return found.is_majority(copies)
+        # A majority of followers is enough, without the leader's disk (dissertation 10.2.1).
+        followers_can_be_enough = found.is_majority(copies - 1) or not found.assumptions.issuperset(_ALL_COPIES)
+        return found.is_majority(copies) and not (state.role is LEADER and followers_can_be_enough)
 
     def _can_be_unsaved(self, state: State, *, shows_crash: bool) -> bool:
         """Return whether correct code can have the change in `state` only in its memory, even for a long time."""
@@ -137,18 +123,17 @@ class Disks:
 
     def _report_loss(self, restart: State) -> None:
         """Report the term, the vote or the entry that a node has lost. Report nothing if a leader can explain it."""
-        old, node, entry = restart.previous, restart.node, restart.deleted
+        old, entry = restart.previous, restart.deleted
         is_same_term, has_leader = restart.term == old.term, restart.term in self._elections.leaders
         if restart.term < old.term:
-            text = stored("{node} forgets term {term} when it restarts.", node=node, term=old.term)
-            now = Proof(restart, "term", stored("{node} restarts in term {term}.", node=node, term=restart.term))
+            text = old.fill_in(stored("{node} forgets term {term} when it restarts."))
+            now = proof(restart, "term", stored("{node} restarts in term {term}."))
             self._found.add("Persistent State", text, in_term(old), now)
         elif is_same_term and old.vote not in (None, restart.vote):
-            text = stored("{node} forgets its vote when it restarts.", node=node)
-            harm = stored(
-                "{node} restarts without this vote. So it can vote twice in term {term}.", node=node, term=old.term
+            text = old.fill_in(stored("{node} forgets its vote when it restarts."))
+            now = proof(
+                restart, "vote", stored("{node} restarts without this vote. So it can vote twice in term {term}.")
             )
-            now = Proof(restart, "vote", harm)
             # In some implementations, a node changes its vote when it hears from the leader.
             # So in a term with a leader, a missing line could explain the lost vote.
             needs = (Assumption.EVERY_CHANGE,) if has_leader else ()
@@ -163,14 +148,10 @@ class Disks:
                 self._report_lost_entry(restart, entry.index, (Assumption.EVERY_CHANGE,))
 
     def _report_lost_entry(self, state: State, index: int, needs: tuple[Assumption, ...] = ()) -> None:
-        self._found.add(
-            "Persistent State",
-            stored("{node} loses entry {index} when it restarts.", node=state.node, index=index),
-            Proof(state.previous, "last", stored("{node} has entry {index}.", node=state.node, index=index)),
-            Proof(state, "last", stored("{node} restarts without this entry.", node=state.node)),
-            needs=needs,
-            index=index,
-        )
+        text = state.fill_in(stored("{node} loses entry {index} when it restarts."), index=index)
+        before = proof(state.previous, "last", stored("{node} has entry {index}."), index=index)
+        now = proof(state, "last", stored("{node} restarts without this entry."))
+        self._found.add("Persistent State", text, before, now, needs=needs, index=index)
 
 
 def _lost_states(restart: State) -> list[State] | None:
@@ -190,30 +171,34 @@ def _saved(state: State) -> tuple[object, ...]:
 
 
 def _has_voted(state: State) -> Proof:
-    node, vote, term = state.node, state.vote, state.term
-    if vote == node:
-        text = stored("{node} has voted for itself in term {term}.", node=node, term=term)
-    else:
-        text = stored("{node} has voted for {vote} in term {term}.", node=node, vote=vote, term=term)
-    return Proof(state.since_vote(), "vote", text)
+    text = stored("{node} has voted for {vote} in term {term}.")
+    if state.vote == state.node:
+        text = stored("{node} has voted for itself in term {term}.")
+    return proof(state.since_vote(), "vote", text)
+
+
+def _unsaved_change(state: State) -> str:
+    """Return a sentence that says what has changed."""
+    if state.has_new_vote and state.vote == state.node:
+        return state.fill_in(stored("{node} votes for itself, but doesn't save its vote."))
+    if state.has_new_vote:
+        return state.fill_in(stored("{node} votes for {vote}, but doesn't save its vote."))
+    if state.term != state.previous.term:
+        return state.fill_in(stored("{node} moves to term {term}, but doesn't save this term."))
+    if state.log is not state.previous.log:
+        return _unsaved_log(state)
+    return state.fill_in(stored("{node} changes its state, but doesn't save the change."))
 
 
 def _unsaved_log(state: State) -> str:
     """Return a sentence that says how the log has changed."""
-    node, added = state.node, state.added
+    added = state.added
     if state.deleted is not None:
-        return stored(
-            "{node} deletes entry {index} and all later entries, but doesn't save its log.",
-            node=node,
-            index=state.deleted.index,
-        )
+        text = stored("{node} deletes entry {index} and all later entries, but doesn't save its log.")
+        return state.fill_in(text, index=state.deleted.index)
     if len(added) > 1:
-        return stored(
-            "{node} stores entries {first} to {last}, but doesn't save them to disk.",
-            node=node,
-            first=added[0].index,
-            last=added[-1].index,
-        )
+        text = stored("{node} stores entries {first} to {last}, but doesn't save them to disk.")
+        return state.fill_in(text, first=added[0].index, last=added[-1].index)
     if added:
-        return stored("{node} stores entry {index}, but doesn't save it to disk.", node=node, index=added[0].index)
-    return stored("{node} changes its log, but doesn't save the change.", node=node)
+        return state.fill_in(stored("{node} stores entry {index}, but doesn't save it to disk."), index=added[0].index)
+    return state.fill_in(stored("{node} changes its log, but doesn't save the change."))

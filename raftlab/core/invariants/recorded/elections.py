@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.mirror import listed_in_english
 from raftlab.core.invariants.recorded.findings import Assumption, Findings
-from raftlab.core.invariants.recorded.proofs import Proof, in_order, in_term
+from raftlab.core.invariants.recorded.proofs import Proof, in_order, in_term, proof
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
+from raftlab.core.quorum import majority
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -49,14 +50,10 @@ class Elections:
 
     def check(self, state: State) -> None:
         """Check a state in which the node's term, vote or role has changed."""
-        old, node, term = state.previous, state.node, state.term
-        if term < old.term and not state.restarted:
-            self._found.add(
-                "Monotonic Term",
-                stored("{node} goes back from term {term} to term {lower}.", node=node, term=old.term, lower=term),
-                in_term(old),
-                in_term(state),
-            )
+        old = state.previous
+        if state.term < old.term and not state.restarted:
+            text = old.fill_in(stored("{node} goes back from term {term} to term {lower}."), lower=state.term)
+            self._found.add("Monotonic Term", text, in_term(old), in_term(state))
         if state.has_new_vote:
             self._check_vote(state)
         if state.role is LEADER:
@@ -76,7 +73,7 @@ class Elections:
         needs = (Assumption.ONLY_VOTES,) if can_be_leader_name else ()
         first = self.votes.setdefault((term, node), state)
         if first.vote != vote:
-            text = stored("{node} votes twice in term {term}.", node=node, term=term)
+            text = state.fill_in(stored("{node} votes twice in term {term}."))
             self._found.add("Vote Once", text, _vote(first), *_reset(state), _second_vote(state), needs=needs)
         if vote != node:
             self._check_up_to_date(state, vote, needs)
@@ -108,17 +105,13 @@ class Elections:
 
     def _check_new_term(self, candidate: State) -> None:
         """Check that a new candidate has no entry from its term yet. Such an entry shows that the term had a leader."""
-        node, term, log = candidate.node, candidate.term, candidate.log
-        if (log.last_term or 0) < term:
+        log = candidate.log
+        if (log.last_term or 0) < candidate.term:
             return
-        text = stored("{node} starts an election in term {term}, but this term is not new.", node=node, term=term)
-        has_entry = stored(
-            "{node} is a candidate, but it already has entry {index} from term {last_term}.",
-            node=node,
-            index=log.last_index,
-            last_term=log.last_term,
-        )
-        proofs = in_term(candidate.previous), Proof(candidate, "term", has_entry)
+        text = candidate.fill_in(stored("{node} starts an election in term {term}, but this term is not new."))
+        has_entry = stored("{node} is a candidate, but it already has entry {index} from term {last_term}.")
+        now = proof(candidate, "term", has_entry, index=log.last_index, last_term=log.last_term)
+        proofs = in_term(candidate.previous), now
         self._found.add("Candidate Term", text, *proofs, needs=(Assumption.EVERY_CHANGE,), index=log.last_index)
 
     def _check_up_to_date(self, state: State, vote: str, needs: tuple[Assumption, ...]) -> None:
@@ -133,7 +126,7 @@ class Elections:
         if mine is not state.previous.log or UNKNOWN in (mine.last_term, theirs.last_term):
             return  # The logs at the moment of the vote are unknown.
         if mine.last_term < state.term and (mine.last_term, mine.last_index) > (theirs.last_term, theirs.last_index):
-            text = stored("{node} votes for {vote}, but the log of {vote} is behind.", node=state.node, vote=vote)
+            text = state.fill_in(stored("{node} votes for {vote}, but the log of {vote} is behind."))
             proofs = _log_of_candidate(candidate), _log_of_voter(state, candidate)
             self._found.add("Vote Up To Date", text, *proofs, needs=needs, index=mine.last_index)
 
@@ -166,12 +159,9 @@ class Elections:
                 break
             if state.vote == node and last_win < term < leader.term and other not in voters:
                 text = stored(
-                    "{node} votes for {vote}, but this vote is for the older term {term}. Perhaps {vote} counts it.",
-                    node=other,
-                    vote=node,
-                    term=term,
+                    "{node} votes for {vote}, but this vote is for the older term {term}. Perhaps {vote} counts it."
                 )
-                proofs.append(Proof(state, "vote", text))
+                proofs.append(proof(state, "vote", text))
                 voters.add(other)
         return proofs
 
@@ -189,18 +179,12 @@ class Elections:
         if not found.proves_minority(self._against(leader)):
             found.doubt(Assumption.MAJORITIES, "Election Quorum", leader)
         elif leader.stays_leader and term > old.term and not leader.restarted:
-            text = stored("{node} moves to term {term}, but doesn't step down.", node=node, term=term)
-            still = stored("{node} is in term {term} now, but still acts as the leader.", node=node, term=term)
-            found.add("Step Down", text, _leads(old), Proof(leader, "role", still), needs=needs)
-        elif not found.has("Election Quorum", needs):  # The search for old votes can be long, so do it only once.
-            text = stored(
-                "{node} leads term {term} with {votes} of {total} votes, but needs {needed} votes.",
-                node=node,
-                term=term,
-                votes=len(voters),
-                total=found.size,
-                needed=found.size // 2 + 1,
-            )
+            text = leader.fill_in(stored("{node} moves to term {term}, but doesn't step down."))
+            still = stored("{node} is in term {term} now, but still acts as the leader.")
+            found.add("Step Down", text, _leads(old), proof(leader, "role", still), needs=needs)
+        elif found.is_new("Election Quorum", *needs):  # The search for old votes can be long, so do it only once.
+            text = stored("{node} leads term {term} with {votes} of {total} votes, but needs {needed} votes.")
+            text = leader.fill_in(text, votes=len(voters), total=found.size, needed=majority(found.size))
             start = _vote(vote) if is_given_away or (old.term, old.vote) == (term, node) else in_term(old)
             others = (self.votes.get((term, it)) for it in sorted(voters - {node}))
             before = in_order(
@@ -212,13 +196,11 @@ class Elections:
         first = self.leaders.setdefault(leader.term, leader)
         if first.node != leader.node:
             self.terms_with_two_leaders.add(leader.term)
-            text = stored(
-                "{node} and {second} have both been the leader of term {term}.",
-                node=first.node,
-                second=leader.node,
-                term=leader.term,
+            text = first.fill_in(
+                stored("{node} and {second} have both been the leader of term {term}."), second=leader.node
             )
-            self._found.add("Election Safety", text, _leads(first), _leads_too(leader))
+            second = proof(leader, "role", stored("{node} leads term {term}, too."))
+            self._found.add("Election Safety", text, _leads(first), second)
 
 
 def _votes_and_stores(state: State) -> bool:
@@ -240,86 +222,63 @@ def _reset(second: State) -> list[Proof]:
     state = second
     while state.previous.vote is None and state.previous.term == second.term:
         state = state.previous
-    text = stored("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term)
-    return [] if state is second or state.restarted else [Proof(state, "vote", text)]
+    text = stored("{node} resets its vote, although it is still in term {term}.")
+    return [] if state is second or state.restarted else [proof(state, "vote", text)]
 
 
 def _vote(state: State) -> Proof:
-    node = state.node
-    if state.vote != node:
-        text = stored("{node} votes for {vote}.", node=node, vote=state.vote)
+    if state.vote != state.node:
+        text = stored("{node} votes for {vote}.")
     elif state.role is FOLLOWER:
-        text = stored("{node} has voted for itself in term {term}.", node=node, term=state.term)
+        text = stored("{node} has voted for itself in term {term}.")
     else:
-        text = stored("{node} starts an election and votes for itself.", node=node)
-    return Proof(state, "vote", text)
+        text = stored("{node} starts an election and votes for itself.")
+    return proof(state, "vote", text)
 
 
 def _second_vote(state: State) -> Proof:
-    node, vote, term = state.node, state.vote, state.term
-    if vote == node:
-        text = stored("{node} also votes for itself in the same term {term}.", node=node, term=term)
+    if state.vote == state.node:
+        text = stored("{node} also votes for itself in the same term {term}.")
     else:
-        text = stored("{node} also votes for {vote} in the same term {term}.", node=node, vote=vote, term=term)
-    return Proof(state, "vote", text)
+        text = stored("{node} also votes for {vote} in the same term {term}.")
+    return proof(state, "vote", text)
 
 
 def _log_of_candidate(candidate: State) -> Proof:
     log = candidate.log
+    text = stored("{vote} is a candidate. Its log ends with entry {last_index} from term {last_term}.")
     if not log.last_index:
-        return Proof(candidate, "role", stored("{vote} is a candidate. Its log is empty.", vote=candidate.node))
-    text = stored(
-        "{vote} is a candidate. Its log ends with entry {last_index} from term {last_term}.",
-        vote=candidate.node,
-        last_index=log.last_index,
-        last_term=log.last_term,
-    )
-    return Proof(candidate, "role", text)
+        text = stored("{vote} is a candidate. Its log is empty.")
+    return proof(candidate, "role", text, last_index=log.last_index, last_term=log.last_term)
 
 
 def _log_of_voter(voter: State, candidate: State) -> Proof:
-    log = voter.log
-    values = {"node": voter.node, "vote": candidate.node, "last_index": log.last_index, "last_term": log.last_term}
+    log, their_term = voter.log, candidate.log.last_term
     if not candidate.log.last_index:
         text = stored(
             "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
-            "An empty log is behind every other log.",
-            **values,
+            "An empty log is behind every other log."
         )
-    elif log.last_term > candidate.log.last_term:
+    elif log.last_term > their_term:
         text = stored(
             "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
-            "Term {last_term} is higher than term {their_term}, so the log of {vote} is behind.",
-            their_term=candidate.log.last_term,
-            **values,
+            "Term {last_term} is higher than term {their_term}, so the log of {vote} is behind."
         )
     else:
         text = stored(
             "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
-            "If the last terms are equal, the shorter log is behind.",
-            **values,
+            "If the last terms are equal, the shorter log is behind."
         )
-    return Proof(voter, "vote", text)
+    return proof(voter, "vote", text, last_index=log.last_index, last_term=log.last_term, their_term=their_term)
 
 
 def _leads(state: State) -> Proof:
-    return Proof(state, "role", stored("{node} leads term {term}.", node=state.node, term=state.term))
-
-
-def _leads_too(state: State) -> Proof:
-    return Proof(state, "role", stored("{node} leads term {term}, too.", node=state.node, term=state.term))
+    return proof(state, "role", stored("{node} leads term {term}."))
 
 
 def _too_few_votes(leader: State, voters: set[str], size: int) -> Proof:
-    values = {"node": leader.node, "needed": size // 2 + 1, "term": leader.term}
     if voters == {leader.node}:
-        text = stored(
-            "{node} acts as the leader with only its own vote. But it needs {needed} votes in term {term}.", **values
-        )
+        text = stored("{node} acts as the leader with only its own vote. But it needs {needed} votes in term {term}.")
     else:
-        text = stored(
-            "{node} acts as the leader with votes from {voters}. But it needs {needed} votes in term {term}.",
-            voters=listed_in_english(voters),
-            **values,
-        )
-    return Proof(leader, "role", text)
+        text = stored("{node} acts as the leader with votes from {voters}. But it needs {needed} votes in term {term}.")
+    return proof(leader, "role", text, voters=listed_in_english(voters), needed=majority(size))

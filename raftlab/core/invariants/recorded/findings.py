@@ -90,9 +90,9 @@ class Findings:
         self.assumptions.discard(assumption)
         self.doubts.setdefault(assumption, (invariant, state))
 
-    def has(self, invariant: str, needs: tuple[Assumption, ...]) -> bool:
-        """Return whether this rule already has a violation with exactly these needs. `add` keeps only the first."""
-        return (invariant, needs) in self._found
+    def is_new(self, invariant: str, *needs: Assumption) -> bool:
+        """Return whether `add` has no violation of this rule with these needs yet. One bug can repeat very often."""
+        return (invariant, needs) not in self._found and (invariant, (*needs, Assumption.ENTRIES)) not in self._found
 
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
         """Return the nodes that may have reached their state in `states` before the state `now`.

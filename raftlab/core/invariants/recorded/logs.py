@@ -10,7 +10,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.invariants.recorded.findings import Assumption, Findings
-from raftlab.core.invariants.recorded.proofs import Proof, by_time, in_term, stores
+from raftlab.core.invariants.recorded.proofs import Proof, in_order, in_term, proof, stores
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.language import stored
 
@@ -89,7 +89,7 @@ class Logs:
             return
         is_really_gone = not state.changes_snapshot and state.log.term_at(index) != entry.term
         if state.stays_leader and state.term == old.term:
-            text = stored("Leader {node} deletes its entry {index}.", node=node, index=index)
+            text = state.fill_in(stored("Leader {node} deletes its entry {index}."), index=index)
             self._found.add("Leader Append-Only", text, _has(old, entry), _deletes(state, entry), index=index)
         elif is_really_gone and self.leader_has(state.term, entry):
             self._report_deleted_leader_entry(state, entry)
@@ -99,8 +99,7 @@ class Logs:
         """Check that a running node still has the committed entries of its previous snapshot."""
         index = state.log.last_index + 1
         if index <= state.previous.log.snapshot_index and not state.restarted:
-            text = stored("{node} no longer has this entry.", node=state.node)
-            self._check_not_committed(index, Proof(state, "last", text))
+            self._check_not_committed(index, proof(state, "last", stored("{node} no longer has this entry.")))
 
     def check_kept_after_snapshot(self, state: State) -> None:
         """Check that a node deletes its log if the leader's snapshot conflicts with this log (Figure 13)."""
@@ -110,22 +109,20 @@ class Logs:
             return
         if index <= old.commit or (index, term) not in self._first_copies:
             return  # The snapshot's term is unknown, or this term itself is the mistake.
-        values = {"node": state.node, "kept": kept.index}
-        headline = stored("{node} keeps entry {kept} after a conflicting snapshot.", **values)
+        headline = state.fill_in(stored("{node} keeps entry {kept} after a conflicting snapshot."), kept=kept.index)
         text = stored(
-            "In the new snapshot of {node}, entry {index} is from term {term}. But {node} keeps its old entry {kept}.",
-            index=index, term=term, **values,
-        )  # fmt: skip
-        proofs = replace(stores(old, replaced), index=index), Proof(state, "before", text)
-        self._found.add("Log Matching", headline, *proofs, index=kept.index)
+            "In the new snapshot of {node}, entry {index} is from term {term}. But {node} keeps its old entry {kept}."
+        )
+        keeps = proof(state, "before", text, index=index, term=term, kept=kept.index)
+        self._found.add("Log Matching", headline, replace(stores(old, replaced), index=index), keeps, index=kept.index)
 
     def _check_not_committed(self, index: int, deletion: Proof) -> None:
-        old, node = deletion.state.previous, deletion.state.node
+        old = deletion.state.previous
         if index <= old.commit:
-            text = stored("{node} deletes the committed entry {index}.", node=node, index=index)
-            committed = stored("{node} has committed entry {index}.", node=node, index=index)
-            proofs = Proof(old.since_commit(index), "commit", committed), deletion
-            self._found.add("Commit Is Final", text, *proofs, index=index)
+            text = old.fill_in(stored("{node} deletes the committed entry {index}."), index=index)
+            committed = stored("{node} has committed entry {index}.")
+            commit = proof(old.since_commit(index), "commit", committed, index=index)
+            self._found.add("Commit Is Final", text, commit, deletion, index=index)
 
     def _report_deleted_leader_entry(self, state: State, entry: Entry) -> None:
         """Report a node that deletes an entry, although the leader of the node's term has this entry."""
@@ -137,39 +134,21 @@ class Logs:
             return  # The new entry can come from the other leader.
         rule = "Current Leader" if is_conflict else "Needless Truncation"
         if is_conflict and new and new.term < term and leader and leader.node == node:
-            text = stored(
-                "{node} is in term {term}, but replaces entry {index} with an entry from an older leader.",
-                node=node, term=term, index=index,
-            )  # fmt: skip
+            text = stored("{node} is in term {term}, but replaces entry {index} with an entry from an older leader.")
         elif leader and leader.node == node:
-            text = stored(
-                "{node} deletes entry {index} in term {term}, but {node} itself was the leader of this term.",
-                node=node,
-                index=index,
-                term=term,
-            )
+            text = stored("{node} deletes entry {index} in term {term}, but {node} itself was the leader of this term.")
         elif leader and is_conflict:
             text = stored(
-                "In term {term}, {node} replaces entry {index} with an entry that leader {leader} doesn't have.",
-                node=node,
-                index=index,
-                term=term,
-                leader=leader.node,
+                "In term {term}, {node} replaces entry {index} with an entry that leader {leader} doesn't have."
             )
         elif leader and leader_has:
-            text = stored(
-                "{node} deletes entry {index}, although this entry matches the log of leader {leader}.",
-                node=node,
-                index=index,
-                leader=leader.node,
-            )
+            text = stored("{node} deletes entry {index}, although this entry matches the log of leader {leader}.")
         else:
             text = stored(
-                "{node} deletes entry {index}, although this entry comes from the leader of the current term.",
-                node=node,
-                index=index,
+                "{node} deletes entry {index}, although this entry comes from the leader of the current term."
             )
-        before = by_time(filter(None, (_has(state.previous, entry), leader_has)))
+        text = state.fill_in(text, index=index, leader=leader and leader.node)
+        before = in_order(filter(None, (_has(state.previous, entry), leader_has)))
         # If the term has changed, the recording may lack a line in which another leader deleted the entry.
         needs = () if term == state.previous.term else (Assumption.EVERY_CHANGE,)
         self._found.add(rule, text, *before, _deletes(state, entry), needs=needs, index=index)
@@ -183,17 +162,14 @@ class Logs:
             if first.state is state and state.role is not LEADER:
                 if entry.term == state.term:
                     self._check_creator(state, entry, original)
-                if self._is_new("Same Index"):
+                if self._found.is_new("Same Index"):
                     self._check_index(state, entry, original)
-            if (term_before != first.term_before or entry.text != first.entry.text) and self._is_new("Log Matching"):
+            differs = term_before != first.term_before or entry.text != first.entry.text
+            if differs and self._found.is_new("Log Matching"):
                 self._compare_copies(first, state, entry, term_before)
             if entry.term < state.term == state.previous.term and not state.restarted:
                 self._check_older_entry(state, entry, first.state)
             term_before = entry.term
-
-    def _is_new(self, rule: str, *needs: Assumption) -> bool:
-        """Return whether a violation still needs a proof. One bug can repeat in a million entries."""
-        return not self._found.has(rule, (*needs, Assumption.ENTRIES))  # Each violation with an index needs ENTRIES.
 
     def _compare_copies(self, first: _FirstCopy, state: State, entry: Entry, term_before: int | None) -> None:
         if term_before and first.term_before and term_before != first.term_before:
@@ -211,63 +187,46 @@ class Logs:
         leader = self._elections.leaders.get(term)
         if leader is None or not leader.lacks(entry) or self._copies[index, entry.term][node] is not state:
             return
-        if creator is state and state.stays_leader and self._is_new("Leader Creates Entries", Assumption.EVERY_CHANGE):
+        needs = (Assumption.EVERY_CHANGE,)
+        if creator is state and state.stays_leader and self._found.is_new("Leader Creates Entries", *needs):
             before, now = in_term(state.previous), stores(state, entry)
-            text = stored(
-                "{node} leads term {term}, but gives its new entry {index} an older term.",
-                node=node,
-                term=term,
-                index=index,
-            )
-            self._found.add("Leader Creates Entries", text, before, now, needs=(Assumption.EVERY_CHANGE,), index=index)
-        elif creator.term < term and leader.node != node and self._is_new("Current Leader"):
+            text = stored("{node} leads term {term}, but gives its new entry {index} an older term.")
+            text = state.fill_in(text, index=index)
+            self._found.add("Leader Creates Entries", text, before, now, needs=needs, index=index)
+        elif creator.term < term and leader.node != node and self._found.is_new("Current Leader"):
             if term in self._elections.terms_with_two_leaders:
                 return
             if (copy := self._copies[index, entry.term].get(leader.node)) and (copy.term, copy.role) == (term, LEADER):
                 return  # The leader has added this entry after its election.
-            text = stored(
-                "In term {term}, {node} stores an entry that leader {leader} doesn't have.",
-                term=term, node=node, leader=leader.node,
-            )  # fmt: skip
-            lacks = stored(
-                "{node} leads term {term}, and doesn't have entry {index} from term {entry_term}.",
-                node=leader.node, term=term, index=index, entry_term=entry.term,
-            )  # fmt: skip
-            proofs = *by_time([in_term(state.previous), Proof(leader, "role", lacks)]), stores(state, entry)
-            self._found.add("Current Leader", text, *proofs, index=index)
+            text = stored("In term {term}, {node} stores an entry that leader {leader} doesn't have.")
+            lacks = stored("{node} leads term {term}, and doesn't have entry {index} from term {entry_term}.")
+            leads = proof(leader, "role", lacks, index=index, entry_term=entry.term)
+            proofs = *in_order([in_term(state.previous), leads]), stores(state, entry)
+            self._found.add("Current Leader", state.fill_in(text, leader=leader.node), *proofs, index=index)
 
     def _report_different_starts(self, first: _FirstCopy, state: State, entry: Entry) -> None:
         """Report an entry that follows one entry in its first copy, and a different entry in `state`."""
-        old, node, index = state.previous, state.node, entry.index - 1
+        old, index = state.previous, entry.index - 1
         replaced, before = old.log.entry(index), state.log.term_at(index)
         if replaced and replaced.term != before and old.log.term_at(entry.index) == entry.term:
-            headline = stored(
-                "{node} replaces entry {index}, but doesn't delete its old entry {kept}.",
-                node=node,
-                index=index,
-                kept=entry.index,
-            )
+            headline = stored("{node} replaces entry {index}, but doesn't delete its old entry {kept}.")
             text = stored(
                 "{node} replaces this entry with an entry from term {term}, but keeps entry {kept}. "
-                "Entry {kept} came after the replaced entry, so {node} must delete entry {kept}, too.",
-                node=node,
-                term=before,
-                kept=entry.index,
+                "Entry {kept} came after the replaced entry, so {node} must delete entry {kept}, too."
             )
-            proofs = replace(stores(old, replaced), index=index), Proof(state, "log", text)
-            index = entry.index
+            headline = state.fill_in(headline, index=index, kept=entry.index)
+            keeps = proof(state, "log", text, term=before, kept=entry.index)
+            proofs, index = (replace(stores(old, replaced), index=index), keeps), entry.index
         else:
-            values = {"node": node, "index": entry.index, "term": entry.term}
-            if first.state.node == node:
+            if first.state.node == state.node:
                 headline = stored(
-                    "{node} stores entry {index} from term {term} again, but now after a different entry.", **values
+                    "{node} stores entry {index} from term {term} again, but now after a different entry."
                 )
             else:
                 headline = stored(
-                    "{first} and {node} both have entry {index} from term {term}, but their earlier entries differ.",
-                    first=first.state.node,
-                    **values,
+                    "{first} and {node} both have entry {index} from term {term}, but their earlier entries differ."
                 )
+            headline = state.fill_in(headline, first=first.state.node, index=entry.index, term=entry.term)
             proofs = _stores_after(first.state, entry, first.term_before), _stores_after(state, entry, before)
         self._found.add("Log Matching", headline, *proofs, index=index)
 
@@ -277,13 +236,13 @@ class Logs:
         winner = self._elections.winner(term)
         if winner == node:
             return
-        creates = stored("{node} creates entry {index}, but it is not the leader.", node=node, index=index)
+        creates = state.fill_in(stored("{node} creates entry {index}, but it is not the leader."), index=index)
         if winner is None and term not in self._elections.leaders and state.role is old.role is CANDIDATE:
             self._found.add(
                 "Leader Creates Entries", creates, in_term(old), stores(state, entry), needs=_ALL_VOTES, index=index
             )
         needs = Assumption.EVERY_CHANGE, Assumption.VOTERS
-        if not self._is_new("Leader Creates Entries" if original.entry.index == index else "Same Index", *needs):
+        if not self._found.is_new("Leader Creates Entries" if original.entry.index == index else "Same Index", *needs):
             return
         # The leader may have sent the entry just before it wrote its line. But then its next line has the entry.
         later = next((it for it in self._found.next_states(state) if it.node == winner), None)
@@ -310,12 +269,9 @@ class Logs:
                 "{node} stores entry {index} from term {term}. Only {winner}, the winner of this term, can create such "
                 "an entry. But in the next line from {winner} (line {line}), its entry {index} is from term {other}."
             )
-        text = text.format(
-            winner=winner, node=node, index=index, term=term, other=later.log.term_at(index), line=later.line
-        )
-        proof = Proof(state, "log", text)
         if original.entry.index == index:
-            self._found.add("Leader Creates Entries", creates, in_term(old), proof, needs=needs, index=index)
+            now = proof(state, "log", text, winner=winner, index=index, other=later.log.term_at(index), line=later.line)
+            self._found.add("Leader Creates Entries", creates, in_term(old), now, needs=needs, index=index)
         elif entry.text and original.state.node == winner:
             self._report_other_index(winner, original, state, entry, needs)
 
@@ -337,22 +293,16 @@ class Logs:
         self, leader: str, original: _FirstCopy, state: State, entry: Entry, needs: tuple[Assumption, ...]
     ) -> None:
         right, owner, leads = original.entry, original.state, list[Proof]()
-        values = {"node": state.node, "index": entry.index, "original": right.index}
         if state.previous.log.entry(right.index) == right == state.log.entry(right.index):
             owner = state.since(right)
-            text = stored(
-                "{node} already has a command at index {original}, and stores it again at index {index}.", **values
-            )
+            text = stored("{node} already has a command at index {original}, and stores it again at index {index}.")
         else:
             if (elected := self._elections.leaders.get(state.term)) and elected.log.entry(right.index) == right:
                 owner = elected.since(right)
                 if owner is not elected:
                     leads.append(_leads_and_has(elected, right))
-            text = stored(
-                "{node} stores a command at index {index}, but leader {leader} has it at index {original}.",
-                leader=leader,
-                **values,
-            )
+            text = stored("{node} stores a command at index {index}, but leader {leader} has it at index {original}.")
+        text = state.fill_in(text, index=entry.index, original=right.index, leader=leader)
         proofs = _stores_command(owner, right), *leads, _stores_command(state, entry)
         self._found.add("Same Index", text, *proofs, needs=needs, index=entry.index)
 
@@ -371,42 +321,32 @@ def commands_differ(one: str, other: str) -> bool:
 
 def _has(state: State, entry: Entry) -> Proof:
     storing = state.since(entry)
-    text = stored("{node} has entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term)
-    return Proof(storing, "log" if entry in storing.added else "last", text)
+    text = stored("{node} has entry {index} from term {term}.")
+    return proof(storing, "log" if entry in storing.added else "last", text, index=entry.index, term=entry.term)
 
 
 def _deletes(state: State, entry: Entry) -> Proof:
-    node, new = state.node, state.log.entry(entry.index)
+    new = state.log.entry(entry.index)
     if new and new.term != entry.term:
-        text = stored("{node} replaces this entry with an entry from term {term}.", node=node, term=new.term)
-        return Proof(state, "log", text)
-    return Proof(state, "log" if state.added else "last", stored("{node} no longer has this entry.", node=node))
+        text = stored("{node} replaces this entry with an entry from term {term}.")
+        return proof(state, "log", text, term=new.term)
+    return proof(state, "log" if state.added else "last", stored("{node} no longer has this entry."))
 
 
 def _leads_and_has(leader: State, entry: Entry) -> Proof:
-    values = {"node": leader.node, "term": leader.term, "index": entry.index, "entry_term": entry.term}
     storing = leader.since(entry)
     if storing is leader:
-        text = stored("{node} leads term {term}, and has entry {index} from term {entry_term}.", **values)
-        return Proof(leader, "log", text)
-    text = stored(
-        "{node} leads term {term}. It has entry {index} from term {entry_term} (see line {line}).",
-        line=storing.line,
-        **values,
-    )
-    return Proof(leader, "role", text)
+        text = stored("{node} leads term {term}, and has entry {index} from term {entry_term}.")
+        return proof(leader, "log", text, index=entry.index, entry_term=entry.term)
+    text = stored("{node} leads term {term}. It has entry {index} from term {entry_term} (see line {line}).")
+    return proof(leader, "role", text, index=entry.index, entry_term=entry.term, line=storing.line)
 
 
 def _stores_command(state: State, entry: Entry) -> Proof:
-    text = stored("{node} stores `{text}` as entry {index}.", node=state.node, text=entry.text, index=entry.index)
+    text = state.fill_in(stored("{node} stores `{text}` as entry {index}."), text=entry.text, index=entry.index)
     return Proof(state, "log", text, entry.index)
 
 
 def _stores_after(state: State, entry: Entry, before: int | None) -> Proof:
-    text = stored(
-        "{node} stores entry {index}. The entry before it is from term {before}.",
-        node=state.node,
-        index=entry.index,
-        before=before,
-    )
-    return Proof(state, "log", text)
+    text = stored("{node} stores entry {index}. The entry before it is from term {before}.")
+    return proof(state, "log", text, index=entry.index, before=before)

@@ -25,6 +25,11 @@ class Proof(Struct, frozen=True):
     index: int = 0  # If the sentence names a command or a replaced entry, this is its log index.
 
 
+def proof(state: State, field: str, text: str, /, **values: object) -> Proof:
+    """Return a proof whose text is filled in by `State.fill_in`."""
+    return Proof(state, field, state.fill_in(text, **values))
+
+
 def in_order(proofs: Iterable[Proof]) -> list[Proof]:
     """Sort proofs by their lines. The proofs of several files are sorted by their times."""
     found = list(proofs)
@@ -32,34 +37,20 @@ def in_order(proofs: Iterable[Proof]) -> list[Proof]:
     return sorted(found, key=attrgetter("state.line" if is_one_file else "state.at_us"))
 
 
-def by_time(proofs: Iterable[Proof]) -> list[Proof]:
-    """Sort proofs by their times. At equal times, their lines decide."""
-    return sorted(proofs, key=attrgetter("state.at_us", "state.line"))
-
-
 def in_term(state: State) -> Proof:
     """Return the proof that shows a node's term."""
-    return Proof(state, "term", stored("{node} is in term {term}.", node=state.node, term=state.term))
+    return proof(state, "term", stored("{node} is in term {term}."))
 
 
 def stores(state: State, entry: Entry) -> Proof:
     """Return the proof that shows when the node of `state` stored an entry."""
-    text = stored("{node} stores entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term)
-    return Proof(state.since(entry), "log", text)
+    text = stored("{node} stores entry {index} from term {term}.")
+    return proof(state.since(entry), "log", text, index=entry.index, term=entry.term)
 
 
 def commits(state: State, entry: Entry) -> Proof:
     """Return the proof that a node commits an entry in this state."""
+    text = stored("{node} commits entry {index} from term {term}.")
     if state.commit > entry.index:
-        text = stored(
-            "{node} commits up to entry {commit}. This includes entry {index} from term {term}.",
-            node=state.node,
-            commit=state.commit,
-            index=entry.index,
-            term=entry.term,
-        )
-    else:
-        text = stored(
-            "{node} commits entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term
-        )
-    return Proof(state, "commit", text)
+        text = stored("{node} commits up to entry {commit}. This includes entry {index} from term {term}.")
+    return proof(state, "commit", text, index=entry.index, term=entry.term)

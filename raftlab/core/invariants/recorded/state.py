@@ -62,6 +62,11 @@ class State(Struct, gc=False):
         """Whether the node's snapshot index has risen or fallen since its previous state."""
         return self.log.snapshot_index != self.previous.log.snapshot_index
 
+    def fill_in(self, text: str, /, **values: object) -> str:
+        """Fill in a text. By default, `{node}`, `{term}`, `{vote}` and `{commit}` come from this state."""
+        own = {"node": self.node, "term": self.term, "vote": self.vote, "commit": self.commit}
+        return text.format_map(own | values)
+
     def since_vote(self) -> State:
         """Return the state in which the node gave its vote."""
         state = self
