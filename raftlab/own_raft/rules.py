@@ -15,7 +15,7 @@ from raftlab.language import sentences, shown, tr
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.core.log import Entry, Log
+    from raftlab.core.log import Log
 
 
 class RuleTexts(Struct, frozen=True):
@@ -32,6 +32,14 @@ class RuleTexts(Struct, frozen=True):
         """Return texts that name a more likely cause first. The usual advice follows it."""
         otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), self.look_at, self.advice)
         return replace(self, look_at=look_at, advice=sentences(advice, otherwise))
+
+    def instead(self, look_at: str, advice: str) -> RuleTexts:
+        """Return texts that name only another cause."""
+        return replace(self, look_at=look_at, advice=advice, checklist=())
+
+    def checking_first(self, *items: str) -> RuleTexts:
+        """Return texts whose checklist begins with these items."""
+        return replace(self, checklist=(*items, *(it for it in self.checklist if it not in items)))
 
 
 _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
@@ -67,6 +75,11 @@ _CREATOR: Final = tr("Also check that only the leader creates entries.")
 _KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it must keep each entry's own term.")
 _CAPITALS: Final = tr("In Go, the name of each field in an RPC must start with a capital letter.")
 _COMMAND_ARRIVES: Final = sentences(tr("Check that the whole command arrives."), _CAPITALS)
+_NO_DELETION: Final = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
+_NEW_SNAPSHOT: Final = tr(
+    "The node records a new snapshot in the line that breaks the rule. When the node shortens its log, each remaining "
+    "entry must keep its index. Also check the recorded field `first`."
+)
 _COMMAND_WIDTH: Final = 40
 _NO_COMMAND: Final = ("nil", "None", "null", "_")
 """The recorders write a missing command like this. Older Go recorders write `_`."""
@@ -229,7 +242,7 @@ RULES: Final = {
         _LOSS,
         _LEADER_COMMIT,
         checklist=(
-            tr("Check the size of the majority: it is more than half of all nodes."),
+            _MAJORITY_SIZE,
             tr(
                 "When a follower confirms a request, set its `matchIndex` to that request's "
                 "`prevLogIndex + len(entries)`."
@@ -300,25 +313,27 @@ RULES: Final = {
         ),
     ),
 }
-_ABOUT_STORING: Final = frozenset(
-    ("Same Index", "Leader Append-Only", "Current Leader", "Needless Truncation", "Commit Is Final", "Log Matching")
-)
+_ABOUT_STORING: Final = ("Same Index", "Leader Append-Only", "Current Leader", "Needless Truncation", "Commit Is Final")
 
 
-def _may_keep_conflicts(broken: InvariantBroken, events: Sequence[Event], *, is_leader: bool) -> bool:
+def _last_proof(broken: InvariantBroken) -> int:
+    """Return the position of the event that breaks the rule."""
+    return broken.proofs[-1][0]
+
+
+def _may_keep_conflicts(broken: InvariantBroken, events: Sequence[Event]) -> bool:
     """Return whether a follower's conflicting entry can explain a wrong commit, and no node ever deletes an entry."""
-    if broken.invariant != ("Quorum Commit" if is_leader else "State Machine Safety"):
-        return False
-    if not any(type(it) is BecameLeader for it in events[broken.proofs[-1][0] :]):
+    if not any(type(it) is BecameLeader for it in events[_last_proof(broken) :]):
         return False  # Many tests stop at a wrong commit, before the follower can delete its entry.
     proofs = (entry for at, _ in broken.proofs for event in events[at : at + 1] for entry in appended_by(event))
-    if is_leader and len({it.term for it in proofs if it.index == broken.index}) < 2:
+    if broken.invariant == "Quorum Commit" and len({it.term for it in proofs if it.index == broken.index}) < 2:
         return False
     return not any(type(it) is LogTruncated or (type(it) is EntriesAppended and it.in_place) for it in events)
 
 
-def _has_changed_term(entry: Entry | None, events: Sequence[Event]) -> bool:
+def _has_changed_term(log: Log | None, index: int, events: Sequence[Event]) -> bool:
     """Return whether the winner of this entry's term stores its command at this index, but never with this term."""
+    entry = None if log is None else log.entry(index)
     if entry is None or not entry.text:
         return False
     winners = {it.node for it in events if type(it) is BecameLeader and it.term == entry.term}
@@ -331,7 +346,7 @@ def _wrong_copy(broken: InvariantBroken, events: Sequence[Event]) -> str:
     """Return advice if an entry arrives without its term, or at too low an index. Otherwise return ""."""
     if not broken.index or broken.has_new_snapshot:
         return ""
-    stored = [(event.node, it) for event in events[: broken.proofs[-1][0] + 1] for it in appended_by(event)]
+    stored = [(event.node, it) for event in events[: _last_proof(broken) + 1] for it in appended_by(event)]
     terms = [(node, it.term) for node, it in stored if it.index == broken.index]
     if (node := next((node for node, term in terms if not term), None)) and terms[0][1]:
         fact = tr("{node} stores entry {index} with term 0, so perhaps the entry's term doesn't arrive.")
@@ -366,84 +381,87 @@ def texts_for(
 def _most_exact_texts(
     broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
 ) -> RuleTexts:
-    """Return the texts in `RULES`, or more exact texts if the run shows a known mistake. The first case that fits wins.
+    """Return the texts in `RULES`, or more exact texts if the run shows a known mistake.
 
-    This could be better, because the cases overlap. If you add a case, put it above the more general ones.
+    Each rule has only a few cases, and they are next to each other. Only the order within one rule matters.
     """
-    invariant = broken.invariant
-    if is_leader and invariant == "Commit Within Log":
+    usual = RULES[broken.invariant]
+    is_all_snapshot = log is not None and 0 < log.snapshot_index == log.last_index
+    match broken.invariant:
+        case "Election Quorum" | "Election Safety":
+            return _for_election(usual, broken, term)
+        case "Log Matching":
+            return _for_log_matching(usual, broken, events)
+        case "Needless Truncation" | "Commit Is Final" if is_all_snapshot:
+            look_at = tr("Look at the code that handles InstallSnapshot and AppendEntries.")
+            advice = tr(
+                "If a snapshot ends at or before the node's commit index, ignore this snapshot. "
+                "If the log has the snapshot's last entry with the same term, keep all entries after it."
+            )
+            return replace(usual, look_at=look_at, advice=sentences(advice, usual.advice))
+        case rule if rule in _ABOUT_STORING and broken.has_new_snapshot:
+            return usual.after(_SNAPSHOT, _NEW_SNAPSHOT)
+        case "Needless Truncation" | "State Machine Safety" if _has_changed_term(log, broken.index, events):
+            return replace(usual, advice=sentences(_KEEP_TERM, _CREATOR), checklist=())
+        case "State Machine Safety" if not is_leader and _may_keep_conflicts(broken, events):
+            return replace(usual, advice=_NO_DELETION, checklist=(_CONFLICT, _HEARTBEAT, _COMMIT_LIMIT))
+        case "Quorum Commit" if not is_leader:
+            advice = tr(
+                "A follower must not raise its commit index above the request's `leaderCommit`. If your code follows "
+                "this rule, check which value the leader sends as `leaderCommit`."
+            )
+            return usual.instead(_FOLLOWER_COMMIT, advice)
+        case "Quorum Commit" if _may_keep_conflicts(broken, events):
+            return usual.after(_APPEND_ENTRIES, sentences(_NO_DELETION, _CONFLICT))
+        case "Commit Within Log" if is_leader:
+            advice = tr(
+                "raftlab counts entries from 1. Leave out `log[0]` only if it is a placeholder. Add 1 to `commit` only "
+                "if your first real entry has index 0. If the recording is right, check the code that increases the "
+                "leader's commit index."
+            )
+            return usual.instead(tr("Look at the code that records the log and the commit index."), advice)
+        case "Saved Before Seen" if broken.index:  # Only a leader's commit of an unsaved entry has an index.
+            return replace(usual, look_at=tr("Look at the code where the leader appends a new entry."))
+        case "Saved Before Seen" if not is_leader and appended_by(events[_last_proof(broken)]):
+            return replace(usual, look_at=_APPEND_ENTRIES)
+        case "Leader Creates Entries" if is_leader:
+            return replace(usual, advice=tr("A new entry must get the leader's current term."))
+    return usual
+
+
+def _for_election(usual: RuleTexts, broken: InvariantBroken, term: int) -> RuleTexts:
+    if term == 0:
         advice = tr(
-            "raftlab counts entries from 1. Leave out `log[0]` only if it is a placeholder. Add 1 to `commit` only if "
-            "your first real entry has index 0. If the recording is right, check the code that increases the leader's "
-            "commit index."
+            "The first election is in term 1, so term 0 can't have a leader. If you give the recorder a list of roles, "
+            "its order is probably wrong. Use the order of your own constants. Also check that each node starts as a "
+            "follower."
         )
-        look_at = tr("Look at the code that records the log and the commit index.")
-        return replace(RULES[invariant], look_at=look_at, advice=advice)
-    if broken.lacks_own_vote and term and invariant in ("Election Quorum", "Election Safety"):
+        return usual.instead(tr("Look at the code that records the role."), advice)
+    if broken.lacks_own_vote and term:
         advice = tr(
             "{node} becomes the leader, although it has voted for another node. A node must vote for itself when it "
-            "starts an election. Then it must refuse all other candidates of this term.",
-            node=broken.node,
+            "starts an election. Then it must refuse all other candidates of this term."
         )
-        return replace(RULES[invariant], look_at=RULES["Candidate Term"].look_at, advice=advice, checklist=())
-    if invariant == "Election Quorum" and broken.voters_from_older_terms:
-        return replace(RULES[invariant], checklist=(_LATE_VOTE, _MAJORITY_SIZE, _COUNT_ONCE))
-    is_all_snapshot = log is not None and 0 < log.snapshot_index == log.last_index
-    if invariant in ("Needless Truncation", "Commit Is Final") and is_all_snapshot:
-        look_at = tr("Look at the code that handles InstallSnapshot and AppendEntries.")
-        advice = tr(
-            "If a snapshot ends at or before the node's commit index, ignore this snapshot. "
-            "If the log has the snapshot's last entry with the same term, keep all entries after it."
-        )
-        return replace(RULES[invariant], look_at=look_at, advice=sentences(advice, RULES[invariant].advice))
+        return usual.instead(RULES["Candidate Term"].look_at, advice.format(node=broken.node))
+    return usual.checking_first(_LATE_VOTE) if broken.voters_from_older_terms else usual
+
+
+def _for_log_matching(usual: RuleTexts, broken: InvariantBroken, events: Sequence[Event]) -> RuleTexts:
+    """Look first at the line that breaks the rule: its snapshot, and then its kept entry. Then look at the run."""
     if broken.is_about_kept_entry and broken.snapshot_term:
-        look_at = tr("Look at the code that answers InstallSnapshot.")
         advice = tr(
             "If the log has the snapshot's last entry with the same term, keep all entries after it. "
             "Otherwise delete the whole log (Figure 13 in the Raft paper)."
         )
-        return replace(RULES[invariant], look_at=look_at, advice=advice, checklist=())
-    if broken.has_new_snapshot and invariant in _ABOUT_STORING:
-        advice = tr(
-            "The node records a new snapshot in the line that breaks the rule. "
-            "When the node shortens its log, each remaining entry must keep its index. "
-            "Also check the recorded field `first`."
-        )
-        return RULES[invariant].after(_SNAPSHOT, advice)
+        return usual.instead(tr("Look at the code that answers InstallSnapshot."), advice)
+    if broken.has_new_snapshot:
+        return usual.after(_SNAPSHOT, _NEW_SNAPSHOT)
     if broken.is_about_kept_entry:
-        return replace(RULES[invariant], checklist=(_CONFLICT, _PREVIOUS, _ONLY_NEW, _KEEP_TERM, _CREATOR))
-    is_about_other_term = invariant in ("State Machine Safety", "Needless Truncation")
-    if is_about_other_term and log is not None and _has_changed_term(log.entry(broken.index), events):
-        return replace(RULES[invariant], advice=sentences(_KEEP_TERM, _CREATOR), checklist=())
-    if _may_keep_conflicts(broken, events, is_leader=is_leader):
-        why = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
-        if is_leader:
-            return RULES[invariant].after(_APPEND_ENTRIES, sentences(why, _CONFLICT))
-        return replace(RULES[invariant], advice=why, checklist=(_CONFLICT, _HEARTBEAT, _COMMIT_LIMIT))
-    all_broken = (it.invariant for it in events if type(it) is InvariantBroken)
-    if invariant == "Log Matching" and "Same Index" in all_broken:
-        return replace(RULES[invariant], checklist=(_ONLY_NEW, _FIRST_SENT, _CONFLICT, _PREVIOUS, _KEEP_TERM, _CREATOR))
+        return usual.checking_first(_CONFLICT)
+    if any(type(it) is InvariantBroken and it.invariant == "Same Index" for it in events):
+        return usual.checking_first(_ONLY_NEW, _FIRST_SENT, _CONFLICT)
+    if broken.different_command in _NO_COMMAND:
+        return usual.checking_first(_COMMAND_ARRIVES)
     if broken.different_command is not None:
-        tips, is_missing = RULES[invariant].checklist, broken.different_command in _NO_COMMAND
-        tips = (_COMMAND_ARRIVES, *tips) if is_missing else (*tips, _COMMAND_ARRIVES)
-        return replace(RULES[invariant], checklist=tips)
-    if invariant == "Saved Before Seen" and broken.index:  # Only a leader's commit of an unsaved entry has an index.
-        return replace(RULES[invariant], look_at=tr("Look at the code where the leader appends a new entry."))
-    if invariant == "Saved Before Seen" and not is_leader and appended_by(events[broken.proofs[-1][0]]):
-        return replace(RULES[invariant], look_at=_APPEND_ENTRIES)
-    if is_leader and invariant == "Leader Creates Entries":
-        return replace(RULES[invariant], advice=tr("A new entry must get the leader's current term."))
-    if not is_leader and invariant == "Quorum Commit":
-        advice = tr(
-            "A follower must not raise its commit index above the request's `leaderCommit`. If your code follows this "
-            "rule, check which value the leader sends as `leaderCommit`."
-        )
-        return replace(RULES[invariant], look_at=_FOLLOWER_COMMIT, advice=advice, checklist=())
-    if term != 0 or invariant not in ("Election Quorum", "Election Safety"):
-        return RULES[invariant]
-    advice = tr(
-        "The first election is in term 1, so term 0 can't have a leader. If you give the recorder a list of roles, "
-        "its order is probably wrong. Use the order of your own constants. Also check that each node starts as a "
-        "follower."
-    )
-    return replace(RULES[invariant], look_at=tr("Look at the code that records the role."), advice=advice, checklist=())
+        return replace(usual, checklist=(*usual.checklist, _COMMAND_ARRIVES))
+    return usual
