@@ -5,13 +5,11 @@ from __future__ import annotations
 from itertools import takewhile
 from typing import TYPE_CHECKING, Final
 
-from msgspec.structs import replace
-
 from raftlab.core.events import NodeObserved
 from raftlab.core.invariants.recorded import Assumption
 from raftlab.core.model import CANDIDATE, LEADER
-from raftlab.core.origin import Origin, PossibleBug
-from raftlab.importers.own_raft.timers import find_unrest
+from raftlab.core.origin import PossibleBug
+from raftlab.importers.own_raft.timers import timer_not_reset
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -32,7 +30,7 @@ def find_hints(recording: Recording, trace: Imported) -> tuple[PossibleBug, ...]
     in_elections = _no_own_vote, _kept_vote, _late_vote, _unsaved_term, _reset_vote, _candidate_stores, _stays_candidate
     found = [find(recording, trace) for find in in_elections] if can_show_elections(recording) else []
     snapshot = termless_snapshot(recording, trace) if recording.sets_before else None
-    timer = _leader_times_out(recording, trace) or _timer_not_reset(recording, trace)
+    timer = _leader_times_out(recording, trace) or timer_not_reset(recording, trace)
     return tuple(it for it in (*found, snapshot, timer) if it)
 
 
@@ -41,14 +39,13 @@ def can_show_elections(recording: Recording) -> bool:
     return recording.clusters == 1 and len(recording.nodes) > 1 and not recording.has_only_starts()
 
 
-def _bug(
-    kind: str, recording: Recording, trace: Imported, where: State | Origin, text: str, *advice: str
-) -> PossibleBug:
-    """Return a bug with the event that best shows a line. If the line has no event, take one from an earlier line."""
-    file, line = where.file, where.line
+def _bug(kind: str, recording: Recording, trace: Imported, state: State, *texts: str, **values: object) -> PossibleBug:
+    """Return a bug in this state. `texts` are the fact and then the advice, and `State.fill_in` completes them."""
+    fact, *advice = (state.fill_in(it, **values) for it in texts)
+    file, line = state.file, state.line  # If this line has no event, take one from an earlier line.
     lines = {at: it.line for at, it in enumerate(trace.origins) if it and it.file == file and it.line <= line}
     event = max(lines, key=lambda at: (lines[at], type(trace.events[at]) is NodeObserved, at), default=0)
-    return PossibleBug(text, advice, recording.place(where), event, kind)
+    return PossibleBug(fact, tuple(advice), recording.place(state), event, kind)
 
 
 def _no_own_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -63,7 +60,7 @@ def _no_own_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     text = stored("{node} is a candidate in term {term}, but the recording doesn't show its vote for itself.")
     advice = stored("Check that a node votes for itself when it starts an election.")
     reason = stored("Otherwise it can also vote for another candidate.")
-    return _bug("no-own-vote", recording, trace, state, text.format(node=state.node, term=state.term), advice, reason)
+    return _bug("no-own-vote", recording, trace, state, text, advice, reason)
 
 
 def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -73,11 +70,11 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     text = stored("{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}.")
     if state.vote == state.node:
         text = stored("{node} votes for itself in term {old_term}, and keeps this vote in term {term}.")
-    text = text.format(node=state.node, vote=state.vote, old_term=state.previous.term, term=state.term)
     why = stored("But the recording doesn't show {vote} as a candidate in term {term}.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
-    why = why.format(vote=state.vote, term=state.term)
-    return _bug("kept-vote", recording, trace, state, text, why, advice, *_about_zero(recording))
+    return _bug(
+        "kept-vote", recording, trace, state, text, why, advice, *_about_zero(recording), old_term=state.previous.term
+    )
 
 
 def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -85,7 +82,7 @@ def _late_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
         return None
     text = stored(
         "{node} votes for {vote} in term {term}, but the recording doesn't show {vote} as a candidate in this term."
-    ).format(node=state.node, term=state.term, vote=state.vote)
+    )
     advice = stored("Perhaps an old RequestVote has arrived late. Check that a node refuses requests from lower terms.")
     zero = [] if _kept_vote(recording, trace) else _about_zero(recording)  # We ask this question only once.
     return _bug("late-vote", recording, trace, state, text, advice, *zero)
@@ -115,8 +112,8 @@ def _unsaved_term(recording: Recording, trace: Imported) -> PossibleBug | None:
     unsaved = (it for it in recording.states if it.unsaved and not it.previous.unsaved and it.has_only_new_term)
     if not (state := _first_running(unsaved)):
         return None
-    text = stored("{node} moves to term {term}, but doesn't save this term at once.", node=state.node, term=state.term)
-    advice = stored("This is a bug if {node} tells others about the change before it saves.", node=state.node)
+    text = stored("{node} moves to term {term}, but doesn't save this term at once.")
+    advice = stored("This is a bug if {node} tells others about the change before it saves.")
     return _bug("unsaved-term", recording, trace, state, text, advice)
 
 
@@ -124,7 +121,7 @@ def _reset_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     resets = (it for it in recording.states if it.vote is None and it.previous.vote and it.term == it.previous.term)
     if not (state := _first_running(resets)) or any(it.invariant == "Vote Once" for it in recording.verdict.violations):
         return None
-    text = stored("{node} resets its vote, although it is still in term {term}.", node=state.node, term=state.term)
+    text = stored("{node} resets its vote, although it is still in term {term}.")
     advice = stored("So the node can vote twice in this term. Reset the vote only when a new term begins.")
     return _bug("reset-vote", recording, trace, state, text, advice)
 
@@ -136,13 +133,9 @@ def _candidate_stores(recording: Recording, trace: Imported) -> PossibleBug | No
     if not state or any(it.invariant == "Leader Creates Entries" for it in recording.verdict.violations):
         return None  # If this rule is broken, the candidate may have created its entry itself.
     text = stored("In term {term}, {node} is still a candidate when it stores an entry from leader {leader}.")
-    text = text.format(node=state.node, term=state.term, leader=leaders[state.term])
-    why = stored(
-        "This alone loses no data. But Figure 2 of the Raft paper says that {node} must become a follower.",
-        node=state.node,
-    )
+    why = stored("This alone loses no data. But Figure 2 of the Raft paper says that {node} must become a follower.")
     advice = stored("Check that your code changes the role there, and records the new role.")
-    return _bug("candidate-stores", recording, trace, state, text, why, advice)
+    return _bug("candidate-stores", recording, trace, state, text, why, advice, leader=leaders[state.term])
 
 
 def _stays_candidate(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -160,7 +153,7 @@ def _stays_candidate(recording: Recording, trace: Imported) -> PossibleBug | Non
     text = stored("{node} moves to term {term} without a vote for itself, but stays a candidate.")
     why = stored("A candidate that sees a higher term must become a follower.")
     advice = stored("Check that your code changes the role there, and records the new role.")
-    return _bug("stays-candidate", recording, trace, state, text.format(node=state.node, term=state.term), why, advice)
+    return _bug("stays-candidate", recording, trace, state, text, why, advice)
 
 
 def _first_running(states: Iterable[State]) -> State | None:
@@ -169,14 +162,15 @@ def _first_running(states: Iterable[State]) -> State | None:
 
 def termless_snapshot(recording: Recording, trace: Imported) -> PossibleBug | None:
     """Return a possible bug for the first snapshot that has no term, or None."""
-    if not (snapshot := recording.termless_snapshot):
+    if not recording.termless_snapshot:
         return None
-    text = stored("A node has a snapshot, but `before` is {term}.", term=snapshot.line.before)
+    state, before = recording.termless_snapshot
+    text = stored("A node has a snapshot, but `before` is {term}.")
     advice = stored(
         "`before` must be the term of the snapshot's last entry, so at least 1. Check that you record this term. "
         "Also check that your code keeps it after InstallSnapshot and after a restart."
     )
-    return _bug("termless-snapshot", recording, trace, Origin(snapshot.file, snapshot.number), text, advice)
+    return _bug("termless-snapshot", recording, trace, state, text, advice, term=before)
 
 
 def _leader_times_out(recording: Recording, trace: Imported) -> PossibleBug | None:
@@ -188,29 +182,9 @@ def _leader_times_out(recording: Recording, trace: Imported) -> PossibleBug | No
     found = [it for it in starts if it.previous.role is LEADER and it.vote == it.node and not (it.restarted or it.dead)]
     if len(found) < _MANY_ELECTIONS:
         return None
-    text = stored("{node} starts an election, although its previous line shows it as the leader.", node=found[0].node)
+    text = stored("{node} starts an election, although its previous line shows it as the leader.")
     advice = stored("Check that a leader ignores its election timer.")
     return _bug("leader-times-out", recording, trace, found[0], text, advice)
-
-
-def _timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None:
-    unrest = find_unrest(trace.events) if recording.has_clock and not recording.verdict.violations else None
-    if not unrest or not (origin := trace.origins[unrest.steps.election.position]):
-        return None
-    (win, election, new_term), place = unrest.steps, recording.place(origin)
-    example = stored("For example, at {place}, {node} starts an election while {leader} is the leader.").format(
-        place=place, node=trace.events[election.position].node, leader=trace.events[win.position].node
-    )
-    if unrest.entry and (entry := trace.origins[unrest.entry.position]):
-        stores = recording.place(entry)
-        example = stored("The entry is at {entry}, and the election is at {election}.", entry=stores, election=place)
-    text = stored("Again and again, a node starts an election although the cluster has a leader.")
-    look_at = stored("Check that a follower resets its election timer after each AppendEntries from its leader.")
-    advice = stored("Also check that the time between two heartbeats is much shorter than the election timeout.")
-    when_idle = stored("A leader must send AppendEntries even when it has no new entries.")
-    bug = _bug("timer-not-reset", recording, trace, origin, text, look_at, advice, when_idle)
-    proofs = unrest.entry or win, election, new_term
-    return replace(bug, event=election.position, effect=unrest.effect, example=example, proofs=proofs)
 
 
 def late_step_down(state: State, recording: Recording) -> str:
@@ -223,13 +197,11 @@ def late_step_down(state: State, recording: Recording) -> str:
     if any(it.role is LEADER for it in senders):
         return ""  # The entry can come from the current leader.
     if leader := next((it for it in senders if it.steps_down), None):
-        return stored(
+        text = stored(
             "At {place}, {node} is still the leader, although it has moved to term {term}. "
-            "This is a bug if {node} can send entries before it steps down.",
-            place=recording.place(leader),
-            node=leader.node,
-            term=leader.term,
+            "This is a bug if {node} can send entries before it steps down."
         )
+        return leader.fill_in(text, place=recording.place(leader))
     return ""
 
 
@@ -237,13 +209,10 @@ def commit_at_restart(violation: Violation, recording: Recording) -> str:
     """Return advice if a commit index in the proofs has risen at a restart, beyond the snapshot. Or return ""."""
     for state in (it.state.since_commit(it.state.commit) for it in violation.proofs if it.field == "commit"):
         if state.restarted and state.commit > state.log.snapshot_index:
-            return stored(
+            text = stored(
                 "At {place}, {node} restarts with commit index {commit}. "
                 "In its previous line, the commit index was {old}. "
-                "A saved entry is not always committed. Start with commit index 0, or with the snapshot's last index.",
-                place=recording.place(state),
-                node=state.node,
-                commit=state.commit,
-                old=state.previous.commit,
+                "A saved entry is not always committed. Start with commit index 0, or with the snapshot's last index."
             )
+            return state.fill_in(text, place=recording.place(state), old=state.previous.commit)
     return ""

@@ -45,7 +45,7 @@ class Recording(Struct, kw_only=True):
     has_clock: bool
     cut_short: str  # a warning about an incomplete file, or ""
     clusters: int  # the number of clusters in the files
-    termless_snapshot: FileLine | None  # the first line that has a snapshot, and a `before` of 0 or less
+    termless_snapshot: tuple[State, int] | None  # the first state with a snapshot whose `before` is 0 or less
     sets_before: bool  # Some snapshot has a `before` other than 0, which is the default value in Go and Java.
     starts_with_zero: bool  # Each node has a line in term 0, and all these lines have a vote for S0.
 
@@ -124,7 +124,7 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
             cut_short = stored(
                 "{file} is incomplete. raftlab has read it up to line {line}.", file=source.name, line=file[-1].number
             )
-    snapshots = [it for it in cluster if it.line.first > 1]
+    snapshots = [(state, it.line.before) for state, it in zip(states, cluster, strict=True) if it.line.first > 1]
     nodes = sorted({it.node for it in states})
     first_votes = {(names[str(it.line.node)], it.line.vote) for it in cluster if not it.line.term}
     return Recording(
@@ -136,8 +136,8 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         has_clock=has_clock,
         cut_short=cut_short,
         clusters=len(clusters),
-        termless_snapshot=next((it for it in snapshots if it.line.before is not None and it.line.before <= 0), None),
-        sets_before=any(it.line.before for it in snapshots),
+        termless_snapshot=next(((it, before) for it, before in snapshots if before is not None and before <= 0), None),
+        sets_before=any(before for _, before in snapshots),
         starts_with_zero=first_votes == {(it, "S0") for it in nodes},
     )
 

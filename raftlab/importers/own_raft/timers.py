@@ -6,14 +6,16 @@ from itertools import groupby
 from statistics import median
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from msgspec import Struct
-
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
+from raftlab.core.origin import PossibleBug
 from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
+
+    from raftlab.importers.imported import Imported
+    from raftlab.importers.own_raft.recording import Recording
 
 _FEWEST_IN_A_ROW, _ENOUGH_IN_A_ROW, _PART_OF_ALL_LEADERS = 3, 10, 0.6
 """Partitions can disturb leaders by chance. So short series count only if they include 60% of all leaders."""
@@ -21,85 +23,91 @@ _SOON_US: Final = 30_000
 """An election counts only if the leader sees the candidate's new term within this time."""
 _JUST_STORED_US, _SHORTEST_REAL_TERM_US = 20_000, 50_000
 """An election this soon after a new entry is too early. But very short terms suggest that the test skips time."""
+_ADVICE: Final = (
+    stored("Check that a follower resets its election timer after each AppendEntries from its leader."),
+    stored("Also check that the time between two heartbeats is much shorter than the election timeout."),
+    stored("A leader must send AppendEntries even when it has no new entries."),
+)
 
 
-class Proof(NamedTuple):
-    """A proof is an event's position in the trace, and a sentence about this event."""
+class _Disturbance(NamedTuple):
+    """The positions of three events: a leader wins, another node starts an election, and the leader sees its term."""
 
-    position: int
-    text: str
-
-
-class Disturbance(NamedTuple):
-    """A leader wins, another node starts an election, and the leader moves to the new term."""
-
-    win: Proof
-    election: Proof
-    new_term: Proof
+    win: int
+    election: int
+    new_term: int
+    term: int  # the leader's term
 
 
-class Unrest(Struct, frozen=True):
-    """Elections that disturbed a leader. `steps` describes one case.
+def timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None:
+    """Return a possible bug if elections disturb many leaders in a row. Its proofs show one of these elections."""
+    events = trace.events
+    if not recording.has_clock or recording.verdict.violations or not (series := _longest_series(events)):
+        return None
 
-    If the candidate has just stored an entry from the leader in this case, `entry` is that event.
-    """
+    def place(position: int) -> str:
+        origin = trace.origins[position]
+        return recording.place(origin) if origin else ""
 
-    effect: str
-    steps: Disturbance
-    entry: Proof | None = None
+    case, entry = _election_after_entry(events, series) or (series[0], None)
+    node, leader, start = events[case.election].node, events[case.win].node, entry or case.win
+    gap_us = events[case.election].at_us - events[start].at_us
+    if entry:
+        time = round(gap_us / 1000)
+        effect = stored(
+            "In one case, {node} starts an election only {time} ms after it stored an entry from leader "
+            "{leader}. If your election timeout is longer, lost messages can't explain this."
+        ).format(node=node, time=time, leader=leader)
+        example = stored("The entry is at {entry}, and the election is at {election}.")
+        example = example.format(entry=place(entry), election=place(case.election))
+        first = stored("{node} stores an entry from leader {leader}.", node=node, leader=leader)
+    else:
+        time = gap_us // 1000
+        effect = stored(
+            "This happens at least {count} times in a row. If your test cuts off nodes or loses messages, this can be "
+            "normal. Otherwise the cause can be a wrong timer."
+        ).format(count=len(series))
+        example = stored("For example, at {place}, {node} starts an election while {leader} is the leader.")
+        example = example.format(place=place(case.election), node=node, leader=leader)
+        first = stored("{node} becomes the leader of term {term}.", node=leader, term=case.term)
+    proofs = (
+        (start, first),
+        (case.election, stored("{time:,} ms later, {node} starts an election.", time=time, node=node)),
+        (case.new_term, stored("{node} moves to term {term}.", node=leader, term=case.term + 1)),
+    )
+    text = stored("Again and again, a node starts an election although the cluster has a leader.")
+    return PossibleBug(text, _ADVICE, place(case.election), case.election, "timer-not-reset", effect, example, proofs)
 
 
-def find_unrest(events: Sequence[e.Event]) -> Unrest | None:
-    """Return an example from the longest series of elections that disturb a leader, or None if it is too short."""
+def _longest_series(events: Sequence[e.Event]) -> list[_Disturbance]:
+    """Return the longest series of elections that disturb a leader, or [] if it is too short."""
     disturbed = _disturbance_by_term(events)
     rows = [[it for it in row if it] for _, row in groupby(disturbed.values(), bool)]
     longest = max(rows, key=len, default=[])
     is_usual = sum(len(it) for it in rows if len(it) >= _FEWEST_IN_A_ROW) >= _PART_OF_ALL_LEADERS * len(disturbed)
-    if len(longest) < (_FEWEST_IN_A_ROW if is_usual else _ENOUGH_IN_A_ROW):
-        return None
-    effect = stored(
-        "This happens at least {count} times in a row. "
-        "If your test cuts off nodes or loses messages, this can be normal. "
-        "Otherwise the cause can be a wrong timer.",
-        count=len(longest),
-    )
-    return _election_after_entry(events, longest) or Unrest(effect, longest[0])
+    return longest if len(longest) >= (_FEWEST_IN_A_ROW if is_usual else _ENOUGH_IN_A_ROW) else []
 
 
-def _election_after_entry(events: Sequence[e.Event], series: list[Disturbance]) -> Unrest | None:
-    """Return the first case in which the candidate has just stored an entry from the leader, or None."""
-    if (
-        median(events[it.election.position].at_us - events[it.win.position].at_us for it in series)
-        < _SHORTEST_REAL_TERM_US
-    ):
+def _election_after_entry(events: Sequence[e.Event], series: list[_Disturbance]) -> tuple[_Disturbance, int] | None:
+    """Return the first case whose candidate has just stored an entry from the leader, and that event's position."""
+    if median(events[it.election].at_us - events[it.win].at_us for it in series) < _SHORTEST_REAL_TERM_US:
         return None
-    for steps in series:
-        win, election = events[steps.win.position], events[steps.election.position]
-        assert isinstance(win, e.BecameLeader)
-        for position in range(steps.election.position, steps.win.position, -1):
+    for case in series:
+        election = events[case.election]
+        for position in range(case.election, case.win, -1):
             event = events[position]
-            if (gap_us := election.at_us - event.at_us) > _JUST_STORED_US:
+            if election.at_us - event.at_us > _JUST_STORED_US:
                 break
-            if event.node == election.node and any(it.term == win.term for it in appended_by(event)):
-                values = {"node": event.node, "leader": win.node, "time": round(gap_us / 1000)}
-                effect = stored(
-                    "In one case, {node} starts an election only {time} ms after it stored an entry from leader "
-                    "{leader}. If your election timeout is longer, lost messages can't explain this.",
-                    **values,
-                )
-                text = stored("{time:,} ms later, {node} starts an election.", time=values["time"], node=event.node)
-                entry = stored("{node} stores an entry from leader {leader}.", node=event.node, leader=win.node)
-                return Unrest(
-                    effect, steps._replace(election=Proof(steps.election.position, text)), Proof(position, entry)
-                )
+            if event.node == election.node and any(it.term == case.term for it in appended_by(event)):
+                return case, position
     return None
 
 
-def _disturbance_by_term(events: Iterable[e.Event]) -> dict[int, Disturbance | None]:
+def _disturbance_by_term(events: Iterable[e.Event]) -> dict[int, _Disturbance | None]:
     """For each term with a leader, return the election that disturbed this leader, or None."""
     leaders: dict[str | None, tuple[int, e.BecameLeader]] = {}  # the win of each current leader, with its position
     rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
-    disturbed: dict[int, Disturbance | None] = {}
+    disturbed: dict[int, _Disturbance | None] = {}
     last_commit = 0
     for position, event in enumerate(events):
         if type(event) is e.CommitAdvanced:
@@ -121,10 +129,5 @@ def _disturbance_by_term(events: Iterable[e.Event]) -> dict[int, Disturbance | N
             # With simulated time, all lines are close together. So the limit can depend on how long the leader led.
             soon_us = min(_SOON_US, led_us / 10) if rival.term in disturbed else _SOON_US
             if event.at_us - rival.at_us <= soon_us and rival.term == leader.term + 1 and asked > max(won, last_commit):
-                election = stored("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)
-                disturbed[leader.term] = Disturbance(
-                    Proof(won, stored("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
-                    Proof(asked, election),
-                    Proof(position, stored("{node} moves to term {term}.", node=leader.node, term=rival.term)),
-                )
+                disturbed[leader.term] = _Disturbance(won, asked, position, leader.term)
     return disturbed
