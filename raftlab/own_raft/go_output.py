@@ -26,17 +26,10 @@ _CALL: Final = re.compile(r"(?m)^(?:\S*/)?[^.\s]+\.(\S+)\(.*\n +([^\0\n]+):(\d+)
 """Matches "6.5840/raft.(*Raft).Start(0x0)" and its next line, "    /src/raft/raft.go:12"."""
 
 
-class _Call(NamedTuple):
-    file: str
-    line: int
-    function: str
-
-
 class Goroutine(NamedTuple):
     """A goroutine's innermost call in the user's code. `state` says what it waits for, such as "chan send"."""
 
-    file: str
-    line: int
+    place: str  # such as "raft.go:12"
     function: str
     state: str
     waits_for_lock: bool
@@ -64,13 +57,12 @@ def parse_goroutines(stacks: str, *, folder: str, trimmed: str) -> list[Goroutin
         return is_here and Path(file).name != "raftlab.go"
 
     for state, stack in _STACK.findall(stacks):
-        calls = [_Call(Path(file).name, int(line), name) for name, file, line in _CALL.findall(stack) if is_own(file)]
+        calls = [(f"{Path(file).name}:{line}", name) for name, file, line in _CALL.findall(stack) if is_own(file)]
         if calls:
-            inner, *callers = calls
+            (place, function), *callers = calls
             waits = bool(re.search(r"Mutex\)\.R?Lock\(", stack))
-            reason = "Lock" if waits else state  # not translated
-            caller = next((f"{it.function} ({it.file}:{it.line})" for it in callers if waits), "")
-            found.append(Goroutine(inner.file, inner.line, inner.function, reason, waits, caller))
+            caller = next((f"{name} ({where})" for where, name in callers if waits), "")
+            found.append(Goroutine(place, function, "Lock" if waits else state, waits, caller))  # not translated
     return found
 
 
@@ -89,7 +81,7 @@ def _rows(goroutines: list[Goroutine]) -> list[str]:
     # The goroutine that has a lock can be alone in its place. So a long list leaves out the crowds that wait for it.
     waiting = sorted((it for it in counts if it.waits_for_lock), key=lambda it: counts[it])
     return [
-        f"{it.file}:{it.line}  {it.function}  [{it.state}]  "
+        f"{it.place}  {it.function}  [{it.state}]  "
         + tr_count("{count} goroutine", "{count} goroutines", counts[it])
         + (it.caller and "\n    " + tr("called from {caller}", caller=it.caller))
         for it in waiting[:_MOST_LOCK_ROWS] + [it for it in counts if not it.waits_for_lock][:_MOST_OTHER_ROWS]
@@ -124,10 +116,9 @@ def go_panic(output: Path) -> tuple[str, Panic | None]:
     if not found:
         return "", None
     own = parse_goroutines(found[0], folder=os.getcwd() + "/", trimmed=_trimmed_folder())
-    place = f"{own[0].file}:{own[0].line}" if own else ""
     calls = _without_go_calls(found[2])
     start = "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS])
-    return start, panic_facts(start, place)
+    return start, panic_facts(start, own[0].place if own else "")
 
 
 def panic_facts(start: str, place: str) -> Panic | None:

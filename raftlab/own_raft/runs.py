@@ -109,36 +109,6 @@ class Run(Struct):
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
         return bool(self.first or self.failed or self.error or self.restarts_empty or self.has_possible_bug)
 
-    def rank(
-        self, runs_with_same_rule: int = 0, failures_with_bug: int = 0, *, is_unusual: bool = False
-    ) -> tuple[int, ...]:
-        """Return a key that sorts the most helpful run first. Each part decides only if all earlier parts are equal.
-
-        `is_unusual` means that the run's test usually fails without a possible bug.
-        """
-        broken, hints = self.first, self.answer.hints if self.answer else ()
-        is_wrong_lead = is_unusual and self.advice and not hints
-        return (
-            # A broken rule comes first: one that does harm, that is a cause, and that breaks in many runs.
-            not broken,
-            bool(broken and broken.is_harmless),
-            bool(broken and broken.has_earlier_cause),
-            -runs_with_same_rule,
-            # Then come the runs that went wrong in another way.
-            not self.error,
-            not self.failed,
-            not self.is_undecided,
-            # Among these, prefer the run that says most about the bug.
-            bool(is_wrong_lead),
-            not self.has_possible_bug,
-            not any(it.kind == "timer-not-reset" for it in hints),  # Many elections prove this hint.
-            not self.advice,
-            -failures_with_bug,
-            -len(self.answer.notes) if self.answer and not broken else 0,
-            # A short recording is easier to read.
-            self.answer.lines if self.answer else 0,
-        )
-
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""
         try:
@@ -173,10 +143,31 @@ def ranked(runs: list[Run]) -> list[Run]:
     )
 
     def rank(run: Run) -> tuple[int, ...]:
-        # If a test usually fails without a possible bug, advice about the end of one run is probably a wrong lead.
+        """Return the key for sorting. Each part decides only if all earlier parts are equal."""
+        broken, hints = run.first, run.answer.hints if run.answer else ()
         with_bug, without = (failures[Path(run.stem).parent, run.test, it] for it in (True, False))
-        same_rule, failures_with_bug = (counts[run.first.invariant], 0) if run.first else (0, with_bug)
-        return run.rank(same_rule, failures_with_bug, is_unusual=with_bug < without)
+        # If a test usually fails without a possible bug, advice about the end of one run is probably a wrong lead.
+        is_wrong_lead = with_bug < without and run.advice and not hints
+        return (
+            # A broken rule comes first: one that does harm, that is a cause, and that breaks in many runs.
+            not broken,
+            bool(broken and broken.is_harmless),
+            bool(broken and broken.has_earlier_cause),
+            -counts[broken.invariant] if broken else 0,
+            # Then come the runs that went wrong in another way.
+            not run.error,
+            not run.failed,
+            not run.is_undecided,
+            # Among these, prefer the run that says most about the bug.
+            bool(is_wrong_lead),
+            not run.has_possible_bug,
+            not any(it.kind == "timer-not-reset" for it in hints),  # Many elections prove this hint.
+            not run.advice,
+            0 if broken else -with_bug,
+            -len(run.answer.notes) if run.answer and not broken else 0,
+            # A short recording is easier to read.
+            run.answer.lines if run.answer else 0,
+        )
 
     return sorted(runs, key=rank)
 

@@ -18,8 +18,8 @@ from raftlab.cli.check.reports import (
     write_gradescope,
     write_pages,
 )
-from raftlab.cli.check.tests import FAILED_UNRECORDED, NOTHING_RECORDED, RunOptions, print_failure, run_command
-from raftlab.cli.check.text import offer_debugger, print_answer, print_limits, wrapped
+from raftlab.cli.check.tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
+from raftlab.cli.check.text import offer_debugger, print_answer, wrapped
 from raftlab.cli.errors import ENDED_BY_SIGNAL, MISTAKE, with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
@@ -30,6 +30,7 @@ from raftlab.importers.own_raft import porcupine
 from raftlab.importers.source import Source
 from raftlab.jobs import cores
 from raftlab.language import tr
+from raftlab.own_raft.answer import limits
 from raftlab.own_raft.folders import check_class, check_files
 from raftlab.own_raft.runs import PORCUPINE, RECORDING, RESULTS, RUNNING, Run, by_test, ranked, recorded_only_starts
 
@@ -132,17 +133,18 @@ def command(
         _warn_of_old_points(gradescope)
         raise RaftlabError(tr("--test needs `{}` in your command. raftlab replaces `{}` with the name of each test"))
     _check_report_names(gradescope, html, files)
-    students, stop_code = None, 0
+    students, stop_code, is_graded = None, 0, bool(gradescope)
     try:
         _refuse_traces(files)
         pages = [it for it in files if _is_porcupine_page(it)]  # These pages have client histories.
         files = tuple(it for it in files if it not in pages)
         if test_command:
-            options = RunOptions(test_command, names, times or 1, jobs, timeout, output)
-            runs, stop_code = run_command(options, is_graded=bool(gradescope))
+            runs, stop_code = run_command(
+                test_command, names, times=times or 1, jobs=jobs, timeout_s=timeout, folder=output, is_graded=is_graded
+            )
             groups = by_test(runs)
         elif any(map(os.path.isdir, files)):
-            groups = students = _check_students(files, jobs or cores(), only_one=bool(gradescope))
+            groups = students = _check_students(files, jobs or cores(), only_one=is_graded)
             runs = [it for each in students.values() for it in each]
         else:
             groups = check_files(files)
@@ -292,7 +294,7 @@ def _print(
         print_other_failures(all_runs, failed[0] if shown.first else shown)
     answers = [it.answer for it in all_runs if it.answer]
     if answers and not recorded_only_starts(all_runs) and not any(it.went_wrong for it in worst):
-        print_limits(answers, has_advice=len(all_runs) == 1 and shown.advises_first)
+        say(*wrapped(limits(answers, has_advice=len(all_runs) == 1 and shown.advises_first)), "")
     for page in pages:
         print_history(page, shown.answer.files if shown.answer else ())
     if shown.answer and stop_code not in ENDED_BY_SIGNAL:

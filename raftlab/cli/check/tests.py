@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import Final, NamedTuple
+from typing import Final
 
 from raftlab.cli.check.text import wrapped
 from raftlab.cli.errors import ENDED_BY_SIGNAL, INTERRUPTED
@@ -38,23 +38,14 @@ FAILED_UNRECORDED: Final = tr(
 )
 
 
-class RunOptions(NamedTuple):
-    """The options of `raftlab check` that say how to run the tests."""
-
-    test_command: list[str]
-    names: tuple[str, ...]
-    times: int
-    jobs: int | None
-    timeout: int
-    output: Path | None
-
-
-def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int]:
+def run_command(
+    command: list[str], names: tuple[str, ...], *, times: int, jobs: int | None, timeout_s: int, folder: Path | None,
+    is_graded: bool,
+) -> tuple[list[Run], int]:  # fmt: skip
     """Run the tests. Return the finished runs, and the exit code after Ctrl+C or SIGTERM (otherwise 0).
 
     If the first run of each test records nothing, skip the repetitions. With `is_graded`, never skip them.
     """
-    jobs, folder = options.jobs, options.output
     runs: list[Run] = []
     stop_code = 0
     with _reporting_early_stop(runs), ExitStack() as cleanup, ExitStack() as reservation:
@@ -62,9 +53,9 @@ def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int
         cleanup.callback(shutil.rmtree, scratch, ignore_errors=True)
         if folder:
             reservation.enter_context(_reserved(folder, scratch))
-        tests = find_tests(options.test_command, options.names, Path(scratch))
-        total = len(tests) * options.times
-        if jobs is None and total > 1 and (reason := why_not_together(options.test_command)):
+        tests = find_tests(command, names, Path(scratch))
+        total = len(tests) * times
+        if jobs is None and total > 1 and (reason := why_not_together(command)):
             say(
                 reason,
                 tr("So raftlab runs one test at a time. If your tests share no ports and no files, use `-j 4`."),
@@ -74,7 +65,7 @@ def run_command(options: RunOptions, *, is_graded: bool) -> tuple[list[Run], int
         jobs = jobs or cores()
         try:
             _progress(runs, total)
-            with closing(run_tests(tests, options.times, jobs, options.timeout, Path(scratch))) as running:
+            with closing(run_tests(tests, times, jobs, timeout_s, Path(scratch))) as running:
                 for run in running:
                     runs.append(run)
                     _progress(runs, total)

@@ -15,7 +15,6 @@ from raftlab.core.quorum import majority
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
-from raftlab.own_raft.answer import limits
 from raftlab.own_raft.facts import END_HEADING
 from raftlab.own_raft.notes import split_list
 
@@ -76,12 +75,6 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
 def end_lines(answer: Answer) -> list[str]:
     """Return the lines of the table that shows how far each node got."""
     return table((END_HEADING, *answer.end_table), gap="   ") if answer.end_table else []
-
-
-def print_limits(answers: list[Answer], *, has_advice: bool) -> None:
-    """Warn that recordings without a broken rule prove little."""
-    _paragraph(limits(answers, has_advice=has_advice))
-    say()
 
 
 def rule_text(finding: Finding) -> str:
