@@ -154,7 +154,7 @@ def check(*paths: Path | str) -> Answer:
 def limits(answers: Sequence[Answer], *, has_advice: bool = False) -> str:
     """Return a warning for recordings without a broken rule: their code can still have bugs.
 
-    If the user already has advice about a problem, don't suggest another test.
+    If the user already has advice about a problem, don't describe another test.
     """
     has_leader = any(it.facts for it in answers)
     untested = tr(
@@ -164,6 +164,7 @@ def limits(answers: Sequence[Answer], *, has_advice: bool = False) -> str:
     return sentences(
         tr("This doesn't prove that your Raft is correct. Many bugs appear only in some runs."),
         untested if all(it.has_no_conflict for it in answers) and has_leader and not has_advice else "",
+        tr('For tests that find more bugs, see "If all tests pass, and no rule breaks" in docs/own-raft.md.'),
     )
 
 

@@ -60,6 +60,7 @@ def test_a_clean_result_proves_nothing(path, changes, is_untested):
 
     assert "This doesn't prove that your Raft is correct." in text
     assert ("no node deletes an entry" in text) == is_untested
+    assert 'see "If all tests pass, and no rule breaks" in docs/own-raft.md.' in text
 
 
 def test_one_run_with_a_deletion_is_enough(path):
@@ -798,6 +799,9 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
     [
         (f"{ELECTED}; a commit=1", "placeholder", "leaderCommit"),
         (f"{ELECTED}; b commit=1", "leaderCommit", "placeholder"),
+        (f"{ELECTED}; b log=0", "Is this entry the placeholder `log[0]`?", "doesn't prove"),
+        (f"{ELECTED}; a log=111; b log=111; b log=", "b no longer has entries 1 to 3.", "no longer has this"),
+        (f"{ELECTED}; a log=111; b log=111; b log=11", "b no longer has this entry.", "no longer has entries"),
         (f"{STORED}; a commit=1", "leaderCommit", "nextIndex"),
         (f"{SECOND}; a commit=1; b log=12; c log=12", "up to entry 2, which", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1", "last log index", "leaderCommit"),

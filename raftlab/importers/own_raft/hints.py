@@ -31,7 +31,7 @@ def find_hints(recording: Recording, trace: Imported) -> tuple[PossibleBug, ...]
     found = [find(recording, trace) for find in in_elections] if can_show_elections(recording) else []
     snapshot = termless_snapshot(recording, trace) if recording.sets_before else None
     timer = _leader_times_out(recording, trace) or timer_not_reset(recording, trace)
-    return tuple(it for it in (*found, snapshot, timer) if it)
+    return tuple(it for it in (_entry_without_term(recording, trace), *found, snapshot, timer) if it)
 
 
 def can_show_elections(recording: Recording) -> bool:
@@ -46,6 +46,19 @@ def _bug(kind: str, recording: Recording, trace: Imported, state: State, *texts:
     lines = {at: it.line for at, it in enumerate(trace.origins) if it and it.file == file and it.line <= line}
     event = max(lines, key=lambda at: (lines[at], type(trace.events[at]) is NodeObserved, at), default=0)
     return PossibleBug(fact, tuple(advice), recording.place(state), event, kind)
+
+
+def _entry_without_term(recording: Recording, trace: Imported) -> PossibleBug | None:
+    found = ((state, entry) for state in recording.states for entry in state.added if entry.term < 1)
+    if recording.verdict.violations or not (first := next(found, None)):
+        return None
+    state, entry = first
+    text = stored("{node} stores entry {index} with term {term}, but the first election is in term 1.")
+    advice = stored(
+        "Is this entry the placeholder `log[0]`? Then don't send it, and don't record it. The entries in a request "
+        "must begin at `prevLogIndex + 1`. If it is a real entry, check that its term is set and arrives."
+    )
+    return _bug("entry-without-term", recording, trace, state, text, advice, index=entry.index, term=entry.term)
 
 
 def _no_own_vote(recording: Recording, trace: Imported) -> PossibleBug | None:

@@ -99,7 +99,7 @@ class Logs:
         """Check that a running node still has the committed entries of its previous snapshot."""
         index = state.log.last_index + 1
         if index <= state.previous.log.snapshot_index and not state.restarted:
-            self._check_not_committed(index, proof(state, "last", stored("{node} no longer has this entry.")))
+            self._check_not_committed(index, _no_longer_has(state, "last", index))
 
     def check_kept_after_snapshot(self, state: State) -> None:
         """Check that a node deletes its log if the leader's snapshot conflicts with this log (Figure 13)."""
@@ -330,7 +330,13 @@ def _deletes(state: State, entry: Entry) -> Proof:
     if new and new.term != entry.term:
         text = stored("{node} replaces this entry with an entry from term {term}.")
         return proof(state, "log", text, term=new.term)
-    return proof(state, "log" if state.added else "last", stored("{node} no longer has this entry."))
+    return _no_longer_has(state, "log" if state.added else "last", entry.index)
+
+
+def _no_longer_has(state: State, field: str, index: int) -> Proof:
+    if state.log.last_index < index < (last := state.previous.log.last_index):
+        return proof(state, field, stored("{node} no longer has entries {index} to {last}."), index=index, last=last)
+    return proof(state, field, stored("{node} no longer has this entry."))
 
 
 def _leads_and_has(leader: State, entry: Entry) -> Proof:
