@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.importers.own_raft.recording import Recording
 
 NO_LEADER: Final = tr("The recording shows no node that becomes the leader.")
-_NEXT_ITEM: Final = "\n• "
+NEXT_ITEM: Final = "\n• "
 """A note can end with a list. This text comes before each item."""
 _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Safety")
 """If one of these rules breaks, the cluster has lost a committed entry."""
@@ -108,11 +108,6 @@ def only_lacks_leader(recording: Recording, trace: Imported) -> bool:
     return can_show_elections(recording) and not (has_leader or recording.verdict.violations or trace.hints)
 
 
-def split_list(note: str) -> list[str]:
-    """Return the start of a note, and then each item of its list."""
-    return note.split(_NEXT_ITEM)
-
-
 def _no_leader(recording: Recording, trace: Imported) -> str:
     """Return a note with the usual causes. If the recording points to one cause, name it first."""
     if advice := refused_votes(trace.events, {it.node: it.log for it in recording.states}, first=1):
@@ -130,7 +125,7 @@ def _no_leader(recording: Recording, trace: Imported) -> str:
         advice = stuck_candidates(trace.events, len(recording.nodes))
         start = sentences(NO_LEADER, advice, tr("If your test needs a leader, check these things:"))
         items.insert(0, tr("Each node must choose a new random timeout for each election."))
-    return _NEXT_ITEM.join([start, *items])
+    return NEXT_ITEM.join([start, *items])
 
 
 def perhaps_broken(doubt: Doubt) -> str:

@@ -1103,7 +1103,7 @@ def test_a_run_with_many_needless_elections_comes_before_advice_about_the_end_of
 
     runs = [Run(it, result="failed").read(it) for it in ("end", "timers")]
 
-    assert min(runs, key=Run.rank).test == "timers"
+    assert ranked(runs)[0].test == "timers"
 
 
 def test_the_test_that_fails_most_often_with_a_possible_bug_is_explained() -> None:

@@ -144,7 +144,11 @@ def command(
             )
             groups = by_test(runs)
         elif any(map(os.path.isdir, files)):
-            groups = students = _check_students(files, jobs or cores(), only_one=is_graded)
+            groups = students = check_class(files, jobs or cores())
+            if gradescope and _count_folders(files, students) > 1:
+                raise click.UsageError(
+                    tr("--gradescope grades one student, but there are several folders. Name only one.")
+                )
             runs = [it for each in students.values() for it in each]
         else:
             groups = check_files(files)
@@ -191,14 +195,6 @@ def _grade(gradescope: Path, runs: list[Run], strict: bool, error: str = "") -> 
 def _warn_of_old_points(gradescope: Path | None) -> None:
     if gradescope and not is_stream(str(gradescope)) and gradescope.is_file() and gradescope.stat().st_size:
         say(tr("{path} still has the points of an earlier check.", path=gradescope), err=True)
-
-
-def _check_students(files: tuple[str, ...], jobs: int, *, only_one: bool) -> dict[str, list[Run]]:
-    """Return the runs of each student in these folders. With `only_one`, refuse the folders of several students."""
-    students = check_class(files, jobs)
-    if only_one and _count_folders(files, students) > 1:
-        raise click.UsageError(tr("--gradescope grades one student, but there are several folders. Name only one."))
-    return students
 
 
 def _count_folders(files: tuple[str, ...], students: dict[str, list[Run]]) -> int:

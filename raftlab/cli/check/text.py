@@ -16,7 +16,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.facts import END_HEADING
-from raftlab.own_raft.notes import split_list
+from raftlab.own_raft.notes import NEXT_ITEM
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -54,7 +54,7 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
         say()
     main, remarks = answer.paragraphs(with_facts=with_facts, has_failed=has_failed)
     for note in main + remarks:
-        start, *items = split_list(note)
+        start, *items = note.split(NEXT_ITEM)
         _paragraph(start)
         _list(items)
         say()
