@@ -10,7 +10,6 @@ from raftlab.core.invariants.recorded.findings import Assumption, Findings
 from raftlab.core.invariants.recorded.proofs import Proof, in_order, in_term, proof
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
-from raftlab.core.quorum import majority
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -184,7 +183,7 @@ class Elections:
             found.add("Step Down", text, _leads(old), proof(leader, "role", still), needs=needs)
         elif found.is_new("Election Quorum", *needs):  # The search for old votes can be long, so do it only once.
             text = stored("{node} leads term {term} with {votes} of {total} votes, but needs {needed} votes.")
-            text = leader.fill_in(text, votes=len(voters), total=found.size, needed=majority(found.size))
+            text = leader.fill_in(text, votes=len(voters), total=found.size, needed=found.size // 2 + 1)
             start = _vote(vote) if is_given_away or (old.term, old.vote) == (term, node) else in_term(old)
             others = (self.votes.get((term, it)) for it in sorted(voters - {node}))
             before = in_order(
@@ -281,4 +280,4 @@ def _too_few_votes(leader: State, voters: set[str], size: int) -> Proof:
         text = stored("{node} acts as the leader with only its own vote. But it needs {needed} votes in term {term}.")
     else:
         text = stored("{node} acts as the leader with votes from {voters}. But it needs {needed} votes in term {term}.")
-    return proof(leader, "role", text, voters=listed_in_english(voters), needed=majority(size))
+    return proof(leader, "role", text, voters=listed_in_english(voters), needed=size // 2 + 1)
