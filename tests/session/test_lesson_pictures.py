@@ -75,7 +75,7 @@ def pictures(name: str, step: int) -> list[str]:
         ("uses", 6, "missing"),
         ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
-        ("single-server-changes", 10, "-n1"),
+        ("single-server-changes", 11, "-n1"),
         ("partition-recovery", 1, "Alice ┈"),
     ],
 )
@@ -144,7 +144,7 @@ def test_a_step_ends_with_the_picture_that_its_explanation_is_about(name: str, s
 
 
 def test_the_lesson_about_the_bug_of_2015_says_which_nodes_disagree() -> None:
-    show = at("single-server-changes", 9)
+    show = at("single-server-changes", 10)
     show.answer("wins")
     show.finish()
 
@@ -864,7 +864,7 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
 
 
 def test_the_refusal_of_an_early_membership_change_stays_on_the_screen() -> None:
-    controls = LessonControls(at("single-server-changes", 12).play, lambda: None)
+    controls = LessonControls(at("single-server-changes", 7).play, lambda: None)
     remove, _, add = controls.play.step.solution
 
     controls.give(remove.command)
@@ -964,7 +964,7 @@ def test_the_bars_count_like_a_node_that_merges_old_and_new_voters() -> None:
 
 
 def test_the_learner_sees_the_commit_of_a_membership_change_before_the_next_turn() -> None:
-    show = at("single-server-changes", 12)
+    show = at("single-server-changes", 7)
     show.do(ChangeMembers(voters=("n1", "n2"), learners=("n4",)))
     show.finish()
 
@@ -1242,7 +1242,7 @@ def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> No
 
 
 def test_the_story_of_july_2015_stops_at_the_two_lists() -> None:
-    assert captions_of("single-server-changes", 8)[-1] == "n2 commits its list: n2, n3 and n4."
+    assert captions_of("single-server-changes", 9)[-1] == "n2 commits its list: n2, n3 and n4."
 
 
 def captions_of(name: str, step: int) -> list[str]:

@@ -73,9 +73,9 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
-    async with showing(lambda: screen_at("joint-consensus", 7), SMALL) as (app, _):
-        assert "use the new list" in words_on(app)
-        assert "A leader writes" in words_on(app)
+    async with showing(lambda: screen_at("single-server-changes", 6), SMALL) as (app, _):
+        assert "have forgotten both commits" in words_on(app)
+        assert "A node uses a list" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
