@@ -107,8 +107,17 @@ class Player:
         return bool(self._ahead) and self._ahead[-1].action.beat == self.beat
 
     @property
+    def current_beat(self) -> Beat:
+        return self.show.beats[self.beat]
+
+    @property
+    def on_last_beat(self) -> bool:
+        """Return whether the current beat is the last one of this run. It can still be moving."""
+        return self.beat == len(self.show.beats) - 1
+
+    @property
     def _is_last(self) -> bool:
-        return self.beat == len(self.show.beats) - 1 and not self.action_follows
+        return self.on_last_beat and not self.action_follows
 
     @property
     def next_beat(self) -> Beat | None:
@@ -176,7 +185,7 @@ class Player:
 
     def scene(self) -> Scene:
         """Return the current picture."""
-        question = self.show.beats[self.beat].question
+        question = self.current_beat.question
         if question is None or self.playing:
             return self.show.scene(self.beat, self.at_ms, by_key=self._by_key)
         count = len(question.options)
@@ -223,7 +232,7 @@ class Player:
                 self._begin(0, by_key=True)
                 return True
             self.finish()  # Nothing moves in this beat, so its result is already on the screen.
-        question = self.show.beats[self.beat].question
+        question = self.current_beat.question
         if question is not None and self._presses <= len(question.options) and not self.action_follows:
             self._presses += 1  # Each press highlights the next option. The last press reveals the answer.
             return True
@@ -247,7 +256,7 @@ class Player:
 
     def reveal(self) -> None:
         """Show the answer to a question at once, without highlighting each option first."""
-        if question := self.show.beats[self.beat].question:
+        if question := self.current_beat.question:
             self.finish()
             self._presses = len(question.options) + 1
 

@@ -75,7 +75,7 @@ class RealPlayer(Player):
     @property
     def shows_now(self) -> bool:
         """Return whether the picture is at the last beat, which shows the cluster's present state."""
-        return self.beat == len(self.show.beats) - 1
+        return self.on_last_beat
 
     def scene(self) -> Scene:
         """Return the current picture. The last beat shows the present, so it has no animation and its clock runs on."""
@@ -159,7 +159,7 @@ class RealPlayer(Player):
         """Rebuild the beats to include the new events. If the current beat would disappear, keep the old beats."""
         if self._action or self.shows_now or not self._has_news():
             return
-        beat = self.show.beats[self.beat]
+        beat = self.current_beat
         show, start, stop = self._beats_from(self._start)
         places = [(it.kind, it.position) for it in show.beats]
         if (beat.kind, beat.position) in places:

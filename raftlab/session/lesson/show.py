@@ -253,7 +253,7 @@ class LessonShow:
             self.finish()
             for player, still in zip(self.players, stills, strict=True):
                 if player is not still:  # A cluster without new events keeps its still picture.
-                    beat = player.show.beats[player.beat]
+                    beat = player.current_beat
                     beat.sentence = tr("Last picture: {sentence}", sentence=beat.sentence)
                     beat.wording.is_summary = False  # One label is enough.
                     player.go(player.beat)  # A longer sentence can make the beat end later.
@@ -388,10 +388,10 @@ class LessonShow:
         player = self.players[self.front]
         player.go(playlist.now.beat)
         player.begin()
-        self._has_explained_ring |= player.show.beats[player.beat].reason == RING
+        self._has_explained_ring |= player.current_beat.reason == RING
         if self.shows_both and playlist.coming and (other := playlist.coming[0]).cluster != self.front:
             # Show the author's beats for one moment together, so that the clocks of both clusters agree.
-            beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]
+            beat, twin = player.current_beat, self.players[other.cluster].show.beats[other.beat]
             # One beat of the author can match in both clusters at different times. Show its sentence only once.
             is_same_moment = abs(beat.at_us - twin.at_us) < _SAME_MOMENT_US or beat.sentence == twin.sentence
             if beat.kind == twin.kind == "custom" and is_same_moment:
@@ -409,7 +409,7 @@ class LessonShow:
         player, lane = self.players[self.front], self.play.session.lanes[self.front]
         if at_us > now_us:
             self.play.let_pass(at_us - now_us)
-        elif player.show.beats[player.beat].position > lane.position:
+        elif player.current_beat.position > lane.position:
             self.play.let_pass(1)  # The learner has set a timer for this very moment, and it hasn't run out yet.
 
     def _end(self) -> None:

@@ -303,7 +303,7 @@ class Presenter:
             return self.part.title, ""
         if self._has(PartTitle):
             return player.show.beats[0].caption, player.show.beats[0].reason
-        question = None if player.action_follows else player.show.beats[player.beat].question
+        question = None if player.action_follows else player.current_beat.question
         if question and not (scene := player.scene()).is_revealed:
             next_option = 0 if scene.lit is None else scene.lit + 1
             if not player.playing and next_option < len(question.options):

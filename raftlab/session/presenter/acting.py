@@ -33,7 +33,7 @@ class TeacherAction:
         player = self._player
         if not player.finish_step():
             return
-        beat, self.skipped = player.show.beats[player.beat], player.scene().sentence.replace("`", "")
+        beat, self.skipped = player.current_beat, player.scene().sentence.replace("`", "")
         if isinstance(beat, Commit) and beat.commits_older:
             self.skipped = sentences(self.skipped, tr("All entries before it are committed, too."))
         elif player.show.is_lecture and beat.kind == "entry.commit":

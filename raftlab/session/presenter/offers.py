@@ -149,7 +149,7 @@ class Offers:
     def needs_new_entry(self, scene: Scene) -> bool:
         """Return whether the teacher's action in a lecture ends with an old entry that its leader hasn't committed."""
         player = self.player
-        is_last = player.show.is_lecture and player.has_acted and player.beat == len(player.show.beats) - 1
+        is_last = player.show.is_lecture and player.has_acted and player.on_last_beat
         is_visible = has_dashed_entry(scene) or any(row.remark for row in scene.after.rows)
         return is_last and is_visible and waits_for_new_entry(player.state())
 

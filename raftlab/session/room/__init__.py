@@ -58,7 +58,7 @@ class Room:
         return replace(panel, buttons=[*panel.buttons, Button(tr("Raft words"), self._toggle_words, "w ?")])
 
     def _toggle_words(self) -> None:
-        if self._words and is_last(self._words.player):
+        if self._words and self._words.player.on_last_beat:
             self.game.definitions.skip(IN_TOUR)
         self._words = None if self._words else Words(self._toggle_words)
 

@@ -20,7 +20,7 @@ from raftlab.session.room.findings import Findings
 from raftlab.session.room.game_ending import show_ending
 from raftlab.session.room.game_menus import experiments_panel
 from raftlab.session.room.hints import Hints
-from raftlab.session.room.panel import Panel, is_last
+from raftlab.session.room.panel import Panel
 from raftlab.session.room.running_panel import running_panel
 from raftlab.session.room.secret_run import SecretRun
 
@@ -148,7 +148,7 @@ class Game:
         """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
         if self.run.is_paused:
             raise CommandError(tr("A message is still on its way. Let it arrive first."))
-        if self.run.broken and not is_last(self.run.player):
+        if self.run.broken and not self.run.player.on_last_beat:
             raise CommandError(
                 tr('Your last action has ended this experiment. To try more, use "Your own experiment".')
             )

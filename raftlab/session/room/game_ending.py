@@ -17,7 +17,6 @@ from raftlab.session.room.panel import (
     Panel,
     caption_waits,
     has_ended,
-    is_last,
     next_button,
     paragraphs,
     previous_button,
@@ -97,7 +96,7 @@ def _won_panel(game: Game) -> Panel:
     main = Button(tr("Watch experiment {number} with the rule on", number=number), partial(_switch_on, game), "enter")
     shows_damage = game.run.shows_damage
     shows_experiment = shows_damage or game.run.commands == commands_of(experiment)
-    if not is_last(player):
+    if not player.on_last_beat:
         main = next_button(player)
     elif experiment.damage_notes and not shows_damage:
         elsewhere = tr("Watch the damage in experiment {number}", number=number)

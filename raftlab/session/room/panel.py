@@ -78,7 +78,7 @@ class Panel(Struct, frozen=True):
     @property
     def goes_on(self) -> bool:
         """Return whether the main button continues a run. Then the right arrow key works like this button."""
-        return self.player is not None and (not is_last(self.player) or not self.news)
+        return self.player is not None and (not self.player.on_last_beat or not self.news)
 
 
 def paragraphs(*texts: str) -> str:
@@ -86,14 +86,9 @@ def paragraphs(*texts: str) -> str:
     return "\n\n".join(filter(None, texts))
 
 
-def is_last(player: Player) -> bool:
-    """Return whether a player shows its last beat."""
-    return player.beat == len(player.show.beats) - 1
-
-
 def has_ended(player: Player) -> bool:
     """Return whether a player shows its last beat, and nothing in the picture moves any more."""
-    return is_last(player) and not (player.moving and player.show.moves(player.beat))
+    return player.on_last_beat and not (player.moving and player.show.moves(player.beat))
 
 
 def start_at_difference(player: Player, bad: Player) -> None:
@@ -112,7 +107,7 @@ def start_at_difference(player: Player, bad: Player) -> None:
 
 def caption_waits(player: Player) -> bool:
     """Return whether a part of the caption is still hidden, because the messages in the picture haven't arrived."""
-    beat = player.show.beats[player.beat]
+    beat = player.current_beat
     return player.moving and ((scene := player.scene()).sentence, scene.reason) != (beat.caption, beat.reason)
 
 

@@ -18,7 +18,6 @@ from raftlab.session.room.panel import (
     Panel,
     caption_waits,
     has_ended,
-    is_last,
     next_button,
     paragraphs,
     previous_button,
@@ -34,7 +33,7 @@ def running_panel(game: Game) -> Panel:
     player, left = game.run.player, game.moves_left()
     experiment = OWN if game.is_own_experiment else game.experiment
     # The actions disappear only when the player can see why.
-    is_explained = experiment is OWN or is_last(player) or any(it < player.beat for it in experiment.surprises)
+    is_explained = experiment is OWN or player.on_last_beat or any(it < player.beat for it in experiment.surprises)
     can_act = not (game.run.broken and is_explained)
     about = experiment.about if can_act else ""
     panel = Panel("running", numbered_title(experiment), _task(game, experiment), note=about, can_act=can_act)
@@ -64,7 +63,7 @@ def _task(game: Game, experiment: Experiment) -> str:
 def _with_next_step(game: Game, panel: Panel, experiment: Experiment, left: list[Move]) -> Panel:
     """Add the main button and its note: the next picture, the result, a prediction, or the next move."""
     player = game.run.player
-    has_seen_all = has_ended(player) if game.is_over else is_last(player)
+    has_seen_all = has_ended(player) if game.is_over else player.on_last_beat
     if not has_seen_all or caption_waits(player):
         return _with_next_picture(game, panel, experiment)
     if game.is_over:
@@ -84,7 +83,7 @@ def _with_next_step(game: Game, panel: Panel, experiment: Experiment, left: list
 def _with_next_picture(game: Game, panel: Panel, experiment: Experiment) -> Panel:
     player = game.run.player
     # The result soon replaces the note of the last picture. Nobody could read a definition there.
-    note = panel.note if game.is_over and is_last(player) else experiment.asides.get(player.beat, panel.note)
+    note = panel.note if game.is_over and player.on_last_beat else experiment.asides.get(player.beat, panel.note)
     if game.run.broken and not caption_waits(player) and (surprise := experiment.surprises.get(player.beat)):
         aside = game.definitions.show_in(note, Place(experiment, player.beat))
         panel, note = replace(panel, text=aside or panel.text, look="bad"), surprise
@@ -137,8 +136,8 @@ def _note(game: Game, panel: Panel, experiment: Experiment) -> str:
     if panel.news or (game.hints.text and not panel.asks):
         return ""
     player, note = game.run.player, panel.note
-    here, shows_problem = Place(experiment, player.beat), game.run.broken and is_last(player)
+    here, shows_problem = Place(experiment, player.beat), game.run.broken and player.on_last_beat
     if experiment is OWN and player.beat and not shows_problem:
-        beat = player.show.beats[player.beat]
+        beat = player.current_beat
         note = game.definitions.note_for(beat.sentence + beat.reason, here) or note
     return game.definitions.show_in(note, here)

@@ -23,7 +23,7 @@ from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
 from raftlab.session.room.labels import with_labels
-from raftlab.session.room.panel import Button, Panel, is_last, next_button, paragraphs, start_at_difference
+from raftlab.session.room.panel import Button, Panel, next_button, paragraphs, start_at_difference
 from raftlab.trace import Timeline
 
 SLICE_S: Final = 0.04
@@ -168,7 +168,7 @@ class Trial:
         prediction = tr("Your prediction: {symptom}", symptom=content().symptoms[self._guess])
         panel = Panel("story", self._title, switch=self._switch(), player=player)
         back = Button(tr("Back"), player.back, "left")
-        if not is_last(player):
+        if not player.on_last_beat:
             self._shows_why = False  # On the site, the reader can click an earlier picture.
             note = paragraphs(self._rule.asides.get(player.beat) or _usual_aside(player), prediction)
             return replace(panel, note=note, buttons=[next_button(player), back, _LEAVE])
@@ -185,7 +185,7 @@ class Trial:
         main = next_button(player)
         if self._first_beat and player.beat == self._first_beat:
             note = sentences(note, tr("The earlier pictures have not changed."))
-        if is_last(player):
+        if player.on_last_beat:
             note, news = "", tr("**With the rule on:** {text}", text=self._rule.with_rule)
             main = Button(tr("Search with the rule on"), self._search_again, "enter")
             if needs_clocks(self._variant):

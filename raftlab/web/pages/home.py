@@ -65,7 +65,7 @@ class Home(Page):
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
 
     def view(self) -> Element:
-        scene, beat = self._player.scene(), self._player.show.beats[self._player.beat]
+        scene, beat = self._player.scene(), self._player.current_beat
         if beat.kind == "entry.yes":  # The logs show more copies of the entry than the bar counts.
             text = tr("{node} can't see the other logs. So it waits until the others confirm the entry.")
             scene = replace(scene, reason=text.format(node=beat.node))
