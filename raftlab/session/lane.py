@@ -47,23 +47,24 @@ def continuing(timeline: Timeline) -> Iterator[None]:
 class Lane:
     """A lane is one run of a cluster. It has the run's timeline, and the position that the user sees.
 
-    `position` is the position of the last event that has happened (-1: none).
+    `position` is the position of the last event that has happened (-1: none). A live run begins at its last event.
     `live` is the simulation that adds events. It is None if the events come from a file or an earlier simulation.
     With `scripted`, the rest of the scenario's script continues after a fork.
     """
 
-    def __init__(self, timeline: Timeline, *, live: Simulation | None = None, title: str = "") -> None:
+    def __init__(
+        self, timeline: Timeline, *, live: Simulation | None = None, title: str = "", position: int = -1
+    ) -> None:
         self.timeline = timeline
         self.live = live
         self.title = title
         self.scripted = True
-        self.position = len(timeline) - 1 if live is not None else -1
+        self.position = len(timeline) - 1 if live is not None else position
 
     @classmethod
     def forked(cls, timeline: Timeline, position: int, title: str) -> Lane:
         """Return a new live run that continues from `position` in `timeline`. The old timeline doesn't change."""
-        lane = cls(timeline, title=title)
-        lane.position = position
+        lane = cls(timeline, title=title, position=position)
         lane.fork()
         return lane
 

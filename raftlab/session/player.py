@@ -340,8 +340,7 @@ class Player:
             ScenarioError: `most_events` is given, and the run would have more events.
         """
         timeline, position = self._moment()
-        lane = Lane(timeline, title=self.lane.title)
-        lane.position = position
+        lane = Lane(timeline, title=self.lane.title, position=position)
         simulate_effects(lane, command, most_events, is_lecture=self.show.is_lecture)
         earlier = _Branch(self.lane, self.show, UserAction(self.beat, command), self._presses)
         self._before.append(earlier)

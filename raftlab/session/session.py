@@ -31,6 +31,13 @@ class Session:
         if lanes:
             self.now_us = max(lane.now_us for lane in lanes) if lanes[0].live else lanes[0].timeline.time_of(0)
 
+    @classmethod
+    def at(cls, timeline: Timeline, position: int) -> Session:
+        """Return a session that shows one recorded run, at the event `position`."""
+        session = cls([Lane(timeline)])
+        session.seek(position)
+        return session
+
     # -- looking ---------------------------------------------------------------------------------------------
 
     @property
@@ -64,15 +71,9 @@ class Session:
             lane.move_to(time_us)
         self.now_us = time_us
 
-    def step(self) -> bool:
-        """Go to the next event of the run in focus. Return False if there is none."""
-        moved = self.lane.forward()
-        self._follow()
-        return moved
-
-    def step_back(self) -> bool:
-        """Go back one event. Return False if the position is already before the first event."""
-        moved = self.lane.back()
+    def step(self, way: int = 1) -> bool:
+        """Go to the next (`way` = 1) or previous (-1) event of the run in focus. Return False if it can't move."""
+        moved = self.lane.forward() if way > 0 else self.lane.back()
         self._follow()
         return moved
 

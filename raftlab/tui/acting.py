@@ -123,12 +123,10 @@ class Acting(Screen[None]):
 
     def open_debugger(self, position: int, title: str = "") -> None:
         """Open the debugger on this run, at the event `position`."""
-        from raftlab.session import Lane, Session
+        from raftlab.session import Session
         from raftlab.tui.debug import DebugScreen
 
-        session = Session([Lane(self.timeline())])
-        session.seek(position)
-        self.app.push_screen(DebugScreen(session, None, title))
+        self.app.push_screen(DebugScreen(Session.at(self.timeline(), position), None, title))
 
     def ask(self, question: Question) -> None:
         """Open the dialog that asks `question`."""

@@ -108,7 +108,7 @@ class CompareScreen(Screen[None]):
 
     def action_step(self, way: int) -> None:
         self.playing.is_on = False
-        if not (self.session.step() if way > 0 else self.session.step_back()):
+        if not self.session.step(way):
             self.app.bell()
         self.update_views()
 

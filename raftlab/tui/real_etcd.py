@@ -14,7 +14,7 @@ from rich.cells import cell_len
 from raftlab.language import sentences, tr
 from raftlab.scene.cells import BOLD
 from raftlab.scene.picture import MEMBERS
-from raftlab.session import Lane, Opened, Session
+from raftlab.session import Opened, Session
 from raftlab.session.following import Following
 from raftlab.session.menus import Menus, Question
 from raftlab.session.questions import Writing
@@ -208,6 +208,5 @@ class RealEtcdScreen(WatchScreen):
     def open_debugger(self, position: int, title: str = "") -> None:
         from raftlab.tui.debug import DebugScreen
 
-        session, opened = Session([Lane(self.timeline())]), Opened(self.timeline(), [], [])
-        session.seek(position)
+        session, opened = Session.at(self.timeline(), position), Opened(self.timeline(), [], [])
         self.app.push_screen(DebugScreen(session, None, title, following=_Growing((), None, opened)))

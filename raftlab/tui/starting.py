@@ -66,8 +66,7 @@ def follow_etcd(following: Following, unseen: Sequence[str], save: Callable[[], 
     from raftlab.tui.debug import DebugScreen
 
     def first() -> DebugScreen:
-        session = Session([Lane(following.opened.timeline)])
-        session.seek(len(session.timeline))
+        session = Session.at(following.opened.timeline, len(following.opened.timeline))
         screen = DebugScreen(session, None, tr("real etcd (read only)"), following=following, speed=1.0)
         screen.notify(sentences(*unseen), timeout=10, markup=False)
         return screen

@@ -41,7 +41,7 @@ def test_stepping_makes_a_live_cluster_go_on() -> None:
         assert session.step()
         positions.append(session.position)
     assert positions == list(range(positions[0], positions[0] + 50))
-    assert session.step_back()
+    assert session.step(-1)
     assert session.position == positions[-2]
 
 
@@ -108,7 +108,7 @@ def test_two_lanes_stand_under_one_time() -> None:
     assert len(session.lanes[0].state().leaders()) == 1
     assert session.lanes[1].state().nodes["n1"].status is CRASHED
     session.focus = 0
-    session.step_back()
+    session.step(-1)
     assert all(lane.now_us <= session.now_us for lane in session.lanes)
 
 
@@ -240,7 +240,7 @@ def test_the_lane_in_focus_steps_and_the_others_follow_its_time() -> None:
 
     other = session.lanes[1]
     assert other.position == other.timeline.index_at(session.now_us)
-    assert session.step_back()
+    assert session.step(-1)
     assert session.now_us == session.timeline.time_of(48)
     assert other.position == other.timeline.index_at(session.now_us)
 

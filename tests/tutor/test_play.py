@@ -320,7 +320,7 @@ def test_after_acting_in_the_past_the_time_of_a_goal_counts_from_there() -> None
     it.do(Crash("follower-1"))
     it.do(Propose("early=1"))
     holds_us = it.session.now_us
-    it.session.step_back()
+    it.session.step(-1)
     it.let_pass(10_000_000)
 
     assert it.passed

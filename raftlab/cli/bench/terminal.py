@@ -129,14 +129,13 @@ def _show(screen: str) -> None:
 
         command([screen.removeprefix("trace:")])
         return
-    from raftlab.session import Lane, Session, open_scenario
+    from raftlab.session import Session, open_scenario
     from raftlab.tui.app import RaftlabApp
     from raftlab.tui.debug import DebugScreen
     from raftlab.tui.starting import watch_screen
 
     watching = watch_screen(open_scenario(_SCENARIO))
-    session = Session([Lane(watching.timeline())])
-    session.seek(session.timeline.index_at(1_000_000))
+    session = Session.at(watching.timeline(), watching.timeline().index_at(1_000_000))
     RaftlabApp(lambda: watching if screen == "watch" else DebugScreen(session)).run()
 
 

@@ -71,8 +71,7 @@ def instead(lane: Lane, position: int, command: AnyCommand) -> Lane:
         CommandError: the command isn't possible there, or the trace isn't a raftlab simulation.
     """
     lane.require_simulation()
-    other = Lane(lane.timeline, title=tr("with: {command}", command=describe_command(command)))
-    other.position = position
+    other = Lane(lane.timeline, title=tr("with: {command}", command=describe_command(command)), position=position)
     other.do(command, other.now_us)
     other.move_to(lane.timeline.end_us)
     return other

@@ -326,7 +326,7 @@ class DebugScreen(Screen[None]):
 
     def action_step(self, way: int) -> None:
         self.playing.is_on = False
-        moved = self.session.step() if way > 0 else self.session.step_back()
+        moved = self.session.step(way)
         at_end = tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
         self._message = "" if moved else at_end
         self.update_views()
