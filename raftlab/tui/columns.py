@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, ClassVar, Final
+from typing import TYPE_CHECKING, ClassVar, Final, Generic, TypeVar
 
 from textual.binding import BindingType
 
@@ -20,16 +20,13 @@ from raftlab.tui.pane import Line, Piece
 if TYPE_CHECKING:
     from textual import events
 
-    from raftlab.core.model import Cluster
 
 _WIDTH: Final = 20
+Draft = TypeVar("Draft", Cut, Membership)
 
 
-class Columns(Modal[Result]):
-    """Shows each node in a column. A digit or the space bar moves a node to the next column.
-
-    `places` maps each node to the index of its column.
-    """
+class Columns(Modal[Result], Generic[Result, Draft]):
+    """Shows each node in a column. A digit or the space bar moves a node to the next column."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         hidden("up", "move(-1)", tr_as("key", "up")),
@@ -37,21 +34,20 @@ class Columns(Modal[Result]):
         shown("space", "move_over", tr("move the node")),
     ]
 
-    def __init__(self, title: str, cluster: Cluster, columns: tuple[str, ...], places: dict[str, int]) -> None:
+    def __init__(self, title: str, draft: Draft) -> None:
         super().__init__(title)
-        self.places = places
-        self._cluster, self._columns = cluster, columns
+        self.draft, self.places = draft, draft.places
         self._current = 0
 
     def label(self, name: str) -> str:
-        return node_label(self._cluster, name)
+        return node_label(self.draft.cluster, name)
 
     def rows(self) -> list[Line]:
         """Return a line with the column headings, and then a line for each node."""
-        found: list[Line] = [(Piece("     "), Piece("".join(padded(it, _WIDTH) for it in self._columns), "muted"))]
+        found: list[Line] = [(Piece("     "), Piece("".join(padded(it, _WIDTH) for it in self.draft.COLUMNS), "muted"))]
         for number, (name, place) in enumerate(self.places.items()):
             here = number == self._current
-            label = self.label(name) if name in self._cluster.nodes else tr("+ {name} new", name=name)
+            label = self.label(name) if name in self.draft.cluster.nodes else tr("+ {name} new", name=name)
             found.append(
                 (
                     Piece("▸ " if here else "  ", "gold_text"),
@@ -74,12 +70,12 @@ class Columns(Modal[Result]):
         self.refresh_lines()
 
     def action_move_over(self) -> None:
-        name = list(self.places)[self._current]
-        self.places[name] = (self.places[name] + 1) % len(self._columns)
+        self.draft.move(list(self.places)[self._current])
+        self._current = min(self._current, len(self.places) - 1)
         self.refresh_lines()
 
 
-class CutScreen(Columns[tuple[AnyCommand, ...]]):
+class CutScreen(Columns[tuple[AnyCommand, ...], Cut]):
     """Asks for the two sides of a partition. With the key `o`, only messages from left to right are blocked."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -88,8 +84,7 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
     ]
 
     def __init__(self, draft: Cut, *, offers_one_way: bool) -> None:
-        super().__init__(tr("cut the network"), draft.cluster, draft.COLUMNS, draft.places)
-        self._draft = draft
+        super().__init__(tr("cut the network"), draft)
         self._offers_one_way, self._one_way = offers_one_way, False
         self._refused: dict[str, int] | None = None  # The user has pressed enter with these places.
 
@@ -118,7 +113,7 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         self.refresh_lines()
 
     def action_cut(self) -> None:
-        if commands := self._draft.commands(one_way=self._one_way):
+        if commands := self.draft.commands(one_way=self._one_way):
             self.dismiss(commands)
         else:
             self._refused = dict(self.places)
@@ -126,7 +121,7 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
             self.app.bell()
 
 
-class MembersScreen(Columns[ChangeMembers]):
+class MembersScreen(Columns[ChangeMembers, Membership]):
     """Asks for a membership change."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -137,8 +132,8 @@ class MembersScreen(Columns[ChangeMembers]):
     ]
 
     def __init__(self, draft: Membership, *, with_joint: bool) -> None:
-        super().__init__(tr("change the membership"), draft.cluster, draft.COLUMNS, draft.places)
-        self.draft, self._with_joint = draft, with_joint
+        super().__init__(tr("change the membership"), draft)
+        self._with_joint = with_joint
         self._first_places = dict(draft.places)
 
     def label(self, name: str) -> str:
@@ -162,11 +157,6 @@ class MembersScreen(Columns[ChangeMembers]):
             *[()] * (3 - len(rows)),
             *(_HINTS if self._with_joint else (_HINTS[0], _HINTS[-1])),
         ]
-
-    def action_move_over(self) -> None:
-        self.draft.move(list(self.places)[self._current])
-        self._current = min(self._current, len(self.places) - 1)
-        self.refresh_lines()
 
     def action_add(self) -> None:
         if self.draft.add():

@@ -53,7 +53,7 @@ class Acting:
         step: Callable[[], LessonStep] | None = None,
         resume: Callable[[], object] = lambda: None,
     ) -> None:
-        self._cluster, self._give, self._hold, self._step, self._resume = cluster, give, hold, step, resume
+        self.cluster, self._give, self._hold, self._step, self._resume = cluster, give, hold, step, resume
         self.question: Question | None = None
         self._asked = 0  # Each dialog gets a new number, so that the browser builds it again.
         self._refusals = 0  # Each refusal gets a new number, so that the browser moves the focus again.
@@ -64,9 +64,6 @@ class Acting:
         self.question, self._was_refused = None, False
 
     # -- what `Menus` needs -------------------------------------------------------------------------------------------
-
-    def cluster(self) -> Cluster:
-        return self._cluster()
 
     def ask(self, question: Question) -> None:
         self.question, self._asked = question, self._asked + 1
