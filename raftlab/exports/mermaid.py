@@ -16,6 +16,7 @@ from raftlab.core.events import MAJOR
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_count
 from raftlab.trace import Timeline
+from raftlab.trace.looking_back import causing_arrival
 from raftlab.view.describe import describe
 from raftlab.view.message_words import is_heartbeat, is_reply, message_label
 from raftlab.view.modified import incomplete_note, modified_label, variants_of
@@ -116,13 +117,8 @@ class _Diagram:
             return True
         if sent is None or not isinstance(message, m.AppendEntriesReply) or not message.success:
             return False
-        cause = self._timeline.event(sent).cause
-        while cause is not None:
-            earlier = self._timeline.event(cause)
-            if isinstance(earlier, e.MessageReceived):
-                return is_heartbeat(earlier.message)
-            cause = earlier.cause
-        return False
+        arrival = causing_arrival(self._timeline, self._timeline.event(sent))
+        return arrival is not None and is_heartbeat(arrival.message)
 
     def _note_line(self, node: str | None, text: str) -> str:
         over = self._ids.get(node or "") or self._all_nodes()

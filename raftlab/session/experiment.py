@@ -16,7 +16,7 @@ from msgspec.structs import astuple, replace
 
 from raftlab.core import commands as c
 from raftlab.core.errors import CommandError, RaftlabError, ScenarioError
-from raftlab.core.rulebook import RULES
+from raftlab.core.rulebook import VARIANTS_BY_ID
 from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
 from raftlab.scene.lecture.tickets import buyer_of
@@ -31,7 +31,6 @@ from raftlab.session.player import Player, UserAction
 
 MOST_EVENTS: Final = 80_000
 MOST_ACTIONS: Final = 100
-VARIANTS: Final = {it.id: it for rule in RULES for it in rule.variants}
 _LONGEST_TEXT: Final = 200
 _LARGEST_NUMBER: Final = 3_600_000_000
 """A command in a link can have texts and lists of this length, and numbers up to one hour in microseconds."""
@@ -48,7 +47,7 @@ class Experiment:
     def __init__(self, name: str, options: Mapping[str, str]) -> None:
         self.scenario = it = built_in_scenario(name)
         self.seed, self.off = number_in(options, "seed", it.seed), options.get("off", "")
-        if self.off and self.off not in VARIANTS:
+        if self.off and self.off not in VARIANTS_BY_ID:
             raise RaftlabError(_DAMAGED)
         with _event_limit():
             lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))

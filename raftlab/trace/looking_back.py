@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
 
+from raftlab.core.events import MessageReceived
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
@@ -35,6 +37,15 @@ class Reason(Struct, frozen=True, gc=False):
 def if_found(position: int | None, words: str, *, ends: bool = True) -> list[Reason]:
     """Return a list with one reason, or [] if the search for its event has given None."""
     return [] if position is None else [Reason(position, words, ends)]
+
+
+def causing_arrival(timeline: Timeline, event: Event) -> MessageReceived | None:
+    """Return the arrival of the message that caused an event, or None if no message caused it."""
+    while event.cause is not None:
+        event = timeline.event(event.cause)
+        if isinstance(event, MessageReceived):
+            return event
+    return None
 
 
 class Past:

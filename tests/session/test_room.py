@@ -12,13 +12,13 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Heal, Partition, Propose, Read, SetTimer
 from raftlab.core.errors import CommandError, RaftlabError
+from raftlab.core.rulebook import VARIANTS_BY_ID
 from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Check, Picture
 from raftlab.scene.scene import Scene
-from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.experiments import MOVES, moves_of, suspects
@@ -53,7 +53,7 @@ def game_with(secret: str) -> Room:
 
 def test_each_rule_protects_a_guarantee_that_its_variant_breaks() -> None:
     for name, rule in content().rules.items():
-        assert rule.protects in VARIANTS[name].breaks
+        assert rule.protects in VARIANTS_BY_ID[name].breaks
         assert rule.protects in content().symptoms
 
 
@@ -112,7 +112,7 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
         while not room.panel().news:
             go_on(room)
             seen = f"{room.game.run.player.scene()} {room.panel().text} {room.panel().note} {room.panel().news}"
-            assert not any(it in seen for it in (secret, VARIANTS[secret].sentence, "broken rule", "(revision"))
+            assert not any(it in seen for it in (secret, VARIANTS_BY_ID[secret].sentence, "broken rule", "(revision"))
         if experiment is own:
             assert room.game.run.broken == content().rules[secret].protects
         elif room.game.run.broken:  # the answer to this wrong guess says that it can't explain `own`
@@ -439,7 +439,7 @@ def test_the_room_credits_two_leaders_if_a_node_answers_before_it_saves() -> Non
 @pytest.mark.sample
 def test_no_run_breaks_a_guarantee_that_the_room_calls_safe(variant: str) -> None:
     for guarantee in [name for it in content().safe if variant in it.rules for name in it.guarantees]:
-        assert guarantee not in VARIANTS[variant].breaks
+        assert guarantee not in VARIANTS_BY_ID[variant].breaks
         search = explore((variant,), default_limits((variant,)), guarantee)
         search.advance(2000)
         assert not search.result().found
@@ -843,7 +843,7 @@ def test_each_other_problem_that_can_happen_has_an_example() -> None:
     pairs = {
         f"{rule.protects}, {guess}"
         for name, rule in content().rules.items()
-        for guess in {*VARIANTS[name].breaks, *rule.also_breaks}
+        for guess in {*VARIANTS_BY_ID[name].breaks, *rule.also_breaks}
         & content().symptoms.keys() - {rule.protects, "Liveness"}
     }
     own = {"change-before-own-commit, Election Safety", "change-before-own-commit, Log Matching"}

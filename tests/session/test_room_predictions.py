@@ -6,9 +6,9 @@ import pytest
 
 from raftlab.core import events as e
 from raftlab.core.commands import AnyCommand, ChangeMembers, Crash, Heal, Partition, Propose, Read, Restart, SetTimer
+from raftlab.core.rulebook import VARIANTS_BY_ID
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
-from raftlab.session.experiment import VARIANTS
 from raftlab.session.lane import Lane
 from raftlab.session.room.content import content
 from raftlab.trace import Timeline
@@ -98,7 +98,7 @@ def test_a_run_shows_the_other_problem_that_the_room_credits(variant: str, guara
 
 @pytest.mark.parametrize("variant", content().rules)
 def test_each_prediction_is_either_possible_or_impossible(variant: str) -> None:
-    possible = {*VARIANTS[variant].breaks, *content().rules[variant].also_breaks}
+    possible = {*VARIANTS_BY_ID[variant].breaks, *content().rules[variant].also_breaks}
     impossible = {name for it in content().safe if variant in it.rules for name in it.guarantees}
 
     assert [it for it in content().symptoms if it != "Liveness" and (it in possible) == (it in impossible)] == []

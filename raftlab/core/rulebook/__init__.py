@@ -14,10 +14,12 @@ from raftlab.core.rulebook.reads import READING
 from raftlab.core.rulebook.rule import Rule, Variant
 from raftlab.core.rulebook.snapshots import SNAPSHOTS
 
-__all__ = ["BY_ID", "RULES", "VARIANT_IDS", "Rule", "Variant"]
+__all__ = ["BY_ID", "RULES", "VARIANTS_BY_ID", "VARIANT_IDS", "Rule", "Variant"]
 
 RULES: tuple[Rule, ...] = ELECTIONS + LOGS + MEMBERS + SNAPSHOTS + READING
 
 BY_ID: dict[str, Rule] = {rule.id: rule for rule in RULES}
+
+VARIANTS_BY_ID: dict[str, Variant] = {variant.id: variant for rule in RULES for variant in rule.variants}
 
 VARIANT_IDS: tuple[str, ...] = tuple(variant.id for rule in RULES for variant in rule.variants)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
@@ -67,7 +68,7 @@ class Story(Struct, frozen=True):
 
     def with_beats(self, beats: Sequence[Beat]) -> Story:
         """Return the story with other beats of the same run."""
-        return Story(self.timeline, list(beats), self.commits, self.start, self.lines)
+        return replace(self, beats=list(beats))
 
 
 def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
-from raftlab.core.rulebook import RULES
+from raftlab.core.rulebook import VARIANTS_BY_ID
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.searched.broken import broken_beat, several_leaders
@@ -56,7 +56,7 @@ class Invariants:
         cluster, is_old_read = self.walk.cluster, event.invariant == "Linearizable Read"
         rivals = several_leaders(cluster, event.node or "") if event.invariant == "Election Safety" else ""
         text = rivals or broken_words(event)
-        off, variants = set(cluster.off), [it for rule in RULES for it in rule.variants if it.id in cluster.off]
+        off, variants = set(cluster.off), [it for it in VARIANTS_BY_ID.values() if it.id in cluster.off]
         if off == {"no-pre-vote"}:
             return Draft(text, tr("PreVote, an extension of Raft, is off in this run."))
         if off == {"no-sessions"}:

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from raftlab.core import events as e
 from raftlab.core.errors import RaftlabError
 from raftlab.core.messages import AppendEntriesReply
 from raftlab.core.model import FOLLOWER, UP
-from raftlab.core.rulebook import RULES
+from raftlab.core.rulebook import VARIANTS_BY_ID
 from raftlab.language import sentences, tr
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.story.beat import Beat
@@ -21,9 +21,6 @@ if TYPE_CHECKING:
 
     from raftlab.core.model import Node
     from raftlab.scene.story.searched.node_step import NodeStep
-
-
-_VARIANTS: Final = {variant.id: variant for rule in RULES for variant in rule.variants}
 
 
 class _Replay(NamedTuple):
@@ -59,7 +56,7 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
 
 
 def _beat(position: int, at_us: int, name: str, sentence: str, variant: str) -> Beat:
-    reason = tr("A rule is off, so this happens: {sentence}", sentence=_VARIANTS[variant].sentence)
+    reason = tr("A rule is off, so this happens: {sentence}", sentence=VARIANTS_BY_ID[variant].sentence)
     return Beat("found.mistake", position, at_us, sentence, reason, ALWAYS, node=name)
 
 
@@ -70,7 +67,7 @@ def _corrected(name: str, correction: str) -> str:
 def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
     """Add a "makes a mistake" beat for each broken rule, at a step in which correct Raft would act differently."""
     off = steps[0].timeline.header.modified if steps else ()
-    for variant in [it for it in _VARIANTS if it in off]:
+    for variant in [it for it in VARIANTS_BY_ID if it in off]:
         for step, correct in _wrong_steps(steps, off, variant).items():
             own = [it for it in beats if it.action_start <= step.start <= it.position]
             # The mistake comes after the beat that shows it, and before the beats that follow from it.

@@ -7,10 +7,11 @@ from functools import partial
 from html import escape
 from urllib.parse import urlencode
 
+from raftlab.core.rulebook import VARIANTS_BY_ID
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
 from raftlab.scene.scene import LETTERS, Scene
-from raftlab.session.experiment import VARIANTS, Experiment, Replay, act_within_limits
+from raftlab.session.experiment import Experiment, Replay, act_within_limits
 from raftlab.session.questions import Choice, Field, Option
 from raftlab.view.modified import modified_label
 from raftlab.web.acting import Acting, dialog
@@ -114,9 +115,9 @@ class ScenarioPage(Page):
 
     def _ask_rule(self) -> None:
         self._hold()
-        fitting = [it for it in VARIANTS.values() if it.scenario == self._name]
+        fitting = [it for it in VARIANTS_BY_ID.values() if it.scenario == self._name]
         options = [Option(it.id, tr("{id} (made for this scenario)", id=it.id), it.sentence) for it in fitting]
-        options += [Option(it.id, it.id, it.sentence) for it in VARIANTS.values() if it not in fitting]
+        options += [Option(it.id, it.id, it.sentence) for it in VARIANTS_BY_ID.values() if it not in fitting]
         self._acting.ask(Choice(tr("Which mistake should the nodes make?"), options, then=partial(self._change, "off")))
 
     def _share(self, copied: str = "") -> None:
@@ -191,13 +192,13 @@ class ScenarioPage(Page):
     def _tools(self) -> Element:
         run = self._run
         if run.off:
-            note = tr("The mistake: {sentence}", sentence=VARIANTS[run.off].sentence)
+            note = tr("The mistake: {sentence}", sentence=VARIANTS_BY_ID[run.off].sentence)
             rule = button(tr("Follow all rules"), partial(self._change, "off", ""))
         else:
             note, rule = "", button(tr("Break a rule"), self._ask_rule)
             if run.setup():
                 note = tr("With seed {seed}, the title might not describe this run.", seed=run.seed)
-            elif any(it.scenario == self._name for it in VARIANTS.values()):
+            elif any(it.scenario == self._name for it in VARIANTS_BY_ID.values()):
                 note = tr("Break a rule to see why Raft needs it.")
         again = button(tr("Start again"), lambda: self._begin(run.setup()))
         link = self._link("present/scenario")

@@ -11,6 +11,7 @@ from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.language import tr
 from raftlab.scene.story.beat import Beat, Draft, Wording
 from raftlab.scene.story.beat_families import Exchange, StepDown
+from raftlab.trace.looking_back import causing_arrival
 
 if TYPE_CHECKING:
     from raftlab.scene.story.elections.records import Elections
@@ -50,11 +51,11 @@ class StepDowns:
         walk, name = self.walk, str(event.node)
         term = walk.cluster.nodes[name].current_term
         beat = StepDown(self._kind(event, term), *walk.now, node=name, term=term)
-        if received := self._received(event):
+        if received := causing_arrival(walk.timeline, event):
             beat.sender = received.sender
         is_answer = received is not None and isinstance(received.message, _ANSWERS_TO_A_LEADER)
         if received and is_answer:
-            beat.answered_message = self._received(received)
+            beat.answered_message = causing_arrival(walk.timeline, received)
         beat.draft = _draft(beat, is_answer=is_answer)
         if beat.is_about("down.term") and beat.sender:
             text = tr("{sender} tells {node} about a new election, so {node} no longer leads.")
@@ -88,16 +89,6 @@ class StepDowns:
             draft = Draft(text.format(node=name, leader=leader, term=term))
             wording = Wording(without_term=tr("{node} now follows {leader}.", node=name, leader=leader))
             walk.note(Beat("down.follow", *walk.now, node=name, term=term, draft=draft, wording=wording))
-
-    def _received(self, event: e.Event) -> e.MessageReceived | None:
-        """Return the arrival of the message that caused an event, or None if no message caused it."""
-        cause = event.cause
-        while cause is not None:
-            before = self.walk.timeline.event(cause)
-            if isinstance(before, e.MessageReceived):
-                return before
-            cause = before.cause
-        return None
 
     def transfer(self, event: e.TransferStarted) -> None:
         """Add a beat when a leader starts or cancels a leadership transfer."""
