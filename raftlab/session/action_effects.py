@@ -133,7 +133,7 @@ class ActionEffects(Struct, frozen=True):
         return None
 
     def _explain(self, show: Show) -> None:
-        """Add explanations to the beats."""
+        """Add explanations to the beats. The order matters: each step can replace or extend an earlier reason."""
         timeline, command, clients = self.lane.timeline, self.command, self.lane.state().clients
         if any(client.workload for client in clients.values()):
             name_other_client(timeline, show.beats, self.own_commands, self.seen)
@@ -143,12 +143,12 @@ class ActionEffects(Struct, frozen=True):
             show.explain_filled_copies()
             explain_slow_entries(timeline, show.beats)
             explain_gaps(timeline, show.beats)
-        else:
-            name_skipped_elections(timeline, show.beats, self.position)
-        explain_surprises(timeline, show.beats, self.position, self.seen)
-        if show.is_lecture:
+            explain_surprises(timeline, show.beats, self.position, self.seen)
             self._name_buyers(show)
             self._say_that_nothing_is_missing(show)
+        else:
+            name_skipped_elections(timeline, show.beats, self.position)
+            explain_surprises(timeline, show.beats, self.position, self.seen)
 
     def _name_buyers(self, show: Show) -> None:
         first, command = show.beats[0], self.command

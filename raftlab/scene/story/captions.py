@@ -8,10 +8,12 @@ A caption has two lines: `Beat.sentence` and `Beat.reason`. The words get there 
 4. `story.choose.tell` adds explanations for a running etcd or a random run. `scene.audience` adapts the words to the
    audience of a lesson or a lecture.
 5. The screen that plays the story can rewrite the caption. Each line lists its rewrites from the first to the last:
-   - a lesson: `session.lesson.playlist.adapt_beats`, then `session.lesson.details.add_details`
-   - a live action: `session.action_effects.ActionEffects.show`
+   - a lesson: `session.lesson.playlist.adapt_beats`, `session.lesson.details.add_details`, and for a step
+     that has ended, `session.lesson.show.LessonShow.show_last_picture`
+   - a live action: `session.action_effects.ActionEffects.show`, which also asks the `session.live_questions`
    - a lecture: the rewrites of a live action, if there is one, then the remarks in `session.presenter.story`
    - the game: `session.room.secret_run` or `session.room.trial`
+   - the home page: `web.pages.home.Home.view`
 
 Backticks in a caption mark a command. `acts.choosing` and `story.after_action` look for them in the finished words,
 because an author's words can name a command, too. So a new sentence or a translation must keep the backticks.
