@@ -6,10 +6,10 @@ A scan works in short pieces while the user reads. So even a trace of a million 
 from __future__ import annotations
 
 from array import array
-from bisect import bisect_left, bisect_right
 from time import perf_counter
 from typing import TYPE_CHECKING, Final
 
+from raftlab.session.debug.hit_search import nearest_of
 from raftlab.trace.query import Query
 from raftlab.trace.search import KeyMatcher, QueryMatcher, nearest, sweep
 from raftlab.view.overview import Overview
@@ -99,8 +99,7 @@ class EventIndex:
             start, stop = (position + 1, len(self.timeline)) if way > 0 else (0, position)
             return nearest(self.timeline, matcher, start, stop, way)
         found = self.overview.turns if kind == "important" else [mark.position for mark in self.overview.marks]
-        at = bisect_right(found, position) if way > 0 else bisect_left(found, position) - 1
-        return found[at] if 0 <= at < len(found) else None
+        return nearest_of(found, position, way)
 
 
 class Listing:

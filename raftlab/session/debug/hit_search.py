@@ -30,6 +30,12 @@ Hit = tuple[int, int]
 """The position and the time of a hit."""
 
 
+def nearest_of(positions: Sequence[int], position: int, way: int) -> int | None:
+    """Return the nearest of the sorted `positions` after (`way` 1) or before (`way` -1) a position, or None."""
+    at = bisect_right(positions, position) if way > 0 else bisect_left(positions, position) - 1
+    return positions[at] if 0 <= at < len(positions) else None
+
+
 class HitTest(Protocol):
     """Decides which events are hits.
 
@@ -78,19 +84,11 @@ class Track:
 
     def has(self, position: int) -> bool:
         """Return whether a position is a known hit."""
-        found = self.blocks.get(position // BLOCK)
-        if found is None:
-            return False
-        at = bisect_left(found, position)
-        return at < len(found) and found[at] == position
+        return self.in_block(position // BLOCK, position - 1, 1) == position
 
     def in_block(self, number: int, position: int, way: int) -> int | None:
         """Return the nearest hit in a block after (`way` 1) or before (`way` -1) a position, or None."""
-        found = self.blocks.get(number)
-        if not found:
-            return None
-        at = bisect_right(found, position) if way > 0 else bisect_left(found, position) - 1
-        return found[at] if 0 <= at < len(found) else None
+        return nearest_of(self.blocks.get(number, ()), position, way)
 
 
 class Tracks:
@@ -151,21 +149,18 @@ class Tracks:
         """Return how many events a block has now."""
         return max(0, min(BLOCK, len(self.timeline) - number * BLOCK))
 
-    def nearest(self, track: Track, position: int, way: int) -> int | None:
-        """Return the nearest hit found so far after (`way` 1) or before (`way` -1) a position, or None."""
-        number = max(position, 0) // BLOCK
-        found = track.in_block(number, position, way)
-        if found is not None:
-            return found
-        further = [block for block in track.blocks if (block > number if way > 0 else block < number)]
-        return track.in_block(min(further) if way > 0 else max(further), position, way) if further else None
-
     def certain_nearest(self, track: Track, position: int, way: int) -> int | None:
-        """Return the result of `nearest`. But if an unchecked block could have a nearer hit, return None."""
-        found = self.nearest(track, position, way)
+        """Return the nearest hit after (`way` 1) or before (`way` -1) a position.
+
+        Return None if there is no such hit, or if an unchecked block could have a nearer hit.
+        """
+        start = max(position, 0) // BLOCK
+        found = track.in_block(start, position, way)
+        if found is None and (further := [block for block in track.blocks if (block - start) * way > 0]):
+            found = track.in_block(min(further) if way > 0 else max(further), position, way)
         if found is None:
             return None
-        first, last = sorted((max(position, 0) // BLOCK, found // BLOCK))
+        first, last = sorted((start, found // BLOCK))
         lengths = ((number, self.length_of(number)) for number in range(first, last + 1))
         return found if all(track.has_checked(number, length) for number, length in lengths if length) else None
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from string import ascii_letters, digits
 from urllib.parse import urlencode
@@ -27,7 +27,7 @@ from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.prose import prose
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
-from raftlab.web.stage import Area, calm, picture, placed
+from raftlab.web.stage import calm, picture, placed
 
 _AREA = (0, 0, WIDTH, HEIGHT)
 _SCENE_BUTTON = (568, 340)
@@ -198,9 +198,9 @@ class Lecture(Page):
             )
             for place, title in enumerate(view.titles)
         )  # fmt: skip
-        frame, node_areas = self._draw_with_nodes(view)
+        frame = self._draw()
         screen = tag(
-            "main", picture(self._draw, _AREA, self.title, scenes, self._nodes(node_areas)),
+            "main", picture(self._draw, _AREA, self.title, scenes, self._nodes(view)),
             self._words(view, frame), description(view.scene.after) if view.scene else None, id="screen",
             tabindex=0 if self._is_embedded else -1,
             data_focus=not self._is_embedded and str(self._clicks), on_click=partial(self.press, "space"),
@@ -212,18 +212,12 @@ class Lecture(Page):
             id="hall", style=colours, data_black=view.black, data_clicker=True, data_leave=keys,
         )  # fmt: skip
 
-    def _draw_with_nodes(self, view: LectureScreen) -> tuple[Frame, dict[str, Area]]:
-        """Draw the picture. Return its frame, and the area of each node that the teacher can choose now."""
-        frame = self._draw()
-        if not view.scene or view.rules or view.cut is not None or not self._presenter.player.can_act:
-            return frame, {}
-        return frame, {row.name: self._drawing.node_area(view.scene, row.name) for row in view.scene.after.rows}
-
-    def _nodes(self, areas: dict[str, Area]) -> list[Element]:
-        return [
-            tag("button.node", on_click=partial(self._click_node, name), aria_label=name, style=placed(area, _AREA))
-            for name, area in areas.items()
-        ]
+    def _nodes(self, view: LectureScreen) -> Iterator[Element]:
+        """Yield a button for each node that the teacher can choose now. Call this after `_draw`."""
+        if view.scene and not view.rules and view.cut is None and self._presenter.player.can_act:
+            for name in (row.name for row in view.scene.after.rows):
+                style = placed(self._drawing.node_area(view.scene, name), _AREA)
+                yield tag("button.node", on_click=partial(self._click_node, name), aria_label=name, style=style)
 
     def _leaving_keys(self, view: LectureScreen) -> str | None:
         if view.rules:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from raftlab.language import sentences, tr
-from raftlab.session.debug.breakpoints import Breakpoint, Breakpoints
+from raftlab.session.debug.breakpoints import Breakpoint, Breakpoints, example_node
 from raftlab.session.debug.hit_search import HitSearch
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.pages.debug.cursor import Cursor, progress
@@ -25,7 +25,7 @@ class BreakpointsPanel:
         return self._cursor.scans.workbench.breakpoints  # After a "What if?", the workbench has new ones.
 
     def view(self) -> Child:
-        node = next((it for it in self._cursor.run.nodes if it.isidentifier()), "NODE")
+        node = example_node(self._cursor.run.nodes)
         hint = tr("Type a condition, such as `no leader`, `term > 2` or `{node}.leads`.", node=node)
         hint = sentences(hint, tr("If a condition stays true, raftlab stops only when it becomes true."))
         items = tag("ul.items", map(self._item, self._breakpoints.all))

@@ -10,6 +10,7 @@ from typing import Final
 from raftlab.core.errors import TraceError, UnknownFormatError
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_as, tr_count
+from raftlab.view.describe.phrases import capital
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.finding import Findings, command, headline
 from raftlab.web.pages.debug.chosen_files import short_names
@@ -113,7 +114,7 @@ def _error_words(error: TraceError, names: dict[str, str]) -> tuple[str, str]:
     name = names.get(error.file or "")
     if isinstance(error, UnknownFormatError):
         return tr("raftlab finds no Raft events in {name}.", name=name), _SYSTEMS
-    why = str(error) if error.line else error.message[:1].upper() + error.message[1:]
+    why = str(error) if error.line else capital(error.message)
     why = why.replace("Raftlab", "raftlab")  # The name keeps its small letter at the start of a sentence.
     for path, short in names.items():
         why = why.replace(path, short)
