@@ -402,17 +402,14 @@ def test_a_search_finds_each_other_problem_that_the_room_credits(variant: str) -
         assert search.result().property == guarantee
 
 
-@pytest.mark.soak
-def test_a_search_finds_an_old_answer_if_a_node_answers_before_it_saves() -> None:
+@pytest.mark.parametrize(
+    ("guarantee", "limits"),
+    [pytest.param("Linearizable Read", "reads=1", marks=pytest.mark.soak), ("Log Matching", "terms=1 commands=2")],
+)
+def test_a_search_finds_more_damage_if_a_node_answers_before_it_saves(guarantee: str, limits: str) -> None:
     off = ("acknowledge-before-fsync",)
-    assert "Linearizable Read" in content().rules[off[0]].also_breaks
-    assert finished(explore(off, default_limits(off).changed(["reads=1"]), "Linearizable Read")).found
-
-
-def test_a_search_finds_different_logs_if_a_node_answers_before_it_saves() -> None:
-    off = ("acknowledge-before-fsync",)
-    assert "Log Matching" in content().rules[off[0]].also_breaks
-    assert finished(explore(off, default_limits(off).changed(["terms=1", "commands=2"]), "Log Matching")).found
+    assert guarantee in content().rules[off[0]].also_breaks
+    assert finished(explore(off, default_limits(off).changed(limits.split()), guarantee)).found
 
 
 @pytest.mark.parametrize("guarantee", ["Election Safety", "Log Matching"])

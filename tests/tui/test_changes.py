@@ -57,9 +57,17 @@ def test_a_range_needs_its_unit_at_most_once(text: str) -> None:
     assert parameter_change(Parameters(), "election-timeout", text) == TIMEOUTS
 
 
-def test_the_error_for_a_range_says_what_to_change() -> None:
-    with pytest.raises(CommandError, match="the shorter time first"):
-        parameter_change(Parameters(), "election-timeout", "600ms-300ms")
+@pytest.mark.parametrize(
+    ("text", "error"),
+    [
+        ("600ms-300ms", "the shorter time first"),
+        ("300", "like 300ms-600ms"),
+        ("50-300ms", "timeout is .* It must be longer than 50 ms, the time between .* Otherwise"),
+    ],
+)
+def test_the_error_for_a_wrong_election_timeout_says_what_to_change(text: str, error: str) -> None:
+    with pytest.raises(CommandError, match=error):
+        parameter_change(Parameters(), "election-timeout", text)
 
 
 @pytest.mark.parametrize(
@@ -125,18 +133,6 @@ async def test_a_command_can_be_typed_in_full_width_letters() -> None:
         await press_at_once(app, pilot, "p", *"ｘ＝７", "enter")
 
         assert given(app) == [Propose("x=7")]
-
-
-def test_a_timeout_that_is_too_short_is_refused_in_plain_words() -> None:
-    with pytest.raises(
-        CommandError, match=r"timeout is .* It must be longer than 50 ms, the time between .* Otherwise"
-    ):
-        parameter_change(Parameters(), "election-timeout", "50-300ms")
-
-
-def test_a_single_time_is_no_range_of_election_timeouts() -> None:
-    with pytest.raises(CommandError, match="like 300ms-600ms"):
-        parameter_change(Parameters(), "election-timeout", "300")
 
 
 @pytest.mark.parametrize(
