@@ -11,7 +11,7 @@ from raftlab.language import tr
 from raftlab.session.room.content import content
 from raftlab.session.room.experiments import suspects
 from raftlab.session.room.game import Game
-from raftlab.session.room.panel import Button, Panel, is_last, paragraphs
+from raftlab.session.room.panel import Button, Panel, paragraphs
 from raftlab.session.room.trial import Trial
 from raftlab.session.room.words import IN_TOUR, Words
 
