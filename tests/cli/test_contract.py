@@ -7,9 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from click.testing import CliRunner, Result
 
-from raftlab.cli import main
 from raftlab.core import events as e
 from raftlab.core.log import Entry
 from raftlab.core.machine import Result as Applied
@@ -17,15 +15,10 @@ from raftlab.core.model import Config
 from raftlab.core.scenario import TOPICS
 from raftlab.trace.codec import TraceHeader
 from raftlab.trace.writer import TraceWriter
+from tests.cli.command_line import raftlab
 
 DATA = Path(__file__).parents[1] / "data" / "etcd" / "part_leader3-zap"
 LOGS = [str(DATA / f"n{number}.log") for number in (1, 2, 3)]
-
-
-def raftlab(*arguments: str, code: int = 0, stdin: str | None = None) -> Result:
-    result = CliRunner().invoke(main, list(arguments), input=stdin)
-    assert result.exit_code == code, result.output
-    return result
 
 
 def document(*arguments: str) -> Any:

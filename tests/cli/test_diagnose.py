@@ -6,21 +6,16 @@ import json
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner, Result
+from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.core import events as e
 from raftlab.trace.codec import TraceHeader
 from raftlab.trace.writer import TraceWriter
+from tests.cli.command_line import raftlab
 
 DATA = Path(__file__).parents[1] / "data" / "etcd" / "part_leader3-zap"
 LOGS = [str(DATA / f"n{number}.log") for number in (1, 2, 3)]
-
-
-def raftlab(*arguments: str, code: int = 0) -> Result:
-    result = CliRunner().invoke(main, list(arguments))
-    assert result.exit_code == code, result.output
-    return result
 
 
 def test_json_has_the_contracts_keys() -> None:

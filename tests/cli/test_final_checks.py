@@ -6,18 +6,17 @@ import json
 from typing import Any
 
 import pytest
-from click.testing import CliRunner, Result
+from click.testing import Result
 from msgspec.structs import replace
 
-from raftlab.cli import final_checks, main
+from raftlab.cli import final_checks
 from raftlab.core.linearizability import CheckOutcome, Verdict, check
+from tests.cli.command_line import raftlab
 from tests.runs import BUSY_CRASH
 
 
 def run(*arguments: str, code: int = 0) -> Result:
-    result = CliRunner().invoke(main, ["run", *arguments])
-    assert result.exit_code == code, result.output
-    return result
+    return raftlab("run", *arguments, code=code)
 
 
 def broken(*arguments: str, code: int = 1) -> list[dict[str, Any]]:

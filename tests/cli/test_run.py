@@ -10,11 +10,11 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.content import data_path
+from tests.cli.command_line import raftlab
 
 
 def run(*arguments: str, code: int = 0) -> str:
-    result = CliRunner().invoke(main, ["run", *arguments])
-    assert result.exit_code == code, result.output
+    result = raftlab("run", *arguments, code=code)
     return result.stdout if code == 0 else result.output
 
 

@@ -17,6 +17,7 @@ from raftlab.cli.soak import play_seeds
 from raftlab.core import rulebook
 from raftlab.engine.variants import VARIANTS
 from raftlab.sim.chaos import campaign
+from tests.cli.command_line import raftlab
 
 VARIANT = "test-any-vote"
 SEED = "12"
@@ -39,9 +40,7 @@ def offer_variant(monkeypatch: pytest.MonkeyPatch, rule: str, function: Callable
 
 
 def soak(*arguments: str, code: int) -> Result:
-    result = CliRunner().invoke(main, ["soak", "--runs", "1", "--seed", SEED, *arguments])
-    assert result.exit_code == code, result.output
-    return result
+    return raftlab("soak", "--runs", "1", "--seed", SEED, *arguments, code=code)
 
 
 def test_a_failure_is_shrunk_and_can_be_played_again(tmp_path: Path) -> None:

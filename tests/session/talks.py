@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from raftlab.core.scenario import Scenario, StoryLine
+from raftlab.scene.scene import Scene
 from raftlab.scene.show import Show
 from raftlab.scene.story import recite
 from raftlab.session.lane import Lane
@@ -29,6 +30,12 @@ def lecture() -> Presenter:
     broken = Part("broken", "Broken", player)
     scenes = [Part("one", "One", player, "Rule one."), Part("two", "Two", player, "Rule two.", without=broken)]
     return Presenter(scenes, lambda: [Part("three", "Three", player), Part("thirty", "Thirty", player)])
+
+
+def scene_of(it: Presenter) -> Scene:
+    scene = it.view().scene
+    assert scene is not None
+    return scene
 
 
 def seen(it: Presenter) -> str:

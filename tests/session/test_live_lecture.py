@@ -31,6 +31,7 @@ from raftlab.session.parts import lecture_parts, recorded, scenario_part
 from raftlab.session.player import Player
 from raftlab.session.presenter import Presenter
 from tests.runs import BUSY_CRASH
+from tests.session.talks import scene_of
 from tests.session.test_presenter import given, press
 
 if TYPE_CHECKING:
@@ -78,12 +79,6 @@ def steps(name: str) -> list[int]:
     part = parts()[name]
     count = len(at_step(part, 0).player.show.beats)
     return [step for step in range(count) if at_step(part, step).player.can_act]
-
-
-def scene_of(it: Presenter) -> Scene:
-    scene = it.view().scene
-    assert scene is not None
-    return scene
 
 
 def nodes_in(picture: Picture, other: Picture) -> dict[str, object]:

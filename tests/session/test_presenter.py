@@ -22,7 +22,7 @@ from raftlab.session.presenter import Presenter
 from raftlab.session.presenter.offers import Offers
 from raftlab.trace.writer import TraceWriter
 from tests.runs import BUSY_CRASH
-from tests.session.talks import lecture, played, player
+from tests.session.talks import lecture, played, player, scene_of
 
 BUSY_BRIDGE = "tests/data/stories/busy-bridge.yaml"
 
@@ -80,9 +80,7 @@ def playing_a_commit() -> tuple[Presenter, str]:
 
 
 def sentence_of(it: Presenter) -> str:
-    scene = it.view().scene
-    assert scene is not None
-    return scene.sentence
+    return scene_of(it).sentence
 
 
 def test_a_click_at_the_moment_of_the_last_sentence_leaves_this_sentence_on_the_screen() -> None:
@@ -784,12 +782,6 @@ def test_an_old_leader_stays_old_when_nobody_follows_the_newer_one_any_more() ->
     press(it, "4", "c", "pagedown", "pagedown")
 
     assert it.view().scene.after.row("n1").role == "old"
-
-
-def scene_of(it: Presenter) -> Scene:
-    scene = it.view().scene
-    assert scene is not None
-    return scene
 
 
 def scenario_at(name: str, step: int) -> Presenter:

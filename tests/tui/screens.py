@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from functools import lru_cache
+from pathlib import Path
 from unittest.mock import patch
 
 from textual._compositor import Compositor
@@ -18,7 +19,9 @@ from textual.widget import Widget
 from raftlab.core.events import CommandGiven
 from raftlab.language import tr
 from raftlab.session import Lane, Opened, Session, open_scenario
-from raftlab.trace import Timeline
+from raftlab.session.opening import open_scenario
+from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace.writer import TraceWriter
 from raftlab.tui.acting import Acting
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.debug import DebugScreen
@@ -48,6 +51,14 @@ def watching(at_us: int = 3_000_000) -> WatchScreen:
     """Return a healthy cluster that lives on from a moment."""
     timeline = recorded("healthy-cluster")
     return WatchScreen.at(timeline, timeline.index_at(at_us), tr("A healthy cluster"))
+
+
+def a_trace(folder: Path) -> Path:
+    path = folder / "crash.trace"
+    with TraceWriter(path, TraceHeader.of(open_scenario("leader-crash"))) as writer:
+        for event in recorded():
+            writer.append(event)
+    return path
 
 
 def given(app: RaftlabApp) -> list[object]:

@@ -271,29 +271,18 @@ async def test_a_long_reading_is_in_the_title_and_does_not_keep_the_program_aliv
         is_over.set()
 
 
-async def test_the_title_says_without_a_key_that_following_has_stopped(tmp_path: Path) -> None:
+@pytest.mark.parametrize("fails_in_loading", [False, True])
+async def test_the_title_says_without_a_key_that_following_has_stopped(fails_in_loading: bool, tmp_path: Path) -> None:
     path = str(tmp_path / "run.trace")
     CliRunner().invoke(main, ["run", "leader-crash", "--until", "1s", "-o", path])
     opened = open_traces([path])
     screen = debug_screen(opened, [path], following=Following([path], None, opened))
     async with showing(lambda: screen, WIDE) as (app, pilot):
         opened.loader.load()
-        CliRunner().invoke(main, ["run", "leader-crash", "--until", "2s", "-o", path])
-
-        screen._follow.look()
-        await pilot.pause()
-
-        assert "no longer following" in words_on(app)
-
-
-async def test_the_title_says_that_following_has_stopped_after_a_failure_in_loading(tmp_path: Path) -> None:
-    path = str(tmp_path / "run.trace")
-    CliRunner().invoke(main, ["run", "leader-crash", "--until", "1s", "-o", path])
-    opened = open_traces([path])
-    screen = debug_screen(opened, [path], following=Following([path], None, opened))
-    async with showing(lambda: screen, WIDE) as (app, pilot):
-        opened.loader.load()
-        screen.session.timeline.failure = TraceError("the file has changed")
+        if fails_in_loading:
+            screen.session.timeline.failure = TraceError("the file has changed")
+        else:
+            CliRunner().invoke(main, ["run", "leader-crash", "--until", "2s", "-o", path])
 
         screen._follow.look()
         await pilot.pause()

@@ -6,9 +6,6 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.session.opening import open_scenario
-from raftlab.trace import TraceHeader
-from raftlab.trace.writer import TraceWriter
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.home import HomeScreen
@@ -19,16 +16,7 @@ from raftlab.tui.watch import WatchScreen
 from raftlab.tutor.course import course
 from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress
-from tests.tui.screens import SMALL, recorded, showing, words_in, words_on
-
-
-def a_trace(folder: Path) -> Path:
-    path = folder / "crash.trace"
-    with TraceWriter(path, TraceHeader.of(open_scenario("leader-crash"))) as writer:
-        for event in recorded():
-            writer.append(event)
-    return path
-
+from tests.tui.screens import SMALL, a_trace, showing, words_in, words_on
 
 SIZES = ((140, 45), SMALL)
 

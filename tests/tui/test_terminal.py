@@ -9,12 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.session.opening import open_scenario
-from raftlab.trace import TraceHeader
-from raftlab.trace.writer import TraceWriter
 from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress
-from tests.tui.screens import recorded
+from tests.tui.screens import a_trace
 
 pytest.importorskip("termios")
 from tests.tui.terminal import ALTERNATE, MAIN, Terminal
@@ -22,11 +19,7 @@ from tests.tui.terminal import ALTERNATE, MAIN, Terminal
 
 @pytest.fixture
 def trace(tmp_path: Path) -> Path:
-    path = tmp_path / "crash.trace"
-    with TraceWriter(path, TraceHeader.of(open_scenario("leader-crash"))) as writer:
-        for event in recorded():
-            writer.append(event)
-    return path
+    return a_trace(tmp_path)
 
 
 def test_a_terminal_of_40x12_is_refused(trace: Path) -> None:
