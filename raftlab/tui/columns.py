@@ -36,7 +36,8 @@ class Columns(Modal[Result], Generic[Result, Draft]):
 
     def __init__(self, title: str, draft: Draft) -> None:
         super().__init__(title)
-        self.draft, self.places = draft, draft.places
+        self.draft: Draft = draft
+        self.places = draft.places
         self._current = 0
 
     def label(self, name: str) -> str:

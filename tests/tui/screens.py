@@ -19,7 +19,6 @@ from textual.widget import Widget
 from raftlab.core.events import CommandGiven
 from raftlab.language import tr
 from raftlab.session import Lane, Opened, Session, open_scenario
-from raftlab.session.opening import open_scenario
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.writer import TraceWriter
 from raftlab.tui.acting import Acting

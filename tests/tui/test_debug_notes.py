@@ -17,9 +17,8 @@ from raftlab.tui.debug import DebugScreen
 from raftlab.tui.help import KeyHelp
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.starting import debug_screen, watch_screen
-from tests.tui.screens import debugger, press_at_once, recorded, showing, words_in, words_on
+from tests.tui.screens import a_trace, debugger, press_at_once, recorded, showing, words_in, words_on
 from tests.tui.test_debug_breaks import screen_of, type_in
-from tests.tui.test_home_screen import a_trace
 
 
 @pytest.fixture

@@ -16,8 +16,7 @@ from raftlab.tui.home import HomeScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.prompt import Prompt, SettingPrompt
 from raftlab.tui.watch import WatchScreen
-from tests.tui.screens import debugger, press_at_once, showing
-from tests.tui.test_home_screen import a_trace
+from tests.tui.screens import a_trace, debugger, press_at_once, showing
 from tests.tutor.small import play
 
 
