@@ -8,10 +8,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.language import tr, tr_as
-from raftlab.session.menus import Menus
 
 if TYPE_CHECKING:
     from collections.abc import Callable
+
+    from raftlab.session.menus import Menus
 
 
 class ClusterKey(NamedTuple):
@@ -30,30 +31,50 @@ class ClusterKey(NamedTuple):
     commands: tuple[str, ...] = ()
 
 
+# The rows use lambdas, because an import of `Menus` would load the YAML reader and slow the start.
 CLUSTER_KEYS: Final = {
-    "crash": ClusterKey("c", tr_as("key", "crash"), tr("crash a node"), Menus.crash, tr("Crash a node"), ("crash",)),
+    "crash": ClusterKey(
+        "c", tr_as("key", "crash"), tr("crash a node"), lambda menus: menus.crash(), tr("Crash a node"), ("crash",)
+    ),
     "restart": ClusterKey(
-        "r", tr_as("key", "restart"), tr("restart a crashed node"), Menus.restart, tr("Restart a node"), ("restart",)
+        "r",
+        tr_as("key", "restart"),
+        tr("restart a crashed node"),
+        lambda menus: menus.restart(),
+        tr("Restart a node"),
+        ("restart",),
     ),
     "propose": ClusterKey(
-        "p", tr_as("key", "write"), tr("write a value"), Menus.write, tr("Write a value"), ("propose",)
+        "p", tr_as("key", "write"), tr("write a value"), lambda menus: menus.write(), tr("Write a value"), ("propose",)
     ),
     "cut": ClusterKey(
-        "/", tr_as("key", "cut"), tr("cut the network into two parts"), Menus.cut, tr("Cut the network"), ("partition",)
+        "/",
+        tr_as("key", "cut"),
+        tr("cut the network into two parts"),
+        lambda menus: menus.cut(),
+        tr("Cut the network"),
+        ("partition",),
     ),
     "heal": ClusterKey(
-        "x", tr_as("key", "repair"), tr("repair the network"), Menus.heal, tr("Repair the network"), ("heal",)
+        "x",
+        tr_as("key", "repair"),
+        tr("repair the network"),
+        lambda menus: menus.heal(),
+        tr("Repair the network"),
+        ("heal",),
     ),
     "timer": ClusterKey("e", tr_as("key", "election"), tr("start an election on a node")),
     "link": ClusterKey("l", tr("one link"), tr("cut or repair one link, or one direction of it")),
     "set": ClusterKey("o", tr_as("key", "parameters"), tr("change the timeouts or another parameter")),
     # The button and the commands of this key depend on the actions that a screen offers.
-    "more": ClusterKey("m", tr_as("key", "more"), tr("more actions, such as reading a value"), Menus.more),
+    "more": ClusterKey(
+        "m", tr_as("key", "more"), tr("more actions, such as reading a value"), lambda menus: menus.more()
+    ),
     "pause": ClusterKey(
         "z",
         tr("pause node"),
         tr("pause a node, or let a paused node run again"),
-        Menus.pause,
+        lambda menus: menus.pause(),
         tr("Pause a node"),
         ("pause", "resume"),
     ),
