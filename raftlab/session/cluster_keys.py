@@ -31,6 +31,7 @@ class ClusterKey(NamedTuple):
     commands: tuple[str, ...] = ()
 
 
+# The rows use lambdas, because an import of `Menus` would load the YAML reader and slow the start.
 CLUSTER_KEYS: Final = {
     "crash": ClusterKey(
         "c", tr_as("key", "crash"), tr("crash a node"), lambda menus: menus.crash(), tr("Crash a node"), ("crash",)

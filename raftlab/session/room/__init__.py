@@ -11,7 +11,7 @@ from raftlab.language import tr
 from raftlab.session.room.content import content
 from raftlab.session.room.experiments import suspects
 from raftlab.session.room.game import Game
-from raftlab.session.room.panel import Button, Panel, is_last, paragraphs
+from raftlab.session.room.panel import Button, Panel, paragraphs
 from raftlab.session.room.trial import Trial
 from raftlab.session.room.words import IN_TOUR, Words
 
@@ -58,7 +58,7 @@ class Room:
         return replace(panel, buttons=[*panel.buttons, Button(tr("Raft words"), self._toggle_words, "w ?")])
 
     def _toggle_words(self) -> None:
-        if self._words and is_last(self._words.player):
+        if self._words and self._words.player.on_last_beat:
             self.game.definitions.skip(IN_TOUR)
         self._words = None if self._words else Words(self._toggle_words)
 
