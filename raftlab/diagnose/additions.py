@@ -46,7 +46,8 @@ def with_changes(known: Evidence, finding: Finding, case: Case) -> Finding:
     changes = changes_before(known.history, finding.from_us, main_us + MOMENT) if known.history.is_etcd else []
     changes = [it for it in changes if _can_cause(known, it, finding, case)]
     changes.sort(key=lambda it: it.node not in finding.nodes)
-    steps = [_change_step(known, it, finding) for it in changes[:MOST_STEPS]]
+    shown = changes or _new_addresses(known, case)
+    steps = [_change_step(known, it, finding) for it in shown[:MOST_STEPS]]
     # If the case has found the wrong address or directory, its own advice says how to undo this change.
     has_own_advice = case.addresses.new_address or case.lost_data.directory_flag or case.has("other_refusal")
     if not (has_own_advice or known.outcomes[case].works_again):
@@ -66,8 +67,15 @@ def with_changes(known: Evidence, finding: Finding, case: Case) -> Finding:
     ranked = [*first_change, *finding.steps, *other_changes]
     ranked.sort(key=lambda it: it.event in known.repeats)  # The other steps keep their order.
     return finding.with_steps(
-        it for it in ranked[:MOST_STEPS] if it.event == finding.main or not _repeats_start(it, changes, first_change)
+        it for it in ranked[:MOST_STEPS] if it.event == finding.main or not _repeats_start(it, shown, first_change)
     )
+
+
+def _new_addresses(known: Evidence, case: Case) -> list[Change]:
+    """Return the new peer URL with which a stopped node restarts. Only other nodes log that they can't reach it."""
+    changes = changes_before(known.history, case.start_us, case.end_us + MOMENT) if case.kind == "stopped" else []
+    urls = (it for it in changes if it.is_new_flag and it.flag == "initial-advertise-peer-urls")
+    return [it for it in urls if it.node == case.node and it.sign.at_us > case.start_us]
 
 
 def _can_cause(known: Evidence, change: Change, finding: Finding, case: Case) -> bool:

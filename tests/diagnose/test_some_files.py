@@ -177,3 +177,7 @@ def test_the_answer_says_that_blocked_nodes_wait(tmp_path: Path) -> None:
 
     assert "b and c seem to wait for a file lock" in text
     assert "continues by itself" in text
+
+
+def test_the_file_of_a_restarted_node_shows_its_new_peer_url() -> None:
+    assert "n2 restarts with `--initial-advertise-peer-urls=" in as_text(diagnosed(*files("newip-34/n2.*")), 500)

@@ -8,7 +8,7 @@ from typing import Final
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.playbook import Effect, Kind, effects, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import MINUTE, SECOND
+from raftlab.diagnose.windows import JUST_BEFORE, MINUTE, SECOND
 
 _USUAL: Final = Effect()
 _LONGEST_EFFECT: Final = MINUTE
@@ -51,6 +51,9 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
         return False
     if effect.is_stop and not (is_named or "stop" in kinds()[cause.kind].steps):
         return False  # The finding of the cause wouldn't mention this stop.
+    outlasts_a_restart = cause.kind in kinds_with("restart") and sign.end_us > cause.end_us + JUST_BEFORE
+    if outlasts_a_restart and "misses-answers" in kind.traits:
+        return False  # The node runs again, so its stop doesn't explain why it still gets no answers.
     is_its_election = sign is cause.marks.get("new_leader") and cause.kind in kinds_with("explains-earlier-election")
     if is_its_election or sign is cause.marks.get("stop"):
         return True
