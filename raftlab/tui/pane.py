@@ -32,7 +32,7 @@ class Piece(Struct, frozen=True):
 
 
 class ShellCommand(Piece, frozen=True):
-    """A command that the user can copy. A pane shows it whole or not at all, because half a command can do harm."""
+    """A command that the user can copy. If a pane must wrap it, a warning comes first: half a command can do harm."""
 
 
 Line = tuple[Piece, ...]
@@ -107,7 +107,9 @@ class Pane(Cells):
             # A terminal can copy the spaces after a backslash. Then the shell would run the first row alone.
             if all(cell_len(it) <= room and not it.endswith("\\") for it in rows):
                 return [(replace(piece, text=it),) for it in rows]
-            piece = Piece(tr("The command doesn't fit here. To copy it, run `raftlab diagnose` with the same files."))
+            warning = tr("Don't copy the command from here. To copy it, run `raftlab diagnose` with the same files.")
+            pieces = Piece(warning), *(Piece(it, piece.ink, piece.attributes) for it in rows)
+            return [row for it in pieces for row in self.rows((it,), room)]
         # The later rows begin below the first word. A step's number, as in "1  n1 leads", doesn't count as a word.
         inset = " " * (len(piece.text) - len(re.sub(r"^(\d  )? *", "", piece.text)))
         width = room if cell_len(piece.text) <= room else max(8, room - len(inset))

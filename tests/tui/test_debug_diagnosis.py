@@ -175,7 +175,7 @@ async def test_the_picture_has_the_remarks_about_processes(outage: str, remark: 
 
 
 @pytest.mark.parametrize(
-    ("command", "is_shown"),
+    ("command", "fits"),
     [
         ("etcdctl member list", True),
         ("etcdctl member remove 1 &&\netcdctl member add n1", True),
@@ -183,12 +183,14 @@ async def test_the_picture_has_the_remarks_about_processes(outage: str, remark: 
         ("etcdctl defrag \\\n  --endpoints=n1", False),
     ],
 )
-def test_a_command_is_shown_whole_or_not_at_all(command: str, is_shown: bool) -> None:
+def test_a_wrapped_command_comes_after_a_warning(command: str, fits: bool) -> None:
     _, *lines = details._advice(Action("Repair n1.", command), "Repair n1.")
 
     text = "\n".join(row[0].text for line in lines for row in Pane().rows(line, 40))
 
-    assert text == command if is_shown else "etcdctl" not in text and "`raftlab diagnose`" in text
+    warning, _, rest = text.partition("etcdctl")
+    assert text == command if fits else "Don't copy" in warning and "`raftlab diagnose`" in warning
+    assert f"etcdctl{rest}".split() == command.split()
 
 
 @pytest.mark.parametrize("words", ["To test it, run", "要测试它，请运行"])
