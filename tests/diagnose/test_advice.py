@@ -677,6 +677,7 @@ def test_each_restore_compares_all_nodes_first_and_keeps_the_hash_check() -> Non
 
     for kind in advice.keys() - {"restored-too-few"}:  # This advice only completes a restore, with the same file.
         for place, action in enumerate(advice[kind]):
-            assert "--skip-hash-check" not in action.command
+            is_only_file = "{?was_only_voter}" in action.text and "/member/snap/db " in action.command
+            assert ("--skip-hash-check" in action.command) == is_only_file
             is_chosen = "snapshot save chosen.db" in action.text or all(it in advice[kind][:place] for it in rule)
-            assert "snapshot restore" not in action.command or is_chosen, kind
+            assert "snapshot restore" not in action.command or is_chosen or is_only_file, kind

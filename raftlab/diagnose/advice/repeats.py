@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from msgspec.structs import replace
 
 from raftlab.diagnose.advice.commands import filled
@@ -9,6 +11,10 @@ from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED
 from raftlab.diagnose.playbook import Action, Advice, kinds_with
 from raftlab.language import tr
+
+_REBUILD: Final = ("prepare-rebuild", "prepare-restore", "new-cluster")
+_AFTER_A_RESTORE: Final = ("repeat-writes", "compare-hashes")
+"""Each kind can have its own wording for these steps, so we recognize them by their purpose."""
 
 
 def without_repeats(finding: Finding, main: Finding) -> Finding:
@@ -18,32 +24,43 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
     """
     if not (finding.do_first and finding.waits_for(main)):
         return finding
+    left = [new for it in finding.do_first if (new := _rest_of(it, finding, main))]
+    # The main advice for "each-alone" removes the flag, and restores all nodes.
     restores = any(it.purpose == "new-cluster" for it in main.do_first)
-    if restores and (finding.kind, main.kind) == ("forced-new-cluster", "each-alone"):
-        return replace(finding, do_first=main.do_first)  # The main advice removes the flag, and restores all nodes.
-    in_main = {it.text for it in main.do_first}
-    left = [new for it in finding.do_first if (new := _rest_of(it, main))]
-    if finding.kind == "new-voter-missing":  # The main advice can let the user choose to keep this voter.
-        removals = [it for it in left if "member remove" in it.command]  # not translated
-        left = [it for it in left if not (it in removals and main.has_command(it.command))]
-    if all(it.text in in_main and main.has_command(it.command) for it in left):
+    is_repaired = restores and (finding.kind, main.kind) == ("forced-new-cluster", "each-alone")
+    if is_repaired or all(_is_in(main, it) and main.has_command(it.command) for it in left):
         return replace(finding, do_first=main.do_first)
-    rebuilds = ("prepare-rebuild", "prepare-restore", "new-cluster")
-    place = next((at for at, it in enumerate(left) if it.purpose in rebuilds), None)
-    is_shared = any(it.purpose in rebuilds and it.text in in_main for it in left)
-    if place is not None and left[place].text in in_main:  # The same rebuild has already repaired all nodes.
-        left[place:] = [it for it in left[place:] if it.text not in in_main]
-    can_be_repaired = is_shared or main.kind in kinds_with("loses-data")
+    can_be_repaired = main.kind in kinds_with("loses-data") or any(
+        it.purpose in _REBUILD and _is_in(main, it) for it in left
+    )
+    left = _without_second_rebuild(left, main)
     if can_be_repaired and finding.nodes and any(it.purpose == "add-node" for it in left):
         skip = Advice(tr("If {nodes} <nodes:works|work> again now, skip the next steps."))
         left.insert(0, filled(skip, {"nodes": list(finding.nodes)}))
     return replace(finding, do_first=tuple(left) or main.do_first)
 
 
-def _rest_of(action: Action, main: Finding) -> Action | None:
+def _is_in(main: Finding, action: Action) -> bool:
+    """Return whether the main advice has the same step."""
+    if action.purpose in _AFTER_A_RESTORE:
+        return any(it.purpose == action.purpose for it in main.do_first)
+    return any(it.text == action.text for it in main.do_first)
+
+
+def _without_second_rebuild(actions: list[Action], main: Finding) -> list[Action]:
+    """If the main advice begins the same rebuild, leave out its steps. One rebuild repairs all nodes."""
+    place = next((at for at, it in enumerate(actions) if it.purpose in _REBUILD), None)
+    if place is None or not _is_in(main, actions[place]):
+        return actions
+    return [*actions[:place], *(it for it in actions[place:] if not _is_in(main, it))]
+
+
+def _rest_of(action: Action, finding: Finding, main: Finding) -> Action | None:
     """Return the part of an action that the main advice leaves open, or None."""
     if action.purpose == "find-error" and action.mentions <= {*main.nodes}:
         return None
+    if finding.kind == "new-voter-missing" and "member remove" in action.command:  # not translated
+        return None if main.has_command(action.command) else action  # The user can have chosen to keep this voter.
     started = {node for it in main.do_first for node in it.starts if node in it.mentions}
     # If the main advice replaces a node, nobody must start this node with its old data.
     started.update(*(it.mentions.intersection(main.nodes) for it in main.do_first if it.purpose == "add-node"))

@@ -74,6 +74,8 @@ Purpose = Literal[
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
     "prepare-restore",  # The action stops all nodes. The restore then uses their databases as they are.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
+    "repeat-writes",  # After a restore, the user repeats the writes that only the old WALs have.
+    "compare-hashes",  # After a restore, the user checks that all nodes have the same data.
     "save-snapshot",  # The command saves a snapshot, before a risky step.
     "start-if-down",  # The text only says: if these nodes are still down, start them with their old data.
     "before-restarts",  # The user must do this before any restart.

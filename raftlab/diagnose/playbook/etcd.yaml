@@ -341,11 +341,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - &last-writes  # These writes can be newer than the copied keys, so they come later.
         text: If you have restored or added nodes, list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order.
         wipes: true
+        purpose: repeat-writes
         command: raftlab etcd writes OLD_DIR
         risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
         reason: Each WAL can have confirmed writes that no database has. Also read the printed comments. Skip a write if its key already has a newer value. If the cluster lacks even the first printed write, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
       - &same-hashes
         text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
+        purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
         reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database.
       - &watchers
@@ -581,6 +583,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: *undo-directory
     - text: "{?!old_wal}Look for {node}'s data. If you find it, correct `--data-dir` or the mount, start {node}, and skip the next steps."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
+      reason: "The node needs its `.wal` files. If they are gone, still keep `member/snap/db`: it can have the newest keys."
     - *repair
   corrupt-alarm:
     - *save-each
@@ -997,7 +1000,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!wrong_type}Check that the directory and its files belong to the user who runs etcd."
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
-    - text: "{?!wrong_type}If the owner is wrong, correct it with `chown -R`. If etcd runs as the wrong user, correct its service. Then start {together}."
+    - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, run this command as root. Then start {together}."
+      command: "chown -R ETCD_USER {directory}"
+      reason: ETCD_USER is the user who runs etcd. First check that the path is the node's data directory, and has no files of other programs.
   no-memory:
     - text: "Check {node}'s free memory and its memory limits."
       command: free -m; cat /sys/fs/cgroup/memory.max
@@ -1025,8 +1030,23 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!back}{?!new_address}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       reason: *all-urls
     - <<: *before-rebuild
-      text: "{?!back}If the earlier steps have failed, and there is still no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      text: "{?!back}{?!was_only_voter}If the earlier steps have failed, and there is still no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       reason: Leave the added node out of the new cluster.
+    # The node has run without a majority, so it has had time to store each confirmed write in its database.
+    - text: "{?!back}{?was_only_voter}If {new_voter} can't join at that address, rebuild the cluster without it. First stop {node} and the clients, and copy {node}'s data directory."
+      wipes: true
+      purpose: prepare-restore
+      command: cp -a DATA_DIR BACKUP_DIR
+    - text: "{?!back}{?was_only_voter}If you rebuild the cluster, restore {node} from its own database. Start {node}, and check that it has your newest keys. Then start the clients."
+      wipes: true
+      purpose: new-cluster
+      command: |-
+        etcdutl snapshot restore DATA_DIR/member/snap/db --skip-hash-check \
+          --name {name} --data-dir NEW_DIR --initial-cluster-token NEW \
+          --initial-cluster {name}={peer_url} \
+          --initial-advertise-peer-urls {peer_url}
+      risk: "Risk: you lose all changes that are not in this database. Keep the copy: `raftlab etcd writes BACKUP_DIR` lists its last writes."
+      reason: "`--force-new-cluster` also removes {new_voter}. But after that flag, a node that you add later can lack confirmed keys."
   late-answers: &measure-delay
     - text: "{?back}In your monitoring system, look at the network delay from shortly before {time} until {end}."
       reason: "The elections have ended, so perhaps the network is fast again. A test shows only the current delay."
@@ -1055,8 +1075,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       outlasts_restart: true
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
+    - <<: *last-writes
+      text: The restored data can lack the last confirmed writes. So list the writes in each old data directory. Repeat the missing writes that you need, in their order. If possible, do this before you start the clients.
+      wipes: false
     - <<: *same-hashes
-      risk: "Risk: the restored data can lack the last confirmed writes. Before you start the clients, run `raftlab etcd writes` on each old data directory. Repeat the missing writes that you need."
+      text: "{?several}Check that all nodes have the same hash. Then start the clients."
       reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database.
     - *watchers
   revision-back: [*watchers]

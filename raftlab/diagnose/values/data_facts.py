@@ -82,6 +82,13 @@ class DataFacts:
         return self._case.kind in kinds_with("data-can-differ") or self._known.can_have_two_versions()
 
     @property
+    def was_only_voter(self) -> bool:
+        """The node has the only copy of the data, and this data is good. The other voter has never answered."""
+        node, others = self._case.node, {*self._voters, *self._history.files} - {self._case.node}
+        is_alone = len(others) == 1 and never_answered(self._history, *others) and not self._known.has_learners()
+        return is_alone and node in self._running and node not in self._bad and not self.two_versions
+
+    @property
     def can_recover(self) -> bool:
         """A cluster of several voters can get its majority back, if the missing data was only moved."""
         moved = self._lost.union(it.node for it in self._history.all("damaged-files") if it.logged.behind)
