@@ -29,7 +29,7 @@ def scene_after(name: str, caption: str, keys: str) -> Scene:
 
 
 def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
-    rows = scene_after("exactly-once", "applies only entry 2", "").after.rows
+    rows = scene_after("exactly-once", "adds 5 only once", "").after.rows
 
     assert [it.log[2].text for it in rows[1:]] == ["✗#1 add x 5", "#1 add x 5"]
 
@@ -38,7 +38,7 @@ def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
     ("caption", "keys", "texts"),
     [
         ("Leader n1 crashes", "", {"client Alice words": "waits", "n1 memory 0": "", "n3 memory 0": "x = 0"}),
-        ("applies only entry 2", "", {"client Alice words": "waits", "n2 entry 3 2 request": "Alice #1"}),
+        ("adds 5 only once", "", {"client Alice words": "waits", "n2 entry 3 2 request": "Alice #1"}),
         ("n1 gets entry 3", "", {"client Alice words": None, "n1 memory 0": "x = 5", "n1 memory 1": "Alice #1"}),
         ("", "o >", {"n2 memory 0": "x = 10", "n2 memory 1": None, "n2 entry 3 2 skipped": None}),
     ],
@@ -53,7 +53,7 @@ def test_the_picture_shows_who_waits_and_what_a_node_remembers(
 
 
 def test_a_skipped_entry_is_struck_out_and_has_another_colour() -> None:
-    scene = scene_after("exactly-once", "applies only entry 2", "")
+    scene = scene_after("exactly-once", "adds 5 only once", "")
     shapes = {it.key: it for it in Drawing(DARK).frame(scene).still}
 
     assert [key for key in shapes if key.endswith("strike")] == ["n2 entry 3 2 strike"]
@@ -63,7 +63,7 @@ def test_a_skipped_entry_is_struck_out_and_has_another_colour() -> None:
 @pytest.mark.parametrize(
     ("name", "caption", "keys", "words"),
     [
-        ("exactly-once", "applies only entry 2", "2 c > 1 r > > > >", "n3 hasn't applied entry 2 yet."),
+        ("exactly-once", "adds 5 only once", "2 c > 1 r > > > >", "n3 hasn't applied entry 2 yet."),
         ("exactly-once", "Leader n1 crashes", "2 c > > >", "Alice sends `add x 5` again. n3 knows no leader"),
         ("exactly-once", "leader of term 2", "3 c > >", "n2 sends `add x 5`, but nobody can answer."),
         ("tests/data/stories/ring.yaml", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
