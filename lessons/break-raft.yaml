@@ -11,7 +11,7 @@ words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. With equal terms, the shorter log is behind.
   - A **heartbeat** is a leader's message without entries. If a follower hears no leader, its **timer** runs out, and it starts an election.
-  - An **old leader** has missed a new leader's election. Its crown is grey. A candidate has a ring, but no crown.
+  - An **old leader** still thinks that it leads, although there is a new leader. Its crown is grey. A candidate has a ring, but no crown.
   - All nodes together are the **cluster**. A **run** is one order of events. A **guarantee** is a promise of Raft, such as “a term never has two leaders”.
 
 symptoms:

@@ -99,7 +99,7 @@ class Player:
     @property
     def at_end(self) -> bool:
         """Return whether the last beat shows its result."""
-        return self._is_last and self.at_ms >= self._result_ms()
+        return self._has_no_next_beat and self.at_ms >= self._result_ms()
 
     @property
     def action_follows(self) -> bool:
@@ -116,7 +116,7 @@ class Player:
         return self.beat == len(self.show.beats) - 1
 
     @property
-    def _is_last(self) -> bool:
+    def _has_no_next_beat(self) -> bool:
         return self.on_last_beat and not self.action_follows
 
     @property
@@ -124,7 +124,7 @@ class Player:
         """Return the beat that follows the current one, or None after the last beat."""
         if self.action_follows:
             return self._ahead[-1].show.beats[0]
-        return None if self._is_last else self.show.beats[self.beat + 1]
+        return None if self._has_no_next_beat else self.show.beats[self.beat + 1]
 
     @property
     def can_undo(self) -> bool:
@@ -211,7 +211,7 @@ class Player:
         if self.playing:
             if self.at_ms < self.show.duration_ms(self.beat, by_key=self._by_key):
                 return
-            if self._is_last:
+            if self._has_no_next_beat:
                 self.playing = self._moves = False
             else:
                 self._begin_next(by_key=False)
@@ -236,7 +236,7 @@ class Player:
         if question is not None and self._presses <= len(question.options) and not self.action_follows:
             self._presses += 1  # Each press highlights the next option. The last press reveals the answer.
             return True
-        if self._is_last:
+        if self._has_no_next_beat:
             return False
         self._begin_next(by_key=True)
         return True

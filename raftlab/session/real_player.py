@@ -72,14 +72,9 @@ class RealPlayer(Player):
     def can_act(self) -> bool:
         return True
 
-    @property
-    def shows_now(self) -> bool:
-        """Return whether the picture is at the last beat, which shows the cluster's present state."""
-        return self.on_last_beat
-
     def scene(self) -> Scene:
         """Return the current picture. The last beat shows the present, so it has no animation and its clock runs on."""
-        if not self.shows_now:
+        if not self.on_last_beat:
             return super().scene()
         scene = self.show.scene(self.beat, self.show.duration_ms(self.beat))
         # The clock shows only whole seconds, so that the display doesn't have to draw each frame.
@@ -91,7 +86,7 @@ class RealPlayer(Player):
 
     def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
         if command is not None:
-            is_behind = not self.shows_now or self._has_news(but="BecameCandidate")
+            is_behind = not self.on_last_beat or self._has_news(but="BecameCandidate")
             self.live.do(command)
             commands = self.live.timeline.postings("CommandGiven")
             if isinstance(command, Propose) and len(commands) > 1 and is_behind:
@@ -115,7 +110,7 @@ class RealPlayer(Player):
 
     def _play(self, elapsed_ms: float) -> None:
         """Begin the beats of the new events if they have waited long enough. Otherwise play the current beats."""
-        if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
+        if self._news_ms >= SETTLE_MS and (self._action or self.on_last_beat):
             # Without PreVote, a node that is cut off starts elections for ever.
             # If nothing else is new, play no animation.
             plays = self._has_news(but="BecameCandidate")
@@ -157,7 +152,7 @@ class RealPlayer(Player):
 
     def _add_news(self) -> None:
         """Rebuild the beats to include the new events. If the current beat would disappear, keep the old beats."""
-        if self._action or self.shows_now or not self._has_news():
+        if self._action or self.on_last_beat or not self._has_news():
             return
         beat = self.current_beat
         show, start, stop = self._beats_from(self._start)

@@ -95,7 +95,7 @@ class Guide(ProsePane):
     def _advice(self) -> str:
         """Return what to do next. While the picture still shows the user's last action, suggest no new action."""
         player = self._player
-        if player.shows_now or not player.live.timeline.postings("CommandGiven"):
+        if player.on_last_beat or not player.live.timeline.postings("CommandGiven"):
             return self._guide.next_try() or self._etcdctl()
         if player.playing:
             return tr("Watch the picture. Press `space` to stop, or `←` to go back.")
@@ -171,7 +171,7 @@ class RealEtcdScreen(WatchScreen):
 
     def update_views(self) -> None:
         if is_open(self):
-            note = tr("live") if self.player.shows_now else tr("slow replay. Press End to catch up")
+            note = tr("live") if self.player.on_last_beat else tr("slow replay. Press End to catch up")
             self.query_one(TitleLine).show(self._title, "", note)
             self.query_one(Guide).update()
             self.query_one(SceneView).follow()

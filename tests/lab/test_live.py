@@ -131,7 +131,7 @@ async def test_writing_skips_no_beat_and_a_question_shows_the_present() -> None:
         faults.write(live, "z")
         async with showing(lambda: screen, SMALL) as (app, pilot):
             screen.action_open_menu("crash")
-            assert screen.player.shows_now
+            assert screen.player.on_last_beat
             await pilot.pause()
             await pilot.press("escape", "d")
             assert "q close" in words_on(app)

@@ -1297,6 +1297,12 @@ def test_a_what_if_says_what_becomes_of_a_read_a_snapshot_and_deleted_entries(
     assert sum(words in f"{it.sentence} {it.reason}" for it in what_if(name, sentence, keys)[1]) == 1
 
 
+def test_a_snapshot_does_not_call_a_committed_list_of_voters_uncommitted() -> None:
+    beats = presenter("tests/data/stories/snapshot-keeps-change.yaml").player.show.beats
+
+    assert [it.reason for it in beats if it.kind == "snap.have"] == ["The snapshot has the result of entries 1 to 4."]
+
+
 def test_an_old_leader_steps_down_before_it_refuses_a_waiting_read() -> None:
     beats = what_if("stale-read", "A client asks n1", "x")[0].player.show.beats
 

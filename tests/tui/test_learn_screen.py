@@ -343,7 +343,7 @@ async def test_the_screen_explains_why_it_opens_before_your_finished_steps() -> 
     progress = Progress()
     progress.finish_step(play().lesson.name, "quorum", StepRecord(1, 0, False, 3))
     async with showing(lambda: learning("leader", progress)) as (app, _pilot):
-        assert "Perhaps this step is new" in words_in(app, "#text")
+        assert "You haven't finished this step yet" in words_in(app, "#text")
 
 
 async def test_a_board_that_appears_again_never_shows_the_picture_of_an_earlier_step() -> None:

@@ -518,11 +518,11 @@ def test_the_page_explains_why_it_opens_before_your_finished_steps():
     record = LessonRecord({it.id: StepRecord(1, 0, False, 3) for it in (steps[0], steps[2])}, at=steps[3].id)
     storage = {"progress odd-node-sizing": write_records({"odd-node-sizing": record}).decode()}
     learner = Learner("odd-node-sizing", storage=storage)
-    assert "Perhaps this step is new" in learner.view.text
+    assert "You haven't finished this step yet" in learner.view.text
 
     learner.solve()
 
-    assert "Perhaps this step is new" not in learner.view.text
+    assert "You haven't finished this step yet" not in learner.view.text
     learner.press("enter")
     assert "You have finished this step before" in learner.view.text
     learner.use("Skip this step")

@@ -341,7 +341,7 @@ class LessonControls:
     def progress_note(self) -> str:
         """Return a note if a changed lesson has sent the learner back to an earlier step. Otherwise return ""."""
         if self.play.fills_a_gap:
-            return tr("Perhaps this step is new. Your results for later steps are saved.")
+            return tr("You haven't finished this step yet. Your results for later steps are saved.")
         if self.play.can_skip and not self.play.is_repeated:
             return tr("You have finished this step before, so you can skip it (`n`).")
         return ""
