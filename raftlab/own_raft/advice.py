@@ -152,22 +152,24 @@ def _follower_behind(facts: Facts) -> str:
         behind = [it for it in behind if before and logs[it].term_at(before) != log.term_at(before)]
     if not behind:
         return ""
-    return tr_count(
+    fact = tr_count(
         "{node} doesn't catch up with {leader}, the leader of term {term}. {node} reaches this term, but ends "
-        "without any entry from it. Check how the leader lowers `nextIndex` and tries again after a follower "
-        "refuses entries. Also check that a new leader sets each `matchIndex` to 0. "
-        "If your code uses `matchIndex` to choose what to send, a value that is too high skips entries. "
-        "But perhaps the leader just can't reach {node}, or the test has ended too early.",
+        "without any entry from it.",
         "{node} don't catch up with {leader}, the leader of term {term}. They reach this term, but end without any "
-        "entry from it. Check how the leader lowers `nextIndex` and tries again after a follower refuses "
-        "entries. Also check that a new leader sets each `matchIndex` to 0. "
-        "If your code uses `matchIndex` to choose what to send, a value that is too high skips entries. "
-        "But perhaps the leader just can't reach them, or the test has ended too early.",
+        "entry from it.",
         len(behind),
         leader=win.node,
         node=listed(behind),
         term=win.term,
     )
+    advice = tr(
+        "Check the `prevLogIndex` and `prevLogTerm` that the leader sends, and how a follower compares them with its "
+        "log. Check that the leader lowers `nextIndex` and tries again after a follower refuses entries. "
+        "Also check that a new leader sets each `matchIndex` to 0. "
+        "But perhaps the leader just can't reach {nodes}, or the test has ended too early.",
+        nodes=listed(behind),
+    )
+    return sentences(fact, advice)
 
 
 def _has_repaired_a_log(events: Sequence[e.Event]) -> bool:

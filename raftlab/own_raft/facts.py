@@ -56,7 +56,7 @@ class Facts:
             ),
             _last_terms(self.next_term, self.highest_term),
             _never_reach(sorted(self.left_behind), self.next_term) if self.left_behind else "",
-            tr("The highest commit index is {index}.", index=commit)
+            tr("The highest commit index that a node ever reaches is {index}.", index=commit)
             if commit
             else tr("raftlab sees no committed entry."),
             _log_ends(self.logs),

@@ -53,6 +53,13 @@ _TWO_LEADERS: Final = tr("So two nodes can become leaders in the same term.")
 _LOSS: Final = tr("So the cluster can lose a committed entry.")
 _DIFFERENT: Final = tr("So two nodes can apply different commands at the same index.")
 _CONFLICT: Final = tr("If an old entry conflicts with a new entry, delete the old entry and all entries after it.")
+_OLD_LEADER: Final = tr(
+    "An old leader can still send requests. If a request's term is lower than the node's term, refuse it."
+)
+_COMPARE_TERMS: Final = tr(
+    "At each index, compare the terms of the new entry and the stored entry. If the terms are equal everywhere, keep "
+    "all stored entries. Otherwise delete the first entry whose term differs, and all entries after it."
+)
 _PREVIOUS: Final = tr(
     "Before the node changes its log, it needs an entry at `prevLogIndex` with the term `prevLogTerm`. "
     "Otherwise the node must refuse the request."
@@ -182,30 +189,21 @@ RULES: Final = {
         tr("A follower accepts entries only from the leader of its current term."),
         _LOSS,
         _APPEND_ENTRIES,
-        tr("An old leader can still send requests. If a request's term is lower than the node's term, refuse it."),
+        _OLD_LEADER,
     ),
     "Needless Truncation": RuleTexts(
         "5.3",
         tr("A follower deletes entries only if they conflict with the leader's entries."),
         _LOSS,
         _APPEND_ENTRIES,
-        tr(
-            "A request with fewer entries can arrive late. So at each index, compare the terms of the new entry and "
-            "the stored entry. If no terms differ, delete nothing. Otherwise delete the first entry whose term "
-            "differs, and all entries after it. If your code already does this, check that it refuses requests from "
-            "lower terms."
-        ),
+        sentences(tr("A request with fewer entries can arrive late."), _COMPARE_TERMS, _OLD_LEADER),
     ),
     "Commit Is Final": RuleTexts(
         "5.3",
         tr("A node never deletes an entry that it has committed."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        tr(
-            "Commit only entries that match the leader's log. At each index, compare the term in the request with the "
-            "term in the log. If no terms differ, delete nothing. Otherwise delete the first entry whose term differs,"
-            " and all entries after it."
-        ),
+        sentences(_OLD_LEADER, tr("Commit only entries that match the leader's log."), _COMPARE_TERMS),
     ),
     "Log Matching": RuleTexts(
         "5.3",

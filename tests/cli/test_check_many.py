@@ -1137,6 +1137,6 @@ def test_a_failed_run_is_shown_if_another_run_of_the_same_test_breaks_a_rule() -
 
     ran = raftlab("check -n 2 -j 1 -- sh -c", 'set in/*; mv $1 "$RAFTLAB"; echo IndexError; test $1 = in/a')
 
-    failure, broken = ran.stdout.split("Another run breaks a rule:")
+    broken, failure = ran.stdout.split("Another run fails, but raftlab finds no broken rule in it.")
     assert "IndexError" in failure
     assert "votes twice" in broken

@@ -342,7 +342,11 @@ def test_a_note_appears_only_where_it_fits(path, changes, part):
 @pytest.mark.parametrize(
     ("changes", "parts"),
     [
-        (f"{SECOND}; b log=12; c log=12; c log=11", ["with an entry from term 1", "refuses requests from lower terms"]),
+        (
+            f"{SECOND}; b log=12; c log=12; c log=11",
+            ["with an entry from term 1", "lower than the node's term, refuse"],
+        ),
+        (f"{SECOND}; b log=12; c log=12; b commit=2; c commit=2; c log=11", ["Commit Is Final", "An old leader can"]),
         (
             f"{SECOND}; a log=11; a term=2 vote=none; b log=12; c log=12; c log=11",
             ["At run.jsonl:13, a is still the leader"],
@@ -426,7 +430,7 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
         (f"{SECOND}; c log=1; b commit=1", ["Own Term", "This time the commit is safe"], "too early"),
         (f"{ELECTED}; c term=3 role=candidate vote=c", ["the start of an election", "Start the recorder"], "Look at"),
         (f"{ELECTED}; c term=1 vote=a unsaved=true", ["marks this state of c as not saved"], "AppendEntries|yet"),
-        (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", ["Without its unsaved copy"], "counts"),
+        (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", ["no majority has saved it"], "counts"),
         (f"{ELECTED}; b log=1; a", ["in the next line from a (line 8), its log doesn't have"], "has sent"),
     ],
 )
@@ -485,7 +489,7 @@ def test_a_leader_that_has_stepped_down_is_not_disturbed(path):
 
 
 @pytest.mark.parametrize(
-    ("changes", "commits"), [(SECOND, "no committed entry"), (f"{SECOND}; a commit=1", "highest commit index is 1")]
+    ("changes", "commits"), [(SECOND, "no committed entry"), (f"{SECOND}; a commit=1", "ever reaches is 1")]
 )
 def test_a_recording_without_a_broken_rule_gets_facts(path, changes, commits):
     for text in (said(path, changes), " ".join(run("diagnose", path).stdout.split())):
@@ -664,7 +668,7 @@ def test_diagnose_says_what_the_unused_lines_are(path):
         (
             f"{SECOND}; b log=12; a log=11; b commit=2",
             [10, 12, 13, 14],
-            "a stores entry 2 from term 1. It still has this entry when a different entry 2 (term 2)",
+            "a doesn't count for the majority: it stores entry 2 from term 1, not from term 2.",
         ),
     ],
 )
@@ -808,6 +812,7 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can have a lower", "placeholder"),
         (f"{STORED}; a commit=1; b term=2 role=candidate vote=b", "no winner", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1", "b and c don't catch up with a", "leaderCommit"),
+        (f"{ELECTED}; a log=111; c term=1", "`prevLogTerm` that the leader sends", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1; b down=true", "c doesn't catch up with a", "b and c don't"),
         (f"{ELECTED}; a log=11; b log=11; b commit=2; b log=1 first=2", "ignore this snapshot", "answers Append"),
         (f"{STORED}; b log=11; a commit=1", "answers AppendEntries", "creates entry"),
@@ -1560,7 +1565,7 @@ def test_a_wrong_commit_points_to_the_conflict_first_if_no_node_ever_deletes(pat
 def test_the_proof_of_a_different_entry_describes_its_own_line(path):
     text = said(path, f"{CONFLICT}; {FOLLOWS}; b commit=2")
 
-    assert "a term 1 leader a stores entry 2 from term 1. It still has this entry when a different entry 2" in text
+    assert "a term 1 leader a doesn't count for the majority: it stores entry 2 from term 1, not from term 2" in text
 
 
 @pytest.mark.parametrize(("first", "is_behind"), [(2, True), (3, False)])

@@ -167,7 +167,7 @@ def test_an_unsaved_log_says_what_has_changed(tmp_path, changes, words):
 
 @pytest.mark.parametrize(
     ("log", "words"),
-    [("1" * 20, "Term 2 is higher than term 1, so the log of c is behind"), ("12", "shorter log is behind")],
+    [("1" * 20, "Term 2 is higher than term 1, so the log of c is behind"), ("12", "same term, but it is shorter")],
 )
 def test_a_vote_for_a_log_that_is_behind_says_why_it_is_behind(tmp_path, log, words):
     timeline = played(

@@ -261,7 +261,7 @@ def _print(
 ) -> None:
     """Print one line for each test or student. Then explain the run that is most useful for debugging.
 
-    If that run breaks a rule, first explain one run that fails without a broken rule.
+    If that run breaks a rule, also explain one run that fails without a broken rule.
     """
     all_runs = [it for runs in groups.values() for it in runs]
     places = {id(it): place for place, it in enumerate(ranked(all_runs))}
@@ -278,13 +278,11 @@ def _print(
     for error in errors.values():
         say(*wrapped(error), err=True)
     failed = [it for it in (*worst, *ranked(all_runs)) if it.failed and not it.first]
-    if shown.first and failed and not is_class:
-        _explain(failed[0], groups, offers_page)
-        say()
-        if len(groups) == 1:  # With several groups, their names separate the two runs.
-            say(tr("Another run breaks a rule:"))
     _explain(shown, groups, offers_page)
     print_other_rules(all_runs, shown)
+    if shown.first and failed and not is_class:
+        say("", tr("Another run fails, but raftlab finds no broken rule in it."))
+        _explain(failed[0], groups, offers_page)
     print_other_hints(groups, shown)
     if failed and not is_class:
         print_other_failures(all_runs, failed[0] if shown.first else shown)

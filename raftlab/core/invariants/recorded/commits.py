@@ -266,8 +266,8 @@ def _lacking(state: State, entry: Entry) -> Proof:
         )
         if (own := state.log.entry(index)) and own in (storing := state.since(own)).added:
             text = stored(
-                "{node} stores entry {index} from term {term}. "
-                "It still has this entry when a different entry {index} (term {committed_term}) is committed."
+                "{node} doesn't count for the majority: it stores entry {index} from term {term}, "
+                "not from term {committed_term}."
             )
             return proof(storing, "log", text, index=index, term=term, committed_term=entry.term)
     elif last:

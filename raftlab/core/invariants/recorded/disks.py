@@ -65,7 +65,7 @@ class Disks:
         if is_unsaved and not self._found.is_majority(self._logs.copies(entry, state) - 1):
             text = stored("Leader {node} commits entry {index} before it has saved this entry.")
             text = state.fill_in(text, index=entry.index)
-            words = stored("{node} commits this entry. Without its unsaved copy, no majority has the entry.")
+            words = stored("{node} commits this entry, although no majority has saved it to disk.")
             proofs = Proof(storing, "unsaved", _unsaved_log(storing)), proof(state, "commit", words)
             self._found.add("Saved Before Seen", text, *proofs, needs=_ALL_COPIES, index=entry.index)
 

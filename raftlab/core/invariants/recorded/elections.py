@@ -266,7 +266,7 @@ def _log_of_voter(voter: State, candidate: State) -> Proof:
     else:
         text = stored(
             "{node} votes for {vote}. But its own log ends with entry {last_index} from term {last_term}. "
-            "If the last terms are equal, the shorter log is behind."
+            "The log of {vote} ends in the same term, but it is shorter. So it is behind."
         )
     return proof(voter, "vote", text, last_index=log.last_index, last_term=log.last_term, their_term=their_term)
 
