@@ -13,7 +13,7 @@ from raftlab.language import sentences, shown, tr
 from raftlab.own_raft.advice import advice_for
 from raftlab.own_raft.facts import Facts
 from raftlab.own_raft.notes import perhaps_broken
-from raftlab.own_raft.rules import RULES, texts_for
+from raftlab.own_raft.rules import TEXTS_BY_RULE, texts_for
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 
@@ -30,7 +30,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
 
     for position in timeline.postings("InvariantBroken"):
         event = timeline.event(position)
-        if isinstance(event, InvariantBroken) and event.proofs and event.invariant in RULES:
+        if isinstance(event, InvariantBroken) and event.proofs and event.invariant in TEXTS_BY_RULE:
             node = timeline.state(position).nodes.get(event.node or "")
             term, role = (node.current_term, node.role) if node else (UNKNOWN, UNKNOWN)
             events = list(timeline.events(0, len(timeline)))

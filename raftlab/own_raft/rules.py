@@ -91,7 +91,7 @@ _COMMAND_WIDTH: Final = 40
 _NO_COMMAND: Final = ("nil", "None", "null", "_")
 """The recorders write a missing command like this. Older Go recorders write `_`."""
 
-RULES: Final = {
+TEXTS_BY_RULE: Final = {
     "Vote Once": RuleTexts(
         "5.2",
         tr("A node votes for only one candidate in a term."),
@@ -347,8 +347,12 @@ def _wrong_copy(broken: InvariantBroken, events: Sequence[Event]) -> str:
     stored = [(event.node, it) for event in events[: _last_proof(broken) + 1] for it in appended_by(event)]
     terms = [(node, it.term) for node, it in stored if it.index == broken.index]
     if (node := next((node for node, term in terms if not term), None)) and terms[0][1]:
-        fact = tr("{node} stores entry {index} with term 0, so perhaps the entry's term doesn't arrive.")
-        return sentences(fact.format(node=node, index=broken.index), _CAPITALS)
+        fact = tr(
+            "{node} stores entry {index} with term 0, so perhaps the entry's term doesn't arrive.",
+            node=node,
+            index=broken.index,
+        )
+        return sentences(fact, _CAPITALS)
     if broken.different_command in (None, *_NO_COMMAND):
         return ""
     copies = [(node, it) for node, it in stored if it.text == broken.different_command]
@@ -369,7 +373,7 @@ def texts_for(
     """Return the texts for a rule that a node breaks in this term. `events` has the whole run."""
     fitting = _most_exact_texts(broken, term, is_leader=is_leader, log=log, events=events)
     causes = (
-        (RULES["Step Down"].look_at, shown(broken.late_step_down)),
+        (TEXTS_BY_RULE["Step Down"].look_at, shown(broken.late_step_down)),
         (tr("Look at the code that restarts a node."), shown(broken.commit_at_restart)),
         (_SENDING, _wrong_copy(broken, events)),
     )
@@ -379,11 +383,11 @@ def texts_for(
 def _most_exact_texts(
     broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
 ) -> RuleTexts:
-    """Return the texts in `RULES`, or more exact texts if the run shows a known mistake.
+    """Return the texts in `TEXTS_BY_RULE`, or more exact texts if the run shows a known mistake.
 
     Each rule has only a few cases, and they are next to each other. Only the order within one rule matters.
     """
-    usual = RULES[broken.invariant]
+    usual = TEXTS_BY_RULE[broken.invariant]
     is_all_snapshot = log is not None and 0 < log.snapshot_index == log.last_index
     match broken.invariant:
         case "Election Quorum" | "Election Safety":
@@ -435,12 +439,13 @@ def _for_election(usual: RuleTexts, broken: InvariantBroken, term: int) -> RuleT
             "follower."
         )
         return usual.instead(tr("Look at the code that records the role."), advice)
-    if broken.lacks_own_vote and term:
+    if broken.lacks_own_vote:
         advice = tr(
             "{node} becomes the leader, although it has voted for another node. A node must vote for itself when it "
-            "starts an election. Then it must refuse all other candidates of this term."
+            "starts an election. Then it must refuse all other candidates of this term.",
+            node=broken.node,
         )
-        return usual.instead(RULES["Candidate Term"].look_at, advice.format(node=broken.node))
+        return usual.instead(TEXTS_BY_RULE["Candidate Term"].look_at, advice)
     return usual.checking_first(_LATE_VOTE) if broken.voters_from_older_terms else usual
 
 

@@ -9,7 +9,7 @@ from raftlab.core.invariants.recorded.findings import Findings
 from raftlab.diagnose import diagnose
 from raftlab.importers.own_raft.lines import Line
 from raftlab.own_raft.answer import check
-from raftlab.own_raft.rules import RULES
+from raftlab.own_raft.rules import TEXTS_BY_RULE
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session import open_traces
@@ -168,11 +168,13 @@ def test_the_docs_explain_each_field():
 def test_the_docs_list_each_rule():
     page = (Path(__file__).parents[2] / "docs" / "own-raft.md").read_text()
 
-    assert [name for name, it in RULES.items() if f"| {name} | {it.sentence} | {it.section} |" not in page] == []
+    assert [
+        name for name, it in TEXTS_BY_RULE.items() if f"| {name} | {it.sentence} | {it.section} |" not in page
+    ] == []
 
 
 def test_each_rule_has_a_bug_here():
-    assert {rule for rule, _ in BUGS} == set(RULES)
+    assert {rule for rule, _ in BUGS} == set(TEXTS_BY_RULE)
 
 
 @pytest.mark.parametrize("habit", CORRECT)

@@ -11,7 +11,7 @@ from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.model import CRASHED, UP
 from raftlab.diagnose import diagnose
 from raftlab.diagnose.playbook import Action
-from raftlab.own_raft.rules import RULES
+from raftlab.own_raft.rules import TEXTS_BY_RULE
 from raftlab.session import Lane, Session, open_traces
 from raftlab.session.debug.diagnosed_run import DiagnosedRun
 from raftlab.session.debug.loaded_run import LoadedRun
@@ -62,8 +62,8 @@ def test_only_a_later_broken_rule_points_to_the_first_one(tmp_path: Path) -> Non
     assert "so begin there" not in first
     assert "so begin there" in later
     assert "Vote Once broke earlier. So your code for this later rule may be correct." in later
-    assert RULES["Vote Once"].look_at in later
-    assert RULES["Needless Truncation"].look_at not in later
+    assert TEXTS_BY_RULE["Vote Once"].look_at in later
+    assert TEXTS_BY_RULE["Needless Truncation"].look_at not in later
 
 
 async def test_a_voter_without_a_log_file_is_in_the_picture() -> None:

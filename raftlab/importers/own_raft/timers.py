@@ -39,6 +39,13 @@ class _Disturbance(NamedTuple):
     term: int  # the leader's term
 
 
+class _NewRole(NamedTuple):
+    """The moment when a node becomes a candidate or a leader."""
+
+    position: int
+    event: e.BecameCandidate | e.BecameLeader
+
+
 def timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None:
     """Return a possible bug if elections disturb many leaders in a row. Its proofs show one of these elections."""
     events = trace.events
@@ -105,29 +112,38 @@ def _election_after_entry(events: Sequence[e.Event], series: list[_Disturbance])
 
 def _disturbance_by_term(events: Iterable[e.Event]) -> dict[int, _Disturbance | None]:
     """For each term with a leader, return the election that disturbed this leader, or None."""
-    leaders: dict[str | None, tuple[int, e.BecameLeader]] = {}  # the win of each current leader, with its position
-    rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
-    disturbed: dict[int, _Disturbance | None] = {}
+    leaders: dict[str | None, _NewRole] = {}  # the win of each current leader
+    rivals: dict[int, _NewRole] = {}  # the first candidate of each term
+    terms_with_leader: dict[int, _Disturbance | None] = {}
     last_commit = 0
     for position, event in enumerate(events):
         if type(event) is e.CommitAdvanced:
             last_commit = position
         elif type(event) is e.BecameLeader:
-            leaders[event.node], disturbed[event.term] = (position, event), None
+            leaders[event.node] = _NewRole(position, event)
+            terms_with_leader[event.term] = None
         elif type(event) is e.BecameCandidate:
-            rivals.setdefault(event.term, (position, event))
+            rivals.setdefault(event.term, _NewRole(position, event))
         elif type(event) is e.VoteGranted and (first := rivals.get(event.term)):
-            if (first[0], first[1].node) == (position - 1, event.node):
-                rivals[event.term] = position, first[1]  # The picture should include the candidate's own vote.
+            if (first.position, first.event.node) == (position - 1, event.node):
+                rivals[event.term] = _NewRole(position, first.event)  # The picture should include its own vote.
         elif type(event) is e.NodeRestarted:
             leaders.clear()
         elif type(event) is e.BecameFollower:
             leaders.pop(event.node, None)
-        elif type(event) is e.TermAdvanced and (win := leaders.pop(event.node, None)) and event.term in rivals:
-            (won, leader), (asked, rival) = win, rivals[event.term]
-            led_us = rival.at_us - leader.at_us
-            # With simulated time, all lines are close together. So the limit can depend on how long the leader led.
-            soon_us = min(_SOON_US, led_us / 10) if rival.term in disturbed else _SOON_US
-            if event.at_us - rival.at_us <= soon_us and rival.term == leader.term + 1 and asked > max(won, last_commit):
-                disturbed[leader.term] = _Disturbance(won, asked, position, leader.term)
-    return disturbed
+        elif type(event) is e.TermAdvanced:
+            leader, rival = leaders.pop(event.node, None), rivals.get(event.term)
+            if leader is None or rival is None or rival.position <= max(leader.position, last_commit):
+                continue
+            if _disturbs(leader, rival, event, has_new_leader=event.term in terms_with_leader):
+                term = leader.event.term
+                terms_with_leader[term] = _Disturbance(leader.position, rival.position, position, term)
+    return terms_with_leader
+
+
+def _disturbs(leader: _NewRole, rival: _NewRole, new_term: e.TermAdvanced, *, has_new_leader: bool) -> bool:
+    """Return whether the rival starts the next term, and the leader sees this term soon after the election starts."""
+    led_us = rival.event.at_us - leader.event.at_us
+    # With simulated time, all lines are close together. So the limit can depend on how long the leader led.
+    soon_us = min(_SOON_US, led_us / 10) if has_new_leader else _SOON_US
+    return new_term.term == leader.event.term + 1 and new_term.at_us - rival.event.at_us <= soon_us
