@@ -344,7 +344,8 @@ def test_a_failed_test_is_explained_although_another_test_breaks_a_rule() -> Non
 
     ran = raftlab("check --test bug --test fails -- sh -c", 'cp {} "$RAFTLAB"; echo output of {}; test {} = bug')
 
-    assert 0 < ran.stdout.find("output of fails") < ran.stdout.find("S3 votes twice")
+    assert 0 < ran.stdout.find("S3 votes twice") < ran.stdout.find("output of fails")
+    assert "To see a possible bug" not in ran.stdout
 
 
 def test_a_run_counts_only_for_its_first_broken_rule() -> None:

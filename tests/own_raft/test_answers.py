@@ -1805,7 +1805,7 @@ def test_an_entry_that_arrives_with_term_0_is_in_the_proof_and_in_the_advice(pat
 
     first = check(path).first
 
-    assert any("b stores entry 1 from term 0" in it.text for it in first.steps)
+    assert any("stores entry 1 from term 0" in it.text for it in first.steps if it.node == "b")
     assert "capital letter" in first.rule.advice
 
 

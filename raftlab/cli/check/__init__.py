@@ -280,12 +280,13 @@ def _print(
     failed = [it for it in (*worst, *ranked(all_runs)) if it.failed and not it.first]
     _explain(shown, groups, offers_page)
     print_other_rules(all_runs, shown)
-    if shown.first and failed and not is_class:
+    last_explained = failed[0] if shown.first and failed and not is_class else shown
+    if last_explained is not shown:
         say("", tr("Another run fails, but raftlab finds no broken rule in it."))
-        _explain(failed[0], groups, offers_page)
-    print_other_hints(groups, shown)
+        _explain(last_explained, groups, offers_page)
+    print_other_hints(groups, last_explained)
     if failed and not is_class:
-        print_other_failures(all_runs, failed[0] if shown.first else shown)
+        print_other_failures(all_runs, last_explained)
     answers = [it.answer for it in all_runs if it.answer]
     if answers and not recorded_only_starts(all_runs) and not any(it.went_wrong for it in worst):
         say(*wrapped(limits(answers, has_advice=len(all_runs) == 1 and shown.advises_first)), "")
