@@ -344,7 +344,8 @@ def test_a_failed_test_is_explained_although_another_test_breaks_a_rule() -> Non
 
     ran = raftlab("check --test bug --test fails -- sh -c", 'cp {} "$RAFTLAB"; echo output of {}; test {} = bug')
 
-    assert 0 < ran.stdout.find("output of fails") < ran.stdout.find("S3 votes twice")
+    assert 0 < ran.stdout.find("S3 votes twice") < ran.stdout.find("output of fails")
+    assert "To see a possible bug" not in ran.stdout
 
 
 def test_a_run_counts_only_for_its_first_broken_rule() -> None:
@@ -1137,6 +1138,6 @@ def test_a_failed_run_is_shown_if_another_run_of_the_same_test_breaks_a_rule() -
 
     ran = raftlab("check -n 2 -j 1 -- sh -c", 'set in/*; mv $1 "$RAFTLAB"; echo IndexError; test $1 = in/a')
 
-    failure, broken = ran.stdout.split("Another run breaks a rule:")
+    broken, failure = ran.stdout.split("Another run fails, but raftlab finds no broken rule in it.")
     assert "IndexError" in failure
     assert "votes twice" in broken
