@@ -933,13 +933,13 @@ def test_after_going_back_the_caption_keeps_its_second_line() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "sent", "arrived", "answered"),
-    [("cost", "0.180", "0.200", "0.220"), ("tuning", "0.541", "0.551", "0.561")],
+    ("name", "sent", "answered"),
+    [("cost", "0.200 s since the start", "0.220"), ("tuning", "from 0.541 s to 0.551 s", "0.561")],
 )
-def test_the_clock_shows_when_messages_leave_and_arrive(name: str, sent: str, arrived: str, answered: str) -> None:
+def test_the_clock_shows_when_messages_leave_and_arrive(name: str, sent: str, answered: str) -> None:
     *_, sending, result = pictures(name, 1)
 
-    assert sending.endswith(f"from {sent} s to {arrived} s")
+    assert sending.endswith(sent)
     assert result.endswith(f"{answered} s since the start")
 
 

@@ -693,9 +693,28 @@ def test_three_slow_disks_solve_the_task_at_once_and_the_caption_says_why(slow: 
     assert show.players[0].scene().reason == "n1 can't commit the new entry yet: it must wait for a slow disk."
 
 
+def test_a_write_with_too_few_slow_disks_runs_on_to_the_verdict() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("cost"), Progress(), "slow-disks"))
+    show.play.do(SetDisk("n1", fsync_us=20_000))
+
+    show.do(Propose("x=2"))
+    show.finish()
+
+    assert show.play.verdict is not None
+
+
+def test_both_clusters_of_the_race_always_show_the_same_time() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("cost"), Progress(), "more-nodes"))
+    show.solve()
+
+    while show.is_playing:
+        assert show.tables_of(0) == show.tables_of(1)
+        show.tick(100)
+
+
 def test_the_picture_does_not_pause_for_a_failure_that_would_come_after_the_goal() -> None:
     lesson, words = open_lesson("cost")
-    lesson = replace(lesson, steps=tuple(replace(it, tables=()) for it in lesson.steps))
+    lesson = replace(lesson, steps=tuple(replace(it, tables=(), tested_by=()) for it in lesson.steps))
     show = LessonShow(LessonPlay(lesson, words, Progress(), "slow-disks"))
     for node in ("n1", "n2", "n3"):
         show.play.do(SetDisk(node, fsync_us=20_000))

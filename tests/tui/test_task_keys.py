@@ -159,9 +159,9 @@ async def test_the_list_of_nodes_has_room_for_why_a_crashed_node_takes_no_snapsh
 
 
 async def test_enter_offers_space_if_the_simulation_waits() -> None:
-    screen = screen_at("cost", 4)
+    screen = screen_at("vote-rule", 3)
     async with showing(lambda: screen) as (_, pilot):
-        await pilot.press("m", "1", "enter", "p", "enter", "n", "enter")
+        await pilot.press("c", "2", "n", "enter")
 
         assert "press `space`" in screen.controls.remark
 

@@ -62,10 +62,11 @@ def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Ou
         copy.move_to(now_us + max(_LEAST_AHEAD_US, timeouts_us))
         shows.append(Show(tell(copy.timeline, start=first + 1, has_short_commits=play.lesson.has_short_commits)))
         news[name] = copy.timeline.events(lane.position + 1)
-    has_ended_try = play.verdict is not None or last_command in step.tested_by
-    if has_ended_try:
+    if play.verdict is not None:
         return Outlook(shows)
     result = outcome(step, clusters, news, now_us)
+    if last_command in step.tested_by:
+        return Outlook(shows, result.is_solved)
     if last_command and not result.is_solved and (arrival_us := slow_arrival_us(play)):
         return Outlook(shows, stop_us=arrival_us)
     if play.allowed <= _REQUESTS:

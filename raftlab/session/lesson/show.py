@@ -396,6 +396,7 @@ class LessonShow:
             is_same_moment = abs(beat.at_us - twin.at_us) < _SAME_MOMENT_US or beat.sentence == twin.sentence
             if beat.kind == twin.kind == "custom" and is_same_moment:
                 self.players[other.cluster].go(playlist.take_next().beat)
+                player.at_ms = float(player.show.transition_ms(player.beat))  # The twin has no transition either.
 
     def _shown_us(self) -> int:
         """Return the time of the last event that the picture shows."""
