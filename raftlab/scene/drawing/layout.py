@@ -44,6 +44,10 @@ class Curve(NamedTuple):
     end_y: float
 
 
+def _moved_left(places: Places, distance: float) -> Places:
+    return replace(places, follower_x=places.follower_x - distance, log_x=places.log_x - distance)
+
+
 class Layout:
     """The positions and sizes of the parts of one picture. `later` is the picture that it will change into."""
 
@@ -55,10 +59,10 @@ class Layout:
         has_room = places.width == WIDTH and places.columns <= COLUMNS
         self.groups = dict(picture.groups) if has_room else {}
         self.has_memory_column = has_room and any(it.memory for it in picture.rows)
-        if room := _MEMORY_ROOM if self.has_memory_column else _GROUP_ROOM if self.groups else 0:
-            places = replace(places, follower_x=places.follower_x - room, log_x=places.log_x - room)
         if self.has_memory_column:
-            places = replace(places, column=min(places.column, _MEMORY_LOG / places.columns))
+            places = replace(_moved_left(places, _MEMORY_ROOM), column=min(places.column, _MEMORY_LOG / places.columns))
+        elif self.groups:
+            places = _moved_left(places, _GROUP_ROOM)
         # A lecture has large entries. Wide entries are large too, and have their term at the left.
         self.has_large_entries = picture.has_large_entries and places.width == WIDTH
         self.has_wide_entries = self.has_large_entries and places.columns <= 2 and not self.groups
@@ -78,19 +82,23 @@ class Layout:
         self.has_pills = self.row_height < (65 if picture.without_terms else 100)
         self.entry_width = places.column - ENTRY_GAP
         self.shows_only_terms = places.columns > COLUMNS  # So many entries have no room for their commands.
-        has_terms = not (picture.without_terms or self.shows_only_terms)
-        self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
-        if has_terms and not self.has_pills:  # A partition makes the rows lower, but the entries keep their stripes.
-            self.cell_height = max(self.cell_height, WITH_STRIPE)
-        self.command_size = float(SMALLEST)
-        if self.has_large_entries and self.row_height >= 100:
-            self.cell_height = min(94.0, self.row_height - 20)
-            self.command_size = 58 if self.has_wide_entries else self.cell_height - 44
         self.has_tall_entries = self.has_memory_column and self.row_height >= 200  # They can name their clients.
-        if self.has_tall_entries:
-            self.cell_height, self.command_size = 140, 44
+        self.cell_height, self.command_size = self._entry_sizes()
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
         self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
+
+    def _entry_sizes(self) -> tuple[float, float]:
+        """Return the height of an entry, and the font size of its command."""
+        if self.has_tall_entries:
+            return 140, 44
+        if self.has_large_entries and self.row_height >= 100:
+            height = min(94.0, self.row_height - 20)
+            return height, 58 if self.has_wide_entries else height - 44
+        has_terms = not (self.picture.without_terms or self.shows_only_terms)
+        height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
+        if has_terms and not self.has_pills:  # A partition makes the rows lower, but the entries keep their stripes.
+            height = max(height, WITH_STRIPE)
+        return height, float(SMALLEST)
 
     def free_place(self, needed: float, *, beside_nodes: bool = False) -> tuple[float, float]:
         """Return the top and the height of the largest free space at the left.
