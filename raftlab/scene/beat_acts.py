@@ -21,7 +21,8 @@ from raftlab.scene.acts.director import Act, Director
 from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.details.commands import repeat_in, with_repeat, with_request_numbers
-from raftlab.scene.details.links import with_network, with_pre_vote
+from raftlab.scene.details.links import with_network
+from raftlab.scene.details.nodes import with_pre_vote
 from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture.acts import LectureActs
 from raftlab.scene.lecture.details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
@@ -132,7 +133,7 @@ class BeatActs:
         if number and self._beats[number - 1].look.has_timers and beat.is_about("elect.start", "elect.two"):
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         if self._order and not self._lecture and not self.details:  # A lesson draws its links between the rows.
-            act = act.changed(lambda it: with_pre_vote(with_network(it, self._timeline), self._timeline))
+            act = with_pre_vote(with_network(act, beat, self._timeline), beat, self._timeline)
             if self._repeat:
                 act = with_repeat(with_request_numbers(act, beat, self._timeline), self._repeat, self._timeline)
         for detail in self.details:

@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 
 COLUMNS: Final = 5
 """A picture normally shows at most this many entries of each log."""
+MOST_ON_MAP: Final = 7
+"""A map of links has room for this many nodes. We also try each order of them, which takes seconds for 9 nodes."""
 LONGEST: Final = 8
 """A command with more characters than this is shortened."""
 MEMBERS: Final = tr_as("entry", "voters")
@@ -28,6 +30,7 @@ LEARNERS: Final = tr_as("entry", "learners")
 LEARNER: Final = tr_as("entry", "{node} learner")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
+IS_DONE: Final = tr_as("request", "is done")
 WRONG_COMMIT: Final = tr("commits by mistake")
 ASK: Final = tr_as("flight", "vote?")
 YES: Final = tr_as("flight", "yes")
@@ -41,10 +44,27 @@ NEWER_LOG: Final = tr_as("flight", "no: my log is newer")
 
 
 Role = Literal["follower", "candidate", "leader", "old", "former"]
-"""The role "old" is for an old leader. "former" is for a former candidate that is drawn beside its votes."""
+"""The role "old" is for an old leader. "former" is for a follower that keeps its place as a candidate or leader."""
 Status = Literal["up", "paused", "crashed"]
 CellState = Literal["committed", "waiting", "lost", "untold"]
 """A "lost" entry is about to be deleted. An "untold" entry is committed, but its node doesn't know this."""
+
+
+class Request(Struct, frozen=True):
+    """The client and the number of a request in a session."""
+
+    client: str
+    number: int
+
+    def __str__(self) -> str:
+        return f"{self.client} #{self.number}"
+
+
+class Memory(Struct, frozen=True):
+    """A node's state machine: a `value` such as "x = 5", and a client's last request. An empty memory has neither."""
+
+    value: str = ""
+    last_request: Request | None = None
 
 
 class Cell(Struct, frozen=True):
@@ -61,8 +81,19 @@ class Cell(Struct, frozen=True):
     command: str = ""
     was_committed: bool = False  # Only a broken rule lets a node lose a committed entry.
     effects: tuple[str, ...] = ()  # If `command` is too long, a terminal tries these ever shorter labels before `text`.
-    is_skipped: bool = False  # If true, the node has skipped this repeated request. `text` begins with "✗".
-    request: str = ""  # This names a request of a session, such as "Alice #1". `command` begins with this number.
+    is_skipped: bool = False  # If true, the node has skipped this repeated request.
+    request: Request | None = None
+
+    @property
+    def skip_mark(self) -> str:
+        """Return the sign that comes before the label of a skipped entry, or "" for other entries."""
+        return "✗" if self.is_skipped else ""
+
+    @property
+    def whole_label(self) -> str:
+        """Return the label for displays that have enough room, such as "✗#1 add x 5"."""
+        number = f"#{self.request.number} " if self.request else ""
+        return self.skip_mark + number + (self.command or self.text)
 
     def crossed_out(self) -> Cell:
         """Return the entry with the state "lost"."""
@@ -117,7 +148,7 @@ class Row(Struct, frozen=True):
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
         group: This label says which voters the node belongs to, or gives a fact such as "ignores the request".
         remark: This text follows the node's last entry, such as "voted for n1".
-        memory: These lines show the node's state machine: a value such as "x = 5", and then a client's session.
+        memory: If this isn't None, the picture shows the node's state machine.
         fault: This red text names the node's part in a mistake, such as "never won term 2" or "forgot its vote".
         has_newer: If true, the log goes on after the last visible entry.
         is_recorded: If true, the row comes from a recording of a user's own Raft.
@@ -153,7 +184,7 @@ class Row(Struct, frozen=True):
     unlisted_by: str = ""
     lost_way: Literal["", "in", "out"] = ""
     remark: str = ""
-    memory: tuple[str, ...] = ()
+    memory: Memory | None = None
     fault: str = ""
     has_newer: bool = False
     is_recorded: bool = False
@@ -166,8 +197,9 @@ class Row(Struct, frozen=True):
 
     @property
     def memory_line(self) -> str:
-        """Return `memory` in one line."""
-        return " · ".join(filter(None, (*self.memory[:1], " ".join(self.memory[1:]))))
+        """Return `memory` in one line, or "" if there is nothing to show."""
+        memory = self.memory or Memory()
+        return f"{memory.value} · {memory.last_request} {IS_DONE}" if memory.last_request else memory.value
 
     def with_log_of(self, other: Row) -> Row:
         """Return this row with everything that the `other` row shows about its log."""
@@ -416,6 +448,11 @@ class Picture(Struct, frozen=True):
     def is_cut(self, row: Row) -> bool:
         """Return whether to draw a node's cut link. We do this only if exactly one node isn't a follower."""
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1
+
+    def before_label(self, row: Row, columns: Sequence[int]) -> int:
+        """Return how many columns come before a row's label. A remark about all nodes follows the longest log."""
+        is_about_all = row.remark and all(it.remark == row.remark for it in self.rows)
+        return max(it.filled(columns) for it in (self.rows if is_about_all else [row]))
 
     def sides(self) -> dict[str, int]:
         """Return the number of partition lines above each node."""

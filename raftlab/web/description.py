@@ -89,7 +89,7 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
     if row.last and row.last != UNTOLD:
         yield tr("Its last entry is {last}.", last=row.last)
     for cell in row.log:
-        text = cell.command or cell.text
+        text = cell.whole_label
         entry = f"{cell.index} ({text})"
         if not shown.without_terms:
             entry = tr("{index} ({text}, term {term})", index=cell.index, text=text, term=cell.term)

@@ -9,6 +9,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.network import draw_network
 from raftlab.scene.shapes import Path as Line
+from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
 from tests.scene.shows import show
 
@@ -66,8 +67,23 @@ def test_three_rows_show_the_broken_link_the_bridge_and_pre_vote() -> None:
         picture = story.act(number).end
 
         assert picture.broken or any(map(picture.is_cut, picture.rows))
-        assert ["bridge" in it.remark for it in picture.rows] == [False, True, False]
+        assert picture.intact == (() if story.act(number).flights else (("n1", "n2"), ("n2", "n3")))
         assert {"PreVote on" in it.remark for it in picture.rows} == {number >= switch}
+
+
+def test_a_step_down_shows_both_messages_away_from_the_broken_link() -> None:
+    story = show("bridge-partition")
+    act = story.act(next(number for number, it in enumerate(story.beats) if "next heartbeat" in it.sentence))
+
+    assert [it.text for it in act.flights if it.stays] == ["heartbeat", "no: term 2"]
+    assert [it.role for it in act.end.rows] == ["former", "follower", "leader"]
+
+
+def test_a_remark_about_all_nodes_follows_the_longest_log() -> None:
+    story = show("bridge-partition")
+    shapes = Drawing(DARK).painting(story.act(len(story.beats) - 1).end).shapes()
+
+    assert len({it.x for it in shapes if isinstance(it, Text) and it.text == "PreVote on"}) == 1
 
 
 def _with_triangle_cut(path: Path, nodes: str, more: str = "") -> Show:

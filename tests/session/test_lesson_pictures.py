@@ -1568,7 +1568,8 @@ def test_a_repeated_request_looks_skipped_after_its_commit() -> None:
     (lesson := at("exactly-once", 4)).solve()
     lesson.finish()
 
-    assert [it.text for it in lesson.players[0].scene().after.rows[1].log[1:]] == ["#1 add x 1", "✗#1 add x 1"]
+    log = lesson.players[0].scene().after.rows[1].log
+    assert [it.whole_label for it in log[1:]] == ["#1 add x 1", "✗#1 add x 1"]
 
 
 def test_with_two_candidates_each_follower_shows_its_vote() -> None:
@@ -1667,7 +1668,9 @@ def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
 
 
 def test_a_skipped_request_has_its_label_without_a_table_of_sessions() -> None:
-    assert "✗#2 " in repr(last_scenes("exactly-once", 8))
+    rows = (row for scene in last_scenes("exactly-once", 8) for row in scene.after.rows)
+
+    assert any(it.whole_label.startswith("✗#2 ") for row in rows for it in row.log)
 
 
 def test_entries_have_no_request_numbers_before_the_lesson_explains_them() -> None:

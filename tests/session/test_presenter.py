@@ -1362,7 +1362,7 @@ def test_a_partition_that_repairs_links_says_so(name: str, repairs: bool) -> Non
 
 def test_a_repeated_request_shows_its_number_and_the_value() -> None:
     rows = [it.after.rows[1] for it in what_if("exactly-once", "", "")[1]]
-    seen = [(*(cell.text for cell in it.log), it.memory_line) for it in rows]
+    seen = [(*(cell.whole_label for cell in it.log), it.memory_line) for it in rows]
 
     assert ("x=0", "#1 add x 5", "#1 add x 5", "x = 0") in seen
     assert seen[-1] == ("x=0", "#1 add x 5", "✗#1 add x 5", "x = 5 · Alice #1 is done")

@@ -2,6 +2,7 @@
 
 import pytest
 
+from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.scene import Scene
@@ -28,10 +29,17 @@ def scene_after(name: str, caption: str, keys: str) -> Scene:
     return presenter.player.scene()
 
 
+def test_a_terminal_puts_no_cross_beside_a_heartbeat_that_arrives() -> None:
+    text = "".join(CellDrawing(80, 19, DARK).draw(scene_after("bridge-partition", "next heartbeat", "")).lines())
+
+    assert "│heartbeat│" in text
+    assert "×" not in text
+
+
 def test_only_a_node_that_has_skipped_an_entry_marks_it() -> None:
     rows = scene_after("exactly-once", "adds 5 only once", "").after.rows
 
-    assert [it.log[2].text for it in rows[1:]] == ["✗#1 add x 5", "#1 add x 5"]
+    assert [it.log[2].whole_label for it in rows[1:]] == ["✗#1 add x 5", "#1 add x 5"]
 
 
 @pytest.mark.parametrize(
@@ -52,12 +60,12 @@ def test_the_picture_shows_who_waits_and_what_a_node_remembers(
     assert {key: drawn.get(key) for key in texts} == texts
 
 
-def test_a_skipped_entry_is_struck_out_and_has_another_colour() -> None:
+def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
     scene = scene_after("exactly-once", "adds 5 only once", "")
     shapes = {it.key: it for it in Drawing(DARK).frame(scene).still}
 
     assert [key for key in shapes if key.endswith("strike")] == ["n2 entry 3 2 strike"]
-    assert shapes["n2 entry 3 2"].fill != shapes["n3 entry 3 2"].fill
+    assert shapes["n2 entry 3 2"].fill == shapes["n3 entry 3 2"].fill
 
 
 @pytest.mark.parametrize(

@@ -58,12 +58,13 @@ class CellDrawing:
         else:
             painting = self._on_the_way(scene)
         is_sliding = part not in (0, 1) and _sliding(before, after)
+        has_pair = any(it.flight.is_paired for it in scene.flying)  # Two messages leave only a link's cross visible.
         if not (scene.flying or is_sliding or scene.question):  # All of these would cover the lines.
             paint_labels_beside_nodes(painting)
             if paint_links(painting) and self.width >= LEAST_WIDTH:
                 paint_arrows(painting)
-        elif painting.picture.broken and not (is_sliding or scene.question):  # A message covers only a part of a link.
-            paint_links(painting)
+        elif painting.picture.broken and not (is_sliding or scene.question or has_pair):
+            paint_links(painting)  # One message covers only a part of a link.
         paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_sliding)])
         if scene.question is not None and not is_sliding:
             paint_options(painting, scene.question, scene.lit, is_revealed=scene.is_revealed)

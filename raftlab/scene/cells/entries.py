@@ -42,9 +42,8 @@ def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette
     canvas, term, high, width = painting.canvas, hue(cell.term), painting.places.high, painting.places.entry_width - 1
     heading, tag, lines, indent, needs_gap = _labels(painting, cell, width)
     if cell.is_skipped and heading:  # A low entry has room only for its "✗".
-        ink, term_ink, heading = palette.muted, palette.ink, cut(tr_as("entry", "skipped"), width)
-        canvas.frame(x - 1, y, width + 2, palette.lines[term], high=high, dashed=False, lines=len(lines))
-    elif cell.state == "committed":
+        heading = cut(tr_as("entry", "skipped"), width)
+    if cell.state == "committed":
         ink, term_ink = palette.on_fills[term], palette.on_ends[term]
         canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
         canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
@@ -74,7 +73,7 @@ def paint_entry(painting: Painting, cell: Cell, x: int, y: int, palette: Palette
 
 def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
     """Return the texts that fit into an entry of this width."""
-    text = str(cell.term) if painting.shows_only_terms else cell.command or cell.text
+    text = str(cell.term) if painting.shows_only_terms else cell.whole_label
     heading = _heading(painting, cell, width)
     tag = "" if heading else _tag(painting, cell, text, width)
     indent = len(tag) + 1 if tag else 0 if cell.state == "committed" else 1  # Other entries begin with their frame.
@@ -96,8 +95,9 @@ def _labels(painting: Painting, cell: Cell, width: int) -> _Labels:
         return _Labels(heading, "", _wrapped(short, width, 1), 0, True)
     text = next((it for it in (text, *cell.effects) if not _wrapped(it, room, most)[-1].endswith("…")), text)
     lines = _wrapped(text, room, most)
-    if lines[-1].endswith("…") and not text.startswith(cell.text.rstrip("…")):  # A label is better than half a command.
-        lines = _wrapped(cell.text, room, most)
+    short = cell.skip_mark + cell.text
+    if lines[-1].endswith("…") and not text.startswith(short.rstrip("…")):  # A label is better than half a command.
+        lines = _wrapped(short, room, most)
     needs_gap = cells(text) == room
     return _Labels(heading, tag, lines, indent, needs_gap)
 

@@ -89,7 +89,7 @@ def _memory(painting: Painting, row: Row, y: int) -> None:
     """Write the node's state machine at its left, unless bars, options or a client need this room."""
     if painting.picture.bars or painting.picture.is_asked or (painting.client and painting.client.node == row.name):
         return
-    for label in filter(None, (row.memory_line, *row.memory[:1])):
+    for label in (row.memory_line, row.memory.value) if row.memory else ():
         x = painting.x(row) - 1 - cells(label)
         if x >= 0 and painting.canvas.is_free(x, y, cells(label)):
             painting.canvas.text(x, y, label, painting.palette.ink)
@@ -134,7 +134,7 @@ def _paint_label(painting: Painting, row: Row, label: str, palette: Palette) -> 
     places, y, place = painting.places, painting.y[row.name], _label_place(painting, row, label)
     ink = palette.bad if label == row.fault else palette.ink
     if place == "log":
-        x = places.log_x + row.filled(painting.columns) * places.entry_width
+        x = places.log_x + painting.picture.before_label(row, painting.columns) * places.entry_width
         lines = _lines_after_log(painting, row, label)
         for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
             painting.canvas.text(x, y + down, line, ink)
@@ -149,7 +149,7 @@ def _paint_label(painting: Painting, row: Row, label: str, palette: Palette) -> 
 def _lines_after_log(painting: Painting, row: Row, label: str) -> list[str]:
     """Return the lines of a label, or nothing if it doesn't fit. Half of a label would only confuse the reader."""
     places = painting.places
-    room = places.width - places.log_x - row.filled(painting.columns) * places.entry_width
+    room = places.width - places.log_x - painting.picture.before_label(row, painting.columns) * places.entry_width
     if cells(label) <= room:
         return [label]
     lines = wrap(label, room) if places.high and room >= 2 else []

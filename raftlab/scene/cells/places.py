@@ -174,7 +174,7 @@ def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int,
         return missing, usual_width
     if picture.is_recording:  # Narrower entries would have no room for both the term and the command.
         return BAR if picture.has_rows_only else 0, usual_width
-    texts = (len(str(it.term)) + cells(it.command or it.text) for row in picture.rows for it in row.log)
+    texts = (len(str(it.term)) + cells(it.whole_label) for row in picture.rows for it in row.log)
     tight_width = 2 + max(4, 1 + picture.longest, *texts)  # This is just enough for the term and the whole text.
     plans = [(max(1, len(picture.columns)), tight_width)]  # The best plans show all entries.
     if picture.names_terms and tight_width < _NAMED_TERM:

@@ -1,4 +1,4 @@
-"""Add the details that only some lessons need to the pictures of a beat.
+"""Add optional details to a beat's pictures.
 
 Most functions here take an act, its beat and the timeline, and return a new act. Pass one to `Show.add_detail`.
 """

@@ -9,10 +9,11 @@ from msgspec.structs import replace
 
 from raftlab.core.events import ClientAsked
 from raftlab.core.model import CRASHED
+from raftlab.core.operations import Add, parse
 from raftlab.core.widths import cut
 from raftlab.language import tr_as
 from raftlab.scene.acts.director import Act
-from raftlab.scene.picture import Client
+from raftlab.scene.picture import Client, Memory, Request
 from raftlab.scene.story.explanations.lessons import outcomes_in
 from raftlab.scene.words import is_person
 
@@ -40,8 +41,8 @@ def repeat_in(timeline: Timeline) -> Repeat | None:
     for it in map(timeline.event, timeline.postings("ClientAsked")[:_FIRST_REQUESTS]):
         if not (isinstance(it, ClientAsked) and it.retry_us and is_person(it.client)):
             continue
-        if found := re.match(r"add (\w+) ", it.text):  # not translated
-            return Repeat(it.client, found[1])
+        if isinstance(operation := parse(it.text), Add):
+            return Repeat(it.client, operation.key)
     return None
 
 
@@ -49,13 +50,11 @@ def with_repeat(act: Act, repeat: Repeat, timeline: Timeline) -> Act:
     """Return the animation with each node's value and session, and with the person who waits for an answer."""
     client, key = repeat
 
-    def memory(node: Node) -> tuple[str, ...]:
+    def memory(node: Node) -> Memory:
         value, last = node.machine.value(key), node.machine.last_result(client)
         if node.status is CRASHED or value is None:
-            return ("",)
-        if last is None:
-            return (f"{key} = {value}",)
-        return f"{key} = {value}", f"{client} #{last.sequence}", tr_as("request", "is done")
+            return Memory()
+        return Memory(f"{key} = {value}", None if last is None else Request(client, last.sequence))
 
     def asked_node(picture: Picture) -> str | None:
         person = timeline.state(picture.position).clients.get(client)
@@ -76,7 +75,7 @@ def with_repeat(act: Act, repeat: Repeat, timeline: Timeline) -> Act:
 def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation in which each entry of a session begins with its request number, such as "#1".
 
-    When a node has skipped a repeated request, this node's entry gets a "✗".
+    When a node has skipped a repeated request, this node's entry is marked.
     """
     nodes = (node for it in (act.start, act.end) for node in timeline.state(it.position).nodes.values())
     requests = {(it.index, it.term): it for node in nodes for it in node.log if it.client}
@@ -86,8 +85,8 @@ def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
         if (entry := requests.get((cell.index, cell.term))) is None:
             return replace(cell, text=cut(cell.command, _LONGEST_LABEL))
         is_skipped = cell.index <= node.last_applied and outcomes.get(cell.index) == "repeated"
-        text, request = f"{'✗' * is_skipped}#{entry.sequence} {cell.command}", f"{entry.client} #{entry.sequence}"
-        return replace(cell, text=cut(text, _LONGEST_LABEL), command=text, is_skipped=is_skipped, request=request)
+        text = cut(f"#{entry.sequence} {cell.command}", _LONGEST_LABEL)
+        return replace(cell, text=text, is_skipped=is_skipped, request=Request(str(entry.client), entry.sequence))
 
     return _with_labels(act, timeline, labelled)
 

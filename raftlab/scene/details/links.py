@@ -9,14 +9,11 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core.quorum import uncounted_voters
-from raftlab.language import tr
-from raftlab.scene.acts.director import Act
-from raftlab.scene.picture import Picture
+from raftlab.scene.acts.director import Act, with_roles
+from raftlab.scene.picture import MOST_ON_MAP, Picture
 from raftlab.scene.reach import loses_all
 
 if TYPE_CHECKING:
-    from collections.abc import Container
-
     from raftlab.core.model import Cluster
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
@@ -24,8 +21,11 @@ if TYPE_CHECKING:
 
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network."""
-    act = act.changed(lambda it: _with_links(it, timeline.state(it.position)))
-    return act.changed(lambda it: replace(it, intact=())) if act.flights else act  # Messages need this room.
+    return _with_room_for_messages(act.changed(lambda it: _with_links(it, timeline.state(it.position))))
+
+
+def _with_room_for_messages(act: Act) -> Act:
+    return act.changed(lambda it: replace(it, intact=())) if act.flights else act
 
 
 def with_working_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -72,34 +72,30 @@ def _with_links(picture: Picture, cluster: Cluster) -> Picture:
     return replace(picture, broken=others, one_way=one_way)
 
 
-def with_network(picture: Picture, timeline: Timeline) -> Picture:
-    """Return the picture with the broken links that no partition line explains. More than two links get a map."""
+def with_network(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Show one broken link among three nodes, or a map for three or more broken links.
+
+    Links across a partition line don't count. With too many nodes, or with a one-way link, nothing changes.
+    """
+    if beat.is_about("down.term") and _with_network(act.end, timeline).intact:
+        # Among the followers, the old leader's messages would cross the broken link. So this node stays at the left.
+        act = replace(act, end=with_roles(act.end, {beat.node: "former"}))
+    return _with_room_for_messages(act.changed(lambda it: _with_network(it, timeline)))
+
+
+def _with_network(picture: Picture, timeline: Timeline) -> Picture:
     cluster, side = timeline.state(picture.position), picture.sides()
 
     def is_cut(one: str, other: str) -> bool:
         return loses_all(cluster.link(one, other))
 
     links = list(combinations(side, 2))
-    if len(side) > 7 or any(is_cut(a, b) != is_cut(b, a) for a, b in links):  # The map is small, and has no arrows.
+    if len(side) > MOST_ON_MAP or any(is_cut(a, b) != is_cut(b, a) for a, b in links):  # The map has no arrows.
         return picture
     unexplained = [(a, b) for a, b in links if is_cut(a, b) and side[a] == side[b]]
     if len(unexplained) == 1 and len(side) == 3:  # These rows always have room for one broken link.
-        is_bridge = unexplained == [links[1]] and not picture.cuts and all(it.status == "up" for it in picture.rows)
-        picture = _with_remark(picture, [picture.rows[1].name] if is_bridge else [], tr("the bridge"))
-        return replace(_with_links(picture, cluster), intact=())
+        return _with_links(picture, cluster)
     return replace(picture, on_map=tuple(it for it in links if not is_cut(*it))) if len(unexplained) > 2 else picture
-
-
-def with_pre_vote(picture: Picture, timeline: Timeline) -> Picture:
-    """Return the picture with a remark at each node, if PreVote has been switched on during the run."""
-    was_on, is_on = (timeline.state(it).parameters.pre_vote for it in (0, picture.position))
-    return _with_remark(picture, picture.sides(), tr("PreVote on")) if is_on and not was_on else picture
-
-
-def _with_remark(picture: Picture, names: Container[str], text: str) -> Picture:
-    return picture.with_each_row(
-        lambda it: replace(it, remark=", ".join(filter(None, (it.remark, text)))) if it.name in names else it
-    )
 
 
 def with_late_votes(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -123,6 +123,13 @@ def with_unsaved_entries(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return _with_remarks(act, timeline, lambda node, _: text if node.durable_index < node.log.last_index else "")
 
 
+def with_pre_vote(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Label each node if PreVote has been switched on during the run."""
+    if timeline.state(0).parameters.pre_vote:
+        return act
+    return _with_remarks(act, timeline, lambda _, cluster: tr("PreVote on") if cluster.parameters.pre_vote else "")
+
+
 def with_snapshot_ends(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Label each node whose snapshot goes further than its deleted entries."""
 

@@ -41,7 +41,8 @@ def link_points(layout: Layout, one: str, other: str) -> tuple[float, ...]:
     top, bottom = sorted((y1, y2))
     between = [it for it in layout.picture.rows if top <= layout.y[it.name] <= bottom]
     column = [it for it in between if layout.message_end(it)[1] == side1]
-    if side1 == side2 and len(column) == 2 and bottom - top > 300 and not layout.picture.working:
+    shortest = 200 if side1 < 0 and (one, other) in layout.picture.intact else 300  # A cross or a crown needs room.
+    if side1 == side2 and len(column) == 2 and bottom - top > shortest and not layout.picture.working:
         x, crown = layout.x(column[0]), 60 if side1 > 0 else 0  # No node is in the way, so the line can be straight.
         return x, top + layout.half_width(column[0]) + 16, x, bottom - layout.half_width(column[1]) - 16 - crown
     bend = abs(x2 - x1) / 2 if side1 != side2 else min(abs(y2 - y1) * 0.6, x1 if side1 < 0 else 160)

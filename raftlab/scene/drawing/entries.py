@@ -31,10 +31,7 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     top = y - height / 2
     if cell.state == "lost":
         return draw_crossed_out(layout, key, cell, x, y, height)
-    if cell.is_skipped:  # This entry is committed, so its outline is solid. But it has no effect, so it is grey.
-        ink, fill = theme.ink, mix(theme.ground, theme.muted, 0.15)
-        box = Box(key, 1, *inner_edges(x, top, width, height, 2), 11, fill, term_line(term, theme), 4)
-    elif cell.state == "committed":
+    if cell.state == "committed":
         ink = text_on_term(term)
         fill = term_colour(term)
         line = term_line(term, theme) if theme.name == "light" else fill
@@ -48,21 +45,23 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     found: list[Shape] = [box]
     has_room_above = not (layout.are_rows_close or layout.places.bars_on_top)
     if cell.is_skipped and has_room_above:  # Inside the box, a small "✗" looks like the key x.
-        cell, words = replace(cell, text=cell.text.removeprefix("✗")), tr_as("entry", "skipped")
+        words = tr_as("entry", "skipped")
         size = size_to_fit(words, 34, width, bold=True)
         found.append(draw_label(f"{key} skipped", x + width / 2, top - 12, words, size, theme.ink))
-    notch, inset = 0.0, 0 if cell.state == "committed" and not cell.is_skipped else 4
+    else:
+        cell = replace(cell, text=cell.skip_mark + cell.text)
+    notch, inset = 0.0, 0 if cell.state == "committed" else 4
     needs_two_lines = _two_lines(cell.text) and size_to_fit(cell.text, 36, width - 26, mono=True) < 30
     if height >= WITH_STRIPE and not needs_two_lines and layout.picture.names_terms:
         stripe, left, above = _draw_stripe(layout, key, term, x, top, height, inset, ink)
         if cell.request and layout.has_tall_entries:
-            size = size_to_fit(cell.request, 38, width - 22, bold=True)
-            found.append(draw_label(f"{key} request", x + width / 2, y + 10, cell.request, size, ink))
-            cell, above = replace(cell, text=shortened(cell.command.partition(" ")[2])), 80
+            size = size_to_fit(str(cell.request), 38, width - 22, bold=True)
+            found.append(draw_label(f"{key} request", x + width / 2, y + 10, str(cell.request), size, ink))
+            cell, above = replace(cell, text=shortened(cell.command)), 80
         return [*found, *stripe, *_cell_text(layout, key, cell, x + left, y + above / 2, width - left, ink)]
     is_checked = layout.picture.check is not None and layout.picture.check.index == cell.index
     is_first = cell.starts_term or cell.index == layout.columns[0]
-    is_short = layout.places.bars_on_top and 0 < len(cell.command) <= 3  # A phone has room for this entry's term.
+    is_short = layout.places.bars_on_top and cell.command and len(cell.whole_label) <= 3  # Then the term fits.
     # Without room for the stripe, the term goes into a dark notch at the left.
     if not layout.picture.without_terms and (is_first or is_checked or is_short):
         notch = 36.0 if term < 10 else 56.0

@@ -12,6 +12,7 @@ from raftlab.scene.drawing.layout import ENTRY_GAP, Layout
 from raftlab.scene.drawing.nodes import draw_beside
 from raftlab.scene.drawing.parts import draw_label
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
+from raftlab.scene.picture import IS_DONE
 from raftlab.scene.places import PILL, WIDE
 from raftlab.scene.shapes import Box, Path, Shape, Text
 from raftlab.scene.words import off_screen
@@ -75,7 +76,7 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
         return []
     if row.role != "follower" and not (row.log or row.fault):  # This empty log is too far from its node.
         return draw_beside(layout, row, "remark", row.remark, layout.theme.ink)
-    place = row.filled(layout.columns)
+    place = layout.picture.before_label(row, layout.columns)
     x = layout.places.log_x + place * layout.places.column + 8
     room, inside = layout.places.right - x, layout.places.column - 16
     is_lit = layout.picture.lit in layout.columns[place : place + 1]
@@ -106,8 +107,8 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
 def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Draw the node's state machine in a box behind the logs. Without room there, write it below the log."""
     places, theme, key = layout.places, layout.theme, f"{row.name} memory"  # not translated
-    if not layout.has_memory_column:
-        if not any(row.memory) or layout.are_rows_close or has_deleted_below(layout, row):
+    if not (layout.has_memory_column and row.memory):
+        if not row.memory_line or layout.are_rows_close or has_deleted_below(layout, row):
             return []
         size = size_to_fit(row.memory_line, 34, places.right - places.log_x)
         return [Text(key, 1, places.log_x, y + layout.cell_height / 2 + 34, row.memory_line, size, theme.ink)]
@@ -115,7 +116,10 @@ def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
     width, height = places.right - x, min(172, layout.row_height - 12)
     scale, middle = height / 172, x + width / 2
     found: list[Shape] = [Box(key, 1, x, y - height / 2, width, height, 11, "", theme.muted, 3)]
-    for at, (line, down, most) in enumerate(zip(row.memory, (-24, 28, 68), (60, 38, 38), strict=False)):
+    lines = [(row.memory.value, -24, 60)]
+    if request := row.memory.last_request:
+        lines += (str(request), 28, 38), (IS_DONE, 68, 38)
+    for at, (line, down, most) in enumerate(lines):
         size = size_to_fit(line, most * scale, width - 20, bold=True)
         found.append(draw_label(f"{key} {at}", middle, y + down * scale, line, size, theme.ink))
     return found

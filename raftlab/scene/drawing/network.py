@@ -52,7 +52,10 @@ def draw_network(layout: Layout) -> list[Shape]:
 
 @lru_cache(maxsize=16)
 def _ring(names: tuple[str, ...], links: tuple[tuple[str, str], ...]) -> tuple[str, ...]:
-    """Return the order of the nodes in which the fewest links cross. The best connected node is first."""
+    """Return the order of the nodes in which the fewest links cross. The best connected node is first.
+
+    We try all orders, so there must be at most `picture.MOST_ON_MAP` nodes.
+    """
 
     def crossings(ring: tuple[str, ...]) -> int:
         ends = sorted(sorted(map(ring.index, it)) for it in links)
