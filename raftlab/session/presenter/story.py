@@ -43,6 +43,9 @@ class Story(Layer):
         elif key in BACK:
             if not (player.back_in_question() or player.back()):
                 presenter.leave_backwards()
+        elif key == "home" and presenter.part_with_rule:
+            player.leave_actions()
+            presenter.switch_rule()
         elif key == "home" and player.has_acted:
             presenter.reply.undone = player.leave_actions()
         elif key == "home":
