@@ -99,6 +99,14 @@ def config_of(cluster: Cluster, name: str) -> Config:
     return config
 
 
+def can_elect(cluster: Cluster, names: Collection[str]) -> bool:
+    """Return whether one of these nodes can win with only their votes. Each node counts with its own list of voters."""
+    logs = {name: cluster.nodes[name].log for name in names if runs(cluster, name)}
+    ends = {name: (log.last_term or 0, log.last_index or 0) for name, log in logs.items()}
+    votes = ((config_of(cluster, name), [it for it in ends if ends[it] <= end]) for name, end in ends.items())
+    return any(config.voters and is_quorum(config, voters) for config, voters in votes)
+
+
 def is_voter(cluster: Cluster, node: Node) -> bool:
     """Return whether a picture shows a node as a voter.
 

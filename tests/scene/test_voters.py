@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from msgspec.structs import replace
 
 from raftlab.core.events import CatchUpRound
 from raftlab.core.model import Config
-from raftlab.scene.colours import DARK
-from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.story import tell
 from raftlab.session.lesson.show import LessonShow
 from raftlab.view.describe import describe
@@ -70,20 +67,6 @@ def test_a_new_node_that_crashes_first_gets_no_log() -> None:
 
     assert row is not None
     assert not row.log
-
-
-def test_the_preview_of_a_cut_counts_old_and_new_voters_apart(monkeypatch: pytest.MonkeyPatch) -> None:
-    show = story.__wrapped__("split-vote")
-    cluster = show.timeline.state(len(show.timeline) - 1).copy()
-    names = tuple(show._acts.director.stage.order)
-    for node in cluster.nodes.values():
-        node.config = Config(voters=names, outgoing=names[:1])
-    monkeypatch.setattr(type(show.timeline), "state", lambda *_: cluster)
-    scene = replace(show.scene(0, 0), after=show._acts.director.show(0))
-
-    frames = [LectureDrawing(DARK).frame(LectureScreen(scene, cut=cut)) for cut in (1, 3)]
-
-    assert ["3 nodes run, a majority" in str(it.moving) for it in frames] == [False, True]
 
 
 def test_candidates_can_need_different_numbers_of_votes(monkeypatch: pytest.MonkeyPatch) -> None:

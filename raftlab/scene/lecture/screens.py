@@ -7,8 +7,6 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.model import Config
-from raftlab.core.quorum import is_quorum
 from raftlab.language import tr, tr_count
 from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.lecture.slide_drawing import SlideDrawing
@@ -43,6 +41,7 @@ class LectureScreen(Struct, frozen=True):
         typed: The teacher searches the list for this text.
         node: The row of this node is highlighted.
         cut: The teacher is about to cut the network above this row.
+        majorities: These flags say whether the side above this cut, and the side below it, have a majority.
         keys: These hints appear at the bottom.
         rules: The summary lists these rules, each with the number of its scene.
     """
@@ -62,6 +61,7 @@ class LectureScreen(Struct, frozen=True):
     typed: str = ""
     node: str | None = None
     cut: int | None = None
+    majorities: tuple[bool, bool] = (False, False)
     keys: tuple[Key, ...] = ()
     rules: tuple[tuple[int, str], ...] = ()
     message: str = ""
@@ -188,12 +188,12 @@ class LectureDrawing:
         _, y1 = self._drawing.row_of(picture, above[-1].name)
         _, y2 = self._drawing.row_of(picture, below[0].name)
         middle = (y1 + y2) / 2
-        config = picture.config or Config(voters=tuple(row.name for row in picture.rows if not row.is_learner))
         words = []
-        for key, side, y in (("above", above, middle - 36), ("below", below, middle + 64)):
+        sides = ("above", above, middle - 36), ("below", below, middle + 64)
+        for (key, side, y), has_majority in zip(sides, view.majorities, strict=True):
             count = sum(row.status == "up" for row in side)
             text = tr_count("{count} node runs", "{count} nodes run", count)
-            if config.voters and is_quorum(config, [row.name for row in side if row.status == "up"]):
+            if has_majority:
                 text = tr_count("{count} node runs, a majority", "{count} nodes run, a majority", count)
             words.append(Text(f"side {key}", 1, MARGIN, y, text, 40, self.theme.ink, bold=True))
         kept = [shape for shape in frame.moving if not shape.key.startswith(("beat", "clock"))]

@@ -12,7 +12,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.lecture.screens import Key, LectureScreen
-from raftlab.scene.reach import sides
+from raftlab.scene.reach import can_elect, sides
 from raftlab.scene.story.beat_families import Commit
 from raftlab.session.presenter.layer import Layer
 
@@ -156,4 +156,6 @@ class PlannedCut(Layer):
         hints = (("↑ ↓", tr("move the line")), offers.digits_hint(), ("enter", tr_as("action", "cut")))
         if leader := offers.leader():
             hints += (("L", tr("cut off only {leader}", leader=leader)),)
-        return LectureScreen(scene, cut=self._above_line, keys=hints)
+        cluster, names, cut = self.presenter.player.state(), self._names, self._above_line
+        majorities = can_elect(cluster, names[:cut]), can_elect(cluster, names[cut:])
+        return LectureScreen(scene, cut=cut, majorities=majorities, keys=hints)
