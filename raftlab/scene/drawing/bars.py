@@ -49,6 +49,13 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     bars, found = layout.picture.bars, list[Shape]()
     middles = [layout.bar_y(bar) for bar in bars]
     if len(weakest := layout.picture.fitting_bars()) < len(bars):
+        step = (layout.places.bottom - layout.places.top) / len(bars)
+        if step >= 150 and not layout.picture.client:  # Not every bar can be beside its node, so name the node.
+            for rank, bar in enumerate(sorted(bars, key=lambda it: layout.y[it.node])):
+                named = replace(bar, label=tr("{node}: {quotation}", node=bar.node, quotation=bar.label))
+                y = layout.places.top + 50 + rank * step
+                found += _bar(layout, named, bars.index(bar), y, 56, "" if rank else bar.title)
+            return found
         bars, middles = weakest, [layout.y[bar.node] for bar in weakest]
     if len({bar.node for bar in bars}) == 1:
         middles.sort()  # The bar of the old voters goes above the bar of the new voters.
