@@ -42,7 +42,7 @@ class StoryLine(Struct, frozen=True):
     number of the right option, from 1, and `because` explains the answer.
 
     `mark` lists commands. The entries with these commands get a red frame. A node's name marks its last entry.
-    With `timers`, the picture shows the election timers. Each of a lecture's `frames` is a label and some nodes.
+    With `timers`, the picture shows the election timers. Each of the `frames` is a label and some nodes.
     With `bars` and `at_us`, a bar counts the voters that a leader reaches.
     `diagram` names a drawing that covers the logs.
     With a text in `handout`, a lecture's handout shows this picture beside this text.

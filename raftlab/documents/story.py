@@ -25,12 +25,13 @@ from raftlab.language import tr
 
 _KEYS: Final = (
     "see", "at", "message", "say", "why", "ask", "options", "right", "because", "check", "skip", "mark", "timers",
+    "frames",
 )  # fmt: skip
-_LECTURE_KEYS: Final = ("bars", "frames", "on_its_way", "diagram", "handout")
+_LECTURE_KEYS: Final = ("bars", "on_its_way", "diagram", "handout")
 
 
 def read_story(reader: Reader, *, is_lecture: bool = False, clusters: tuple[str, ...] = ()) -> tuple[StoryLine, ...]:
-    """Return one StoryLine for each item of a `beats` list. Some keys, such as `frames`, are only for lectures."""
+    """Return one StoryLine for each item of a `beats` list. Some keys, such as `diagram`, are only for lectures."""
     return tuple(read_line(item, is_lecture=is_lecture, clusters=clusters) for item in reader.items())
 
 
@@ -80,4 +81,6 @@ def write_line(line: StoryLine) -> str:
     answers = {"options": write_list(line.options), "right": str(line.right)} if line.options else {}
     mark = {"mark": write_list(line.mark)} if line.mark else {}
     timers = {"timers": "true"} if line.timers else {}
-    return write_mapping({**at, **message, **words, **answers, **mark, **timers})
+    each_frame = (write_mapping({"label": write_text(label), "nodes": write_list(it)}) for label, it in line.frames)
+    frames = {"frames": f"[{', '.join(each_frame)}]"} if line.frames else {}
+    return write_mapping({**at, **message, **words, **answers, **mark, **timers, **frames})

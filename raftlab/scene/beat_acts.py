@@ -22,6 +22,7 @@ from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.details.commands import repeat_in, with_repeat, with_request_numbers
 from raftlab.scene.details.links import with_network, with_pre_vote
+from raftlab.scene.details.nodes import with_voter_roles
 from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture.acts import LectureActs
 from raftlab.scene.lecture.details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
@@ -133,6 +134,10 @@ class BeatActs:
             act = replace(act, start=after_timeout(act.start, self.act(number - 1).end))
         if self._order and not self._lecture and not self.details:  # A lesson draws its links between the rows.
             act = act.changed(lambda it: with_pre_vote(with_network(it, self._timeline), self._timeline))
+            if beat.look.frames:  # A highlighted column would cover the frames.
+                act = act.changed(lambda it: replace(it.with_frames(beat.look.frames), lit=0))
+            elif _is_all_joint(act.start) and _is_all_joint(act.end):
+                act = with_voter_roles(act, beat, self._timeline)
             if self._repeat:
                 act = with_repeat(with_request_numbers(act, beat, self._timeline), self._repeat, self._timeline)
         for detail in self.details:
@@ -182,6 +187,11 @@ class BeatActs:
         recent = (at for at in sending if self.clock_us(number) - self._beats[at].at_us < SOON_US)
         stored = {(row.name, cell.text) for row in end.rows for cell in row.log}
         return [it for at in recent for it in self.act(at).flights if it.stays and (it.target, it.text) not in stored]
+
+
+def _is_all_joint(picture: Picture) -> bool:
+    """Return whether each node in the picture is an old or a new voter of a joint configuration."""
+    return bool(picture.config and picture.config.outgoing) and not any(it.is_learner for it in picture.rows)
 
 
 def _with_cuts(act: Act, above_line: Collection[str]) -> Act:

@@ -445,6 +445,10 @@ class Picture(Struct, frozen=True):
         """Return the picture with `change(row)` in the place of each row."""
         return replace(self, rows=tuple(map(change, self.rows)))
 
+    def with_frames(self, frames: tuple[tuple[str, tuple[str, ...]], ...]) -> Picture:
+        """Return the picture with these frames, if there are any. Their labels need the room of the bars."""
+        return replace(self.without_pale_nodes(), frames=frames, bars=()) if frames else self
+
     def without_pale_nodes(self) -> Picture:
         """Return the picture with all nodes in their full colours."""
         return self.with_each_row(lambda row: replace(row, is_dim=False))

@@ -88,8 +88,8 @@ class ActionEffects(Struct, frozen=True):
     def show(self, earlier: Show, questions: list[LiveQuestion]) -> Show:
         """Return the beats of the effects, in the manner of the `earlier` beats, with the `questions` that are due."""
         show = self._find_beats(is_lecture=earlier.is_lecture)
+        show.stage.keep_columns_of(earlier.stage)
         if show.is_lecture:
-            show.stage.keep_columns_of(earlier.stage)
             show.simplify_commits()
         if earlier.has_detail(with_commit_news):
             show.add_detail(with_commit_news)

@@ -292,11 +292,11 @@ def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
 
 
 def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
-    first, last = [beat for beat in show("joint-consensus").beats if beat.kind == "conf.yes"]
+    first, last = [beat for beat in tell(show("joint-consensus").timeline, "members").beats if beat.kind == "conf.yes"]
 
     assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
     assert (last.sentence, last.reason) == (
-        'n4 confirms "old+new", too.',
+        'n5 confirms "old+new", too.',
         "Now majorities of the old voters and of the new voters have confirmed it.",
     )
 

@@ -14,6 +14,7 @@ from raftlab.core.events import CommandGiven
 from raftlab.scene.colours import DARK
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.scene import Scene
+from raftlab.scene.shapes import Text
 from raftlab.session import open_scenario, parts
 from raftlab.session.part import Part
 from raftlab.session.parts import lecture_parts, recorded, scenario_part, sequel_of, trace_part
@@ -1190,12 +1191,13 @@ def test_a_lost_election_names_its_start_and_the_colours_are_explained_once(monk
     assert sum("colours repeat" in beat.reason for beat in (*first, *it.player.show.beats)) == 1
 
 
-def test_u_switches_the_rule_on_again() -> None:
+@pytest.mark.parametrize("keys", ["u", "pagedown home", "pagedown 2 c home"])
+def test_u_and_home_switch_the_rule_on_again(keys: str) -> None:
     it = scenario_at("figure-8", 13)
 
-    press(it, "o", "u")
+    press(it, "o", *keys.split())
 
-    assert it.view().message == "The rule is on again."
+    assert (it.view().message, it.player.beat, given(it)) == ("The rule is on again.", 12, [])
 
 
 def test_a_vote_request_that_is_still_on_its_way_gets_no_whole_arrow() -> None:
@@ -1268,8 +1270,42 @@ def what_if(name: str, sentence: str, keys: str) -> tuple[Presenter, list[Scene]
     return it, [show.scene(at, show.result_ms(at)) for at in range(len(show.beats))]
 
 
+def drawn_texts(view: LectureScreen) -> dict[str, str]:
+    frame = LectureDrawing(DARK).frame(view)
+    return {it.key: it.text for it in (*frame.still, *frame.moving) if isinstance(it, Text)}
+
+
 @pytest.mark.parametrize(
-    ("name", "sentence", "keys"), [("joint-consensus", "n3, n5 and n2 confirm", "1 c"), (BUSY_BRIDGE, "", "")]
+    ("sentence", "keys", "sides"),
+    [
+        ("get the log", "/", ["3 nodes run, a majority", "3 nodes run"]),
+        ("So entry 3", "/ down", ["4 nodes run", "2 nodes run"]),
+        ("n1 still leads", "/", ["3 nodes run", "3 nodes run"]),
+        ("n1 still leads", "/ up up", ["1 node runs", "5 nodes run, a majority"]),
+        ("n1 steps down", "/", ["3 nodes run", "3 nodes run, a majority"]),
+    ],
+)
+def test_the_preview_of_a_cut_counts_with_each_sides_own_lists(sentence: str, keys: str, sides: list[str]) -> None:
+    texts = drawn_texts(what_if("joint-consensus", sentence, keys)[0].view())
+
+    assert [texts["side above"], texts["side below"]] == sides
+
+
+def test_a_what_if_keeps_the_width_of_the_entries() -> None:
+    scenes = what_if("joint-consensus", "get the log", "2 c 3 c")[1]
+
+    assert {len(it.after.columns) for it in scenes} == {4}
+
+
+def test_joint_consensus_frames_the_majorities_and_labels_the_old_and_the_new_voters() -> None:
+    texts = [drawn_texts(LectureScreen(it)) for it in what_if("joint-consensus", "", "")[1]]
+
+    assert (texts[2]["frame 0 label"], texts[2]["frame 1 label"]) == ("2 of 3 old voters", "2 of 3 new voters")
+    assert (texts[3]["n3 group"], texts[3]["n4 group"]) == ("old voter", "new voter")
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence", "keys"), [("joint-consensus", "4 of 6 nodes confirm", "1 c"), (BUSY_BRIDGE, "", "")]
 )
 def test_a_node_whose_vote_is_counted_has_the_term_of_the_candidate(name: str, sentence: str, keys: str) -> None:
     pictures = [it.after for it in what_if(name, sentence, keys)[1] if it.after.refused]

@@ -85,7 +85,8 @@ def _partition_lines(layout: Layout) -> list[Shape]:
         near = 90 if picture.client else 120  # With a client, the bars are thinner.
         if picture.rows[place].role != "follower":
             near = 130  # The title of this node's bar reaches up to the line.
-        if not places.bars_on_top and any(abs(layout.bar_y(bar) - y) < near for bar in picture.bars):
+        is_crossing = len(picture.bars) > 3 or any(abs(layout.bar_y(bar) - y) < near for bar in picture.bars)
+        if is_crossing and not places.bars_on_top:
             left += places.bar_width + 24
         if place == picture.cuts[0]:
             found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, red, "end"))
@@ -142,23 +143,26 @@ def _frames(layout: Layout) -> list[Shape]:
     theme, crashed = layout.theme, {it.name for it in layout.picture.rows if it.status == "crashed"}
     for number, (label, nodes) in enumerate(layout.picture.frames):
         colour = theme.bad if crashed.issuperset(nodes) else (theme.ink, theme.gold)[number % 2]
-        key, left = f"frame {number}", layout.places.margin - 36 + 16 * number  # not translated
+        key, left = f"frame {number}", max(4, layout.places.margin - 36 + 16 * number)  # not translated
         if not (ys := [layout.y[name] for name in nodes if name in layout.y]):
             continue
         top, height = min(ys) - layout.row_height / 2 - 4, max(ys) - min(ys) + layout.row_height + 8
         edges = (left, top, layout.places.width - 2 * left, height)
+        size = size_to_fit(label, 40, layout.places.follower_x - layout.places.margin - 80, bold=True)
         found += [
             Box(f"{key} fill", 0.08, *edges, 28, colour),
             Box(key, 1, *edges, 28, "", colour, 5),
-            Text(f"{key} label", 1, layout.places.margin + 8, ys[0] + 14, label, 40, colour, bold=True),
+            Text(f"{key} label", 1, layout.places.margin + 8, ys[0] + 14, label, size, colour, bold=True),
         ]
     right = layout.places.width - layout.places.margin - 8
     for name, y in layout.y.items():
         if sum(name in nodes for _, nodes in layout.picture.frames) == 2:
-            for at, line in enumerate(two_lines(tr("{node} is in both groups.", node=name))):
-                found.append(
-                    Text(f"frame {name} {at}", 1, right, y - 8 + 44 * at, line, 40, theme.ink, "end", bold=True)
-                )
+            lines = two_lines(tr("{node} is in both groups.", node=name))
+            room = right - layout.places.log_x - layout.rows[name].filled(layout.columns) * layout.places.column
+            size = min(size_to_fit(it, 40, max(1, room), bold=True) for it in lines)
+            for at, line in enumerate(lines if size >= 24 else ()):
+                down = size * (1.1 * at - 0.2)
+                found.append(Text(f"frame {name} {at}", 1, right, y + down, line, size, theme.ink, "end", bold=True))
     return found
 
 

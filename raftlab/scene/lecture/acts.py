@@ -129,8 +129,7 @@ class LectureActs:
             picture = replace(picture, bars=(), lit=0, client=beat.look.buyer, waiting=())
         if beat.look.diagram:
             picture = replace(picture.without_pale_nodes(), diagram=beat.look.diagram)
-        if beat.look.frames:  # The labels of the frames need the room of the bars.
-            picture = replace(picture.without_pale_nodes(), frames=beat.look.frames, bars=())
+        picture = picture.with_frames(beat.look.frames)
         if beat.look.has_timers:  # A script can change timers, so only its author knows when to show them.
             return with_timers(picture, self._timeline)
         is_race = self.follows_action and shown.is_about("fault")  # In later beats, the clocks would come and go.

@@ -78,7 +78,7 @@ class Look(Struct):
     marked: Marks = Marks()
     lit_index: int = 0  # This log index is highlighted.
     compares_logs: bool = False  # The caption compares logs, so no node is dimmed.
-    frames: tuple[tuple[str, tuple[str, ...]], ...] = ()  # the label and the nodes of each frame in a lecture
+    frames: tuple[tuple[str, tuple[str, ...]], ...] = ()  # the label and the nodes of each frame
     has_timers: bool = False  # The picture shows the election timers.
     diagram: Diagram | None = None
     shows_reach: bool = False  # A bar shows how many nodes the leader reaches.
