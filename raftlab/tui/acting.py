@@ -17,7 +17,7 @@ from raftlab.session.questions import AnswerCheck, Choice, Field, Writing
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.columns import CutScreen, MembersScreen
 from raftlab.tui.keys import shown
-from raftlab.tui.prompt import Prompt
+from raftlab.tui.prompt import KEYS_HINT, Prompt
 from raftlab.view.looks import to_the_leader, word_for
 
 if TYPE_CHECKING:
@@ -135,7 +135,7 @@ class Acting(Screen[None]):
                 chooser = Chooser(title, options, place, hint=hint, takes_text=takes_text)
                 chooser.add_class("in-corner", update=False).ask(self, then)
             case Field(label, value, hint, check, then):
-                prompt = Prompt(label, value=value, hint=hint, check=lambda text: check(typed(text)))
+                prompt = Prompt(label, value=value, hint=f"{hint} · {KEYS_HINT}", check=lambda text: check(typed(text)))
                 prompt.ask(self, lambda text: then(typed(text)))
             case Writing():
                 dialog = ProposeScreen(self.cluster(), question.value, with_roles=self.shows_roles)

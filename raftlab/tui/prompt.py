@@ -22,7 +22,7 @@ from raftlab.tui.modal import Window
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-_HINT = tr("enter: done · esc: close")
+KEYS_HINT = tr("enter: done · esc: close")
 
 
 class Prompt(Window[str]):
@@ -43,7 +43,7 @@ class Prompt(Window[str]):
     BINDINGS: ClassVar[list[BindingType]] = [hidden("tab", "complete", tr("use the first suggested word"))]
 
     def __init__(
-        self, label: str, *, value: str = "", hint: str = _HINT,
+        self, label: str, *, value: str = "", hint: str = KEYS_HINT,
         check: Callable[[str], object] | None = None, following: Mapping[str, Sequence[str]] | None = None,
         empty: bool = False, select: bool = True,
     ) -> None:  # fmt: skip
@@ -109,7 +109,7 @@ class SettingPrompt(Prompt):
 
     def __init__(self, name: str, value: str) -> None:
         hint = tr("Type a new value, or press → to edit this one.")
-        super().__init__(name, value=value, hint=f"{hint}  {_HINT}")
+        super().__init__(name, value=value, hint=f"{hint}  {KEYS_HINT}")
 
     def compose(self) -> ComposeResult:
         yield self._line()

@@ -72,7 +72,7 @@ async def test_after_a_wrong_line_the_learner_goes_on_from_there(size: tuple[int
     async with showing(lambda: LearnScreen(play), size) as (app, pilot):
         await pilot.press("3", "right", "down", "down", "enter")
         assert play.tries == 1
-        assert "try again" in words_in(app, "#keys")
+        assert "t retry" in words_in(app, "#keys")
 
         await pilot.press("enter", "up", "enter")
 
