@@ -667,8 +667,8 @@ def test_before_lesson_4_the_picture_doesnt_change_for_elections_that_nobody_win
     show = course_step("odd-node-sizing", "one-cut")
     show.do(Partition((("n1", "n2"), ("n3", "n4"))))
 
-    assert told(show)[-1] == "n3 has only 2 of 4 votes."
-    assert show.players[0].scene().sentence == "n3 has only 2 of 4 votes."
+    assert told(show)[-1] == "n3 wants to lead, but has only 2 of 4 votes."
+    assert show.players[0].scene().sentence == "n3 wants to lead, but has only 2 of 4 votes."
 
 
 def test_the_first_lesson_says_what_changes_the_prices_of_the_followers() -> None:

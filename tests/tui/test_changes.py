@@ -116,7 +116,7 @@ def test_a_node_that_forgets_its_vote_is_not_said_to_read_it() -> None:
 
     show.do(Restart("n3"))
 
-    assert "but has lost its vote" in show.players[0].show.beats[0].reason
+    assert show.players[0].show.beats[0].reason == "It reads only its term and log from its disk."  # n3 never voted.
 
 
 @pytest.mark.sample

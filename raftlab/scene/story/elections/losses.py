@@ -68,6 +68,9 @@ def add_loss(walk: Walk, election: Election, position: int, cause: str = "", end
         then = tr("Requests or answers are still on their way.")
     draft = Draft(text, sentences(needs if total > 1 else "", then), sure_reason=_missing_votes(election) or cause)
     beat = ElectionResult("elect.lost", *walk.at(position), voters=election.yes, draft=draft, action_end=end)
+    if not title:  # A reader who doesn't know elections yet must learn what the votes are for.
+        text = tr("{node} wants to lead, but has only {yes} of {total} votes.")
+        beat.wording.without_term = text.format(node=election.node, yes=yes, total=total)
     election.note(walk, beat)
 
 

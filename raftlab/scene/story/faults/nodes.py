@@ -141,8 +141,8 @@ def _reads_disk(cluster: Cluster, count: int) -> str:
     """Say what `count` nodes read from their disks when they restart."""
     if "forget-vote-at-restart" in cluster.off:
         return tr_count(
-            "It reads its term and log from its disk, but has lost its vote.",
-            "Each of them reads its term and log from its disk, but has lost its vote.",
+            "It reads only its term and log from its disk.",
+            "Each of them reads only its term and log from its disk.",
             count,
         )
     return tr_count(
