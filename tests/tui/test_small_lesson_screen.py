@@ -379,10 +379,12 @@ async def test_your_right_answer_gets_a_tick() -> None:
         ("split-votes", 4, "", "time left", 2),
         ("partition-recovery", 9, "", "┆t1 x=7┆", 2),
         ("commit", 4, "", "t1 x=", 4),
+        ("commit", 8, "", "┆ y=1┆", 2),
+        ("commit", 8, "2 enter n", "y=2┆", 2),
         ("commit", 4, "question_mark", "delete the last digit", 0),
         ("disks", 4, "c 2 r 1 down", "You can't choose this now", 0),
         ("disks", 4, "c 4 9", "enter: choose", 1),
-        ("commit", 10, "question_mark", "show the solution", 0),
+        ("commit", 11, "question_mark", "show the solution", 0),
         ("odd-node-sizing", 3, "slash 1 2 enter n", "test the cluster with p.", 1),
         ("uses", 7, "1 enter n", "✓lock,file=bob", 3),
         ("uses", 6, "", "lock=alice @L1", 3),
@@ -480,6 +482,7 @@ async def test_while_you_type_the_last_line_offers_only_the_keys_of_the_dialog()
     async with showing(lambda: screen, SMALL) as (_, pilot):
         await pilot.press("m", "1")
         assert screen.query_one("#keys").render_line(0).text.strip() == "esc close"
+        assert "enter: done" in str(screen.app.screen.query_one("#prompt-hint").render())
 
         await pilot.press("escape")
         assert "q quit" in screen.query_one("#keys").render_line(0).text
