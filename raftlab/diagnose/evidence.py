@@ -18,7 +18,7 @@ from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.ending.splits import stopped_by_removal
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import ONLY_AN_ID, UNNAMED, ClusterHistory, is_majority
-from raftlab.diagnose.outcome import CaseOutcome, State, empty_vote
+from raftlab.diagnose.outcome import CaseOutcome, State, empty_vote, undoing
 from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, MINUTE, SECOND, SLACK, START_TIME
@@ -304,7 +304,7 @@ class Evidence:
         """Return whether a leader lacks committed data, and the files show no attempt to repair this."""
         cases = (it for it in self.outcomes if it.kind in kinds_with("loses-data"))
         last = max(cases, key=lambda it: it.start_us, default=None)
-        return last is not None and self.outcomes[last].state is State.NO_SIGN_OF_AN_END
+        return last is not None and self.outcomes[last].state is State.NO_SIGN_OF_AN_END and not undoing(last)
 
     # Steps and times as text
 

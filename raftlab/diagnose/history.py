@@ -277,6 +277,12 @@ class ClusterHistory:
         is_restored = any(it.restored for it in self.all("started", end_us=end_us))
         return is_restored or any(self.first(it, end_us=end_us) for it in names)
 
+    def has_led_alone(self, node: str, at_us: int) -> bool:
+        """Return whether the node has led before this time, and has been the only voter since that win."""
+        won = self.last("leads", node, end_us=at_us)
+        lists = self.all("voters", node, won.at_us) if won else []
+        return bool(won and {*self.voters(node, won.at_us)}.union(*(it.voters for it in lists)) == {node})
+
     def lone_leaders(self) -> list[Sign]:
         """Return a "leads" event for each node that still runs at the end, as the only voter of its own cluster."""
         leads = (self.last("leads", node) for node in self.files if self.voters(node) == [node])

@@ -46,7 +46,7 @@ def without_findings(known: Evidence) -> Diagnosis:
     if doubt or not leader:
         return Diagnosis(None, sentences(doubt, transfers, facts), missing=known.surely_missing())
     leads = _who_leads(history, leader)
-    if known.missing or (len(history.files) == 1 and not history.voters()):
+    if known.missing or leader.node in _perhaps_down(known) or (len(history.files) == 1 and not history.voters()):
         unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
         return Diagnosis(None, sentences(unsure, leads, transfers, facts), missing=known.surely_missing())
     if history.simulated:
@@ -110,13 +110,21 @@ def _other_events(known: Evidence) -> str:
         fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),
     ]
     if broke := history.last("connection-broke"):
-        loss, lost_us = lost_connections(known, broke)
-        heard = {it for it, at_us in lost_us.items() if history.first("line", it, at_us + MOMENT)}
-        heard |= {it for it, at_us in lost_us.items() if history.about("connected", it, at_us)}
-        gone = [] if history.shutdown else sorted(set(lost_us).difference(removed, heard))
         check = tr("If you didn't stop {nodes}, check whether <nodes:it still runs|they still run>.")
-        parts += [loss, fill(check, {"nodes": gone})]
+        parts += [lost_connections(known, broke)[0], fill(check, {"nodes": _perhaps_down(known)})]
     return sentences(*parts)
+
+
+def _perhaps_down(known: Evidence) -> list[str]:
+    """Return the nodes that show no sign of life after their connections broke, unless somebody has removed them."""
+    history = known.history
+    if history.shutdown or not (broke := history.last("connection-broke")):
+        return []
+    lost_us = lost_connections(known, broke)[1]
+    removed = {it.node for it in history.all("removed") + history.all("removed-still-running")}
+    heard = {it for it, at_us in lost_us.items() if history.first("line", it, at_us + MOMENT)}
+    heard |= {it for it, at_us in lost_us.items() if history.about("connected", it, at_us)}
+    return sorted(set(lost_us).difference(removed, heard))
 
 
 def _last_line(known: Evidence) -> str:

@@ -202,7 +202,7 @@ def _start_before_other_trouble(case: Case) -> list[Sign]:
 
 
 def comeback(history: ClusterHistory, node: str, after_us: int) -> Sign | None:
-    """Return the event in which a node works with other nodes again, if its last start is later and succeeds."""
+    """Return the event in which a node works in its cluster again, if its last start is later and succeeds."""
     start = history.last("started", node, after_us + 1) if node else None
     if not start or any(history.first(it, start_us=start.at_us) for it in ("other-cluster", "stranger", "wrong-id")):
         return None
@@ -210,7 +210,9 @@ def comeback(history: ClusterHistory, node: str, after_us: int) -> Sign | None:
     if any(it.logged.fatal or it.name in ("removed-still-running", "entries-missing") for it in lines):
         return None
     signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
-    leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 else None
+    # A single voter also wins in a new cluster. So its win counts only if it has its data, and was alone before.
+    is_same_cluster = history.has_led_alone(node, after_us) and not (start.has_no_data or start.restored)
+    leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 or is_same_cluster else None
     return next((it for it in signs if node in (it.node, it.peer)), leads)
 
 

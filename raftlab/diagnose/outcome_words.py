@@ -73,7 +73,8 @@ def _proven_end(known: Evidence, cases: list[Case]) -> str:
     outcomes = [known.outcomes[it] for it in cases]
     time = known.time(max(it.sign.at_us for it in outcomes if it.sign))
     text = tr("At {time}, {nodes} <nodes:works|work> with other nodes again.")
-    if cases[-1].first.name == "search" or cases[-1].clusters.was_alone:  # No node has returned to the others.
+    is_alone = cases[-1].clusters.was_alone or known.voters == {cases[-1].node}
+    if cases[-1].first.name == "search" or is_alone:  # No node has returned to the others.
         text = tr("At {time}, the cluster has a leader again.")
     elif cases[-1].kind == "swapped":
         text = tr("At {time}, {nodes} work again, each with its own ID.")

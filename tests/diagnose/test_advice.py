@@ -618,7 +618,7 @@ def test_a_cluster_of_one_node_does_not_wait_for_a_majority(tmp_path: Path) -> N
 
     text = as_text(diagnosed(tmp_path / "logs"), 500)
 
-    assert "compare the databases of all nodes" in text
+    assert text.index("`member/snap` away") < text.index("Restore it from your newest backup")
     assert "member remove" not in text
 
 
@@ -677,7 +677,9 @@ def test_each_restore_compares_all_nodes_first_and_keeps_the_hash_check() -> Non
 
     for kind in advice.keys() - {"restored-too-few"}:  # This advice only completes a restore, with the same file.
         for place, action in enumerate(advice[kind]):
-            is_only_file = "{?was_only_voter}" in action.text and "/member/snap/db " in action.command
+            is_alone = "{?was_only_voter}" in action.text or "{?is_damaged_alone}" in action.text
+            is_only_file = is_alone and "/member/snap/db " in action.command
             assert ("--skip-hash-check" in action.command) == is_only_file
             is_chosen = "snapshot save chosen.db" in action.text or all(it in advice[kind][:place] for it in rule)
-            assert "snapshot restore" not in action.command or is_chosen or is_only_file, kind
+            has_only_backups = is_alone and "{?with_bad_database}" in action.text
+            assert "snapshot restore" not in action.command or is_chosen or is_only_file or has_only_backups, kind

@@ -22,7 +22,9 @@ TLS_NOTE: Final = tr("If your client URLs begin with `https://`, add your TLS fl
 _OLD_TOOL: Final = tr("If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`.")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
-    "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
+    "BACKUP_DIR": tr(
+        "BACKUP_DIR is a new directory for the copy. If the node has `--wal-dir`, copy that directory too."
+    ),
     "CERT": tr("CERT is the certificate file."),
     "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`, such as `http://HOST:2379`."),
     "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
@@ -37,7 +39,7 @@ _PLACEHOLDERS: Final = {
     "ID": tr("ID is the node's ID in `etcdctl member list`."),
     "KEY": tr("KEY is the key file."),
     "NAME": tr("NAME is the node's `--name`."),
-    "NEW": tr("NEW is a new cluster token: any word that you choose. Use the same word on all nodes."),
+    "NEW": tr("NEW is a new cluster token: one word that you choose for the whole cluster."),
     "NEW_DIR": tr(
         "NEW_DIR is a new directory. After the restore, start the node with `--data-dir NEW_DIR`, "
         "and without `--wal-dir`."

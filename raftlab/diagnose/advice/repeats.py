@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED
-from raftlab.diagnose.playbook import Action, Advice, kinds_with
+from raftlab.diagnose.playbook import Action, Advice, kinds, kinds_with
 from raftlab.language import tr
 
 _REBUILD: Final = ("prepare-rebuild", "prepare-restore", "new-cluster")
@@ -24,10 +24,9 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
     """
     if not (finding.do_first and finding.waits_for(main)):
         return finding
-    left = [new for it in finding.do_first if (new := _rest_of(it, finding, main))]
-    # The main advice for "each-alone" removes the flag, and restores all nodes.
+    left = [new for it in finding.do_first if (new := _rest_of(it, main))]
     restores = any(it.purpose == "new-cluster" for it in main.do_first)
-    is_repaired = restores and (finding.kind, main.kind) == ("forced-new-cluster", "each-alone")
+    is_repaired = restores and kinds()[main.kind].restore_repairs == finding.kind
     if is_repaired or all(_is_in(main, it) and main.has_command(it.command) for it in left):
         return replace(finding, do_first=main.do_first)
     can_be_repaired = main.kind in kinds_with("loses-data") or any(
@@ -55,11 +54,11 @@ def _without_second_rebuild(actions: list[Action], main: Finding) -> list[Action
     return [*actions[:place], *(it for it in actions[place:] if not _is_in(main, it))]
 
 
-def _rest_of(action: Action, finding: Finding, main: Finding) -> Action | None:
+def _rest_of(action: Action, main: Finding) -> Action | None:
     """Return the part of an action that the main advice leaves open, or None."""
     if action.purpose == "find-error" and action.mentions <= {*main.nodes}:
         return None
-    if finding.kind == "new-voter-missing" and "member remove" in action.command:  # not translated
+    if action.purpose == "remove-new-voter":
         return None if main.has_command(action.command) else action  # The user can have chosen to keep this voter.
     started = {node for it in main.do_first for node in it.starts if node in it.mentions}
     # If the main advice replaces a node, nobody must start this node with its old data.

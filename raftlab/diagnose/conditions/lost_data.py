@@ -8,7 +8,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.changes import changes_before, never_answered
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.outcome import empty_vote
@@ -26,7 +26,8 @@ def find_empty_majority(case: Case) -> bool:
         return False
     if (start := history.last("started", new.node, case.start_us, new.at_us)) and start.restored:
         return False  # The winner has the data of a snapshot, so its cluster isn't empty.
-    case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
+    voters = history.voters(at_us=case.start_us - 1) or history.voters()
+    case.voters = [it for it in voters if it in history.files or not never_answered(history, it)]
     case.lost_data.empty_nodes = sorted({it.node for it in case.signs})
     case.lost_data.without_file = _empty_without_a_file(case, new)
     case.nodes = sorted(case.lost_data.empty_nodes + case.lost_data.without_file)

@@ -71,6 +71,7 @@ Purpose = Literal[
     "check-running",  # The action checks the nodes that it names, and starts them with their old data.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
+    "remove-new-voter",  # The command removes an added voter that has never answered.
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
     "prepare-restore",  # The action stops all nodes. The restore then uses their databases as they are.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
@@ -161,6 +162,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     unless: tuple[str, ...] = ()
     traits: tuple[Trait, ...] = ()
     includes: str = ""
+    restore_repairs: str = ""
     merges_into: str = ""
     only_restart: str = ""
 

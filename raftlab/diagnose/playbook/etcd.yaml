@@ -323,13 +323,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-cluster ALL --initial-cluster-token NEW \
             --initial-advertise-peer-urls PEER_URL
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
-        reason: Don't skip the hash check for a saved snapshot. This check finds damage in the file. A node's database can lack the last confirmed writes, even if its WAL has them.
-      - text: "{?two_versions}If you also need keys of another version of the data, restore its file as a separate cluster of one node. Start this node, and save its keys in `keys.json`."
+        reason: Don't skip the hash check for a saved snapshot. This check finds damage in the file. A node's database can lack the last confirmed writes, even if its WAL has them. Each restored node becomes a voter, even if it was a learner.
+      - text: "{?two_versions}Do you also need keys from another backup or database? Then restore that file as a separate cluster with one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
-        reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is this version's backup or `member/snap/db`. For `member/snap/db`, add `--skip-hash-check`. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. For each further version, repeat this step and the next one in a new folder.
+        reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that file. For `member/snap/db`, add `--skip-hash-check`. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. For each further file, repeat this step and the next one in a new folder.
       - &put-keys
-        text: "{?two_versions}If you have saved the other version in `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
+        text: "{?two_versions}If you have saved keys in `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
         wipes: true
         command: |-
           jq -r '.kvs | sort_by(.mod_revision)[] |
@@ -362,8 +362,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *old-data-changes
     - text: "Stop the clients, and save a snapshot of {new_leader}. Perhaps clients have written new keys to this version of the data."
       purpose: save-snapshot
-      command: etcdctl --endpoints=CLIENT_URL snapshot save new-keys.db
+      command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
+      reason: &new-file Use a new file name, because this command overwrites an older snapshot without a warning.
     - text: "{?!high_revision}Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, stop all nodes. Then start them with their old data, and skip the restore."
+      reason: Keep the new data directories, too. They have the keys that clients wrote to the new cluster.
     - text: "{?high_revision}Look for the old WALs. Perhaps `--wal-dir` is wrong, or a disk isn't mounted. If you find all old data, stop all nodes. Then start them with their old data, and skip the restore."
     - &stop-all
       text: "If you don't find all old data, stop all nodes. Copy each node's data directory. The next steps rebuild the cluster."
@@ -378,6 +380,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Stop the clients, and save a snapshot of {first}. Perhaps clients have written new data since {time}."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
+      reason: *new-file
     - &cannot-merge
       <<: *stop-all
       text: "Raft can't merge the versions of the data, so rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
@@ -501,8 +504,35 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!behind}{?!bad_sum}{?!bad_length}{?!database}Check whether somebody has moved or deleted files from {node}'s folders `member/snap` and `member/wal`. If you find these files, put them back and start {node}."
       reason: Don't replace a file with an older copy. If all nodes work again, skip the next steps.
     - *repair
+    - text: "{?is_damaged_alone}{?with_bad_database}Stop the clients. Move {node}'s folder `member/snap` away, and start {node}. If {node} has your oldest and your newest keys, start the clients, and skip the restore."
+      wipes: true
+      reason: If the WAL still has all entries, etcd makes a new database from them. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys.
+    - text: "{?is_damaged_alone}{?with_bad_database}If {node} can't start or lacks keys, stop it. Restore it from your newest backup, and start it."
+      wipes: true
+      purpose: new-cluster
+      command: |-
+        etcdutl snapshot restore DB \
+          --name {name} --data-dir NEW_DIR --initial-cluster-token NEW \
+          --initial-cluster {name}={peer_url} \
+          --initial-advertise-peer-urls {peer_url}
+      risk: &keep-the-copy "Risk: you lose all changes that are not in the restored file, even confirmed ones. Keep the copy of the data directory."
+      reason: An older copy of `member/snap/db` also works as a backup. Only for such a file, add `--skip-hash-check`.
+    - text: "{?is_damaged_alone}{?!with_bad_database}Stop the clients, and restore {node} from its own database. Start {node}, and check that it has your keys."
+      wipes: true
+      purpose: new-cluster
+      command: &restore-own |-
+        etcdutl snapshot restore DATA_DIR/member/snap/db --skip-hash-check \
+          --name {name} --data-dir NEW_DIR --initial-cluster-token NEW \
+          --initial-cluster {name}={peer_url} \
+          --initial-advertise-peer-urls {peer_url}
+      risk: *keep-the-copy
+      reason: If the database is damaged too, restore your newest backup instead, without `--skip-hash-check`.
+    - <<: *last-writes
+      text: "{?is_damaged_alone}If you have restored {node}, list the last writes in its old WAL. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Then start the clients."
+    - <<: *watchers
+      text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
-    - text: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. This could happen on other nodes, too."
+    - text: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
     - text: "{?!back}Check that {node} still has its `.wal` files. If they are there, start {node} with its old data."
       reason: These files are in the folder that the error names. The `.tmp` file is only a spare file, and etcd creates it again. Don't delete any data.
@@ -740,7 +770,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even confirmed ones, unless you copy them."
     - <<: *choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
-      reason: "The old cluster doesn't have the changes that {node} has made since {time}. And {node} lacks committed entries of the old cluster. {ahead} started with a higher commit index than {node}."
+      reason: "The old cluster doesn't have the changes that {node} has made since {time}. And {node} lacks committed entries of the old cluster. When {ahead} started, its commit index was higher than {node}'s."
     - &save-other-keys
       text: "{?only_one}{?!old_side}{?!empty}Save the keys of the cluster that you give up. If it doesn't answer, don't start its nodes. Read a copy of its newest data directory instead."
       wipes: true
@@ -842,7 +872,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: The suites must also fit the certificates. For example, a suite with `ECDSA` in its name can't use an RSA key.
   own-certificate: *certificates
   connection-rejected: &find-client
-    - text: "{?refused}The program that connects refuses {first}'s certificate. Check the certificate's dates, addresses and CA."
+    - text: "{?refused}A program connects to {first}, but refuses {first}'s certificate. Check the certificate's dates, addresses and CA."
     - text: "{?plain_client}The program that connects doesn't use TLS. If this program is your client, change its endpoints to `https://`."
     - text: "{?no_certificate}If your own client makes these connections, give it a certificate and a key. With `etcdctl`, use `--cert` and `--key`."
     - text: "Find the client or node at {address}. Check its certificate and its CA file. Also check that it uses `https`."
@@ -1000,9 +1030,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!wrong_type}Check that the directory and its files belong to the user who runs etcd."
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
-    - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, run this command as root. Then start {together}."
+    - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that `{directory}` contains only this node's data. If so, run this command as root. Then start {together}."
       command: "chown -R ETCD_USER {directory}"
-      reason: ETCD_USER is the user who runs etcd. First check that the path is the node's data directory, and has no files of other programs.
+      reason: ETCD_USER is the user who runs etcd.
   no-memory:
     - text: "Check {node}'s free memory and its memory limits."
       command: free -m; cat /sys/fs/cgroup/memory.max
@@ -1023,6 +1053,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!back}{?!only_stopped}{?!also_url}Check whether {also_silent} <also_silent:is|are> running. If a node is down, start it with its old data."
       starts: [also_silent]
     - text: "{?!back}{?also_silent}If the cluster has a leader again, remove {new_voter}. If this works, skip all later steps."
+      purpose: remove-new-voter
       command: "etcdctl member remove {new_id}"
       reason: You can add the new node again when it is ready to start.
     - text: "{?!back}If there is still no leader and {new_voter} isn't running, start {new_voter} with `--initial-cluster-state=existing`. The cluster expects {new_voter} at `{new_address}`."
@@ -1040,13 +1071,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!back}{?was_only_voter}If you rebuild the cluster, restore {node} from its own database. Start {node}, and check that it has your newest keys. Then start the clients."
       wipes: true
       purpose: new-cluster
-      command: |-
-        etcdutl snapshot restore DATA_DIR/member/snap/db --skip-hash-check \
-          --name {name} --data-dir NEW_DIR --initial-cluster-token NEW \
-          --initial-cluster {name}={peer_url} \
-          --initial-advertise-peer-urls {peer_url}
-      risk: "Risk: you lose all changes that are not in this database. Keep the copy: `raftlab etcd writes BACKUP_DIR` lists its last writes."
-      reason: "`--force-new-cluster` also removes {new_voter}. But after that flag, a node that you add later can lack confirmed keys."
+      command: *restore-own
+      risk: "Risk: you lose all changes that are not in this database. Keep the copy: `raftlab etcd writes` lists the last writes in its WAL."
+      reason: "Don't use `--force-new-cluster` instead of this restore. After a start with that flag, a node that you add later can lack confirmed keys."
   late-answers: &measure-delay
     - text: "{?back}In your monitoring system, look at the network delay from shortly before {time} until {end}."
       reason: "The elections have ended, so perhaps the network is fast again. A test shows only the current delay."
@@ -1076,7 +1103,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
     - <<: *last-writes
-      text: The restored data can lack the last confirmed writes. So list the writes in each old data directory. Repeat the missing writes that you need, in their order. If possible, do this before you start the clients.
+      text: The restored data can lack the last confirmed writes. So list the writes in each old data directory. Choose the missing writes that you still need. Repeat them, the oldest one first. If possible, do this before you start the clients.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."

@@ -16,6 +16,7 @@
 # together: This is the headline for several nodes. Cases with the same `together` text become one finding.
 # traits:   Some parts of the diagnosis treat a group of kinds in the same way. `Trait` in __init__.py lists these groups.
 # includes: If this kind is the main finding, a case of the included kind about the same nodes gets no finding.
+# restore_repairs: If this kind is the main finding, its restore also repairs the named kind. That kind then gets no advice of its own.
 # merges_into: Several such cases in a row become one case of the named kind (cases/merging.py).
 # symptom:  This kind names no cause, so the first advice is to check a recent change (changes.py).
 # minor:    Unless the leader changes, such a case comes last, and explains no serious trouble of other nodes.
@@ -103,7 +104,7 @@ wrong-id:
     lost_majority: "{lost_majority} steps down, because no majority answers."
     start: "The process at {node}'s address starts."
 empty-majority:
-  traits: [data-can-differ, loses-data]
+  traits: [explained, data-can-differ, loses-data]
   until: unknown
   sign: wiped
   about: cluster
@@ -337,6 +338,7 @@ disk-error:
 # -- identity ----------------------------------------------------------------------------------------------------
 each-alone:
   traits: [data-can-differ]
+  restore_repairs: forced-new-cluster
   includes: restored
   until: works-again
   sign: leads

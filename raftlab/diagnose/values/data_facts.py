@@ -89,6 +89,14 @@ class DataFacts:
         return is_alone and node in self._running and node not in self._bad and not self.two_versions
 
     @property
+    def is_damaged_alone(self) -> bool:
+        """The cluster has only this node, and the files show whether its database or its WAL is damaged."""
+        case, history = self._case, self._history
+        is_alone = history.has_led_alone(case.node, case.start_us) and not self._known.has_learners()
+        is_clear = case.kind == "damaged-files" and case.node in (*self.with_bad_database, *self.too_damaged)
+        return is_alone and is_clear and len(history.files) == 1 and not self.two_versions
+
+    @property
     def can_recover(self) -> bool:
         """A cluster of several voters can get its majority back, if the missing data was only moved."""
         moved = self._lost.union(it.node for it in self._history.all("damaged-files") if it.logged.behind)
@@ -97,8 +105,9 @@ class DataFacts:
 
     @property
     def can_need_rebuild(self) -> bool:
-        """The cluster has no majority, or no voter has good data."""
-        return self._known.lacks_majority_for_repair(self._case) or (bool(self._voters) and not self._good)
+        """The cluster has no majority, or no voter has good data. A damaged single voter has shorter advice."""
+        is_lost = self._known.lacks_majority_for_repair(self._case) or (bool(self._voters) and not self._good)
+        return is_lost and not self.is_damaged_alone
 
     @property
     def too_damaged(self) -> list[str]:
