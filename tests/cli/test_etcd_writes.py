@@ -215,6 +215,7 @@ def test_a_write_that_a_snapshot_can_have_replaced_is_a_comment(
     wal.state(term, 0, 1)
     wal.snapshot(index, term)
     wal.put(index + 1, term, b"later")
+    wal.state(term, 0, index + 1)
 
     keys = [it.split()[3] for it in _commands(wal, tmp_path) if it.startswith("etcdctl")]
 
@@ -251,8 +252,9 @@ def test_no_flipped_bit_changes_the_commands_without_a_note(tmp_path: Path) -> N
         path.write_bytes((int.from_bytes(whole) ^ 1 << bit).to_bytes(len(whole)))
         writes, notes = read_writes([path])
         keys = [line.split()[3] for it in writes for line in it.lines() if not line.startswith("#")]
+        has_warning = bool(notes) or any(it.is_above_commit for it in writes)  # The command counts its comments.
 
-        assert keys == ["a", "b", "c"] or (notes and keys in ([], ["a"])), bit
+        assert keys == ["a", "b", "c"] or (has_warning and keys in ([], ["a"])), bit
 
 
 def _three_segments(folder: Path) -> list[Path]:
@@ -363,3 +365,16 @@ def test_a_second_file_of_a_segment_is_named_but_not_read(read: str, skipped: st
 
     assert _keys(tmp_path) == ["a", "b"]
     assert last.name + skipped in CliRunner().invoke(main, ["etcd", "writes", str(tmp_path)]).output
+
+
+def test_a_write_above_the_commit_index_is_a_comment(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"committed")
+    wal.put(2, 1, b"waiting")
+    wal.state(1, 0, 1)
+
+    assert _commands(wal, tmp_path)[:-1] == [
+        "etcdctl put -- committed v",
+        "# This WAL doesn't show whether the cluster has committed this write.",
+        "# etcdctl put -- waiting v",
+    ]

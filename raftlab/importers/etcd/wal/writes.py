@@ -36,6 +36,7 @@ class Write(NamedTuple):
     With `has_damaged_wal`, the WAL has a damaged record. That record has perhaps replaced this write.
     With `is_replaced`, a snapshot from the leader has replaced the entry before this node committed it.
     With `is_dropped`, a start with `--force-new-cluster` has replaced the entry.
+    With `is_above_commit`, the WAL's commit index is lower than the entry's index. A crash can hide the last commit.
     """
 
     entry: int
@@ -44,6 +45,7 @@ class Write(NamedTuple):
     has_damaged_wal: bool = False
     is_replaced: bool = False
     is_dropped: bool = False
+    is_above_commit: bool = False
 
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
@@ -65,6 +67,8 @@ class Write(NamedTuple):
             yield tr("`--force-new-cluster` has dropped this write from the log. Check whether the database has it.")
         elif self.is_replaced:
             yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
+        elif self.is_above_commit and not self.has_damaged_wal:
+            yield tr("This WAL doesn't show whether the cluster has committed this write.")
         if self.needs_rights and (user := _user(request)):
             yield tr(
                 "The user {user} sent this write. If this user had no permission, etcd refused it.",
@@ -121,6 +125,7 @@ def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
             log.notes.append(tr("raftlab stops after {count} damaged records", count=log.damaged))
             break
     writes = [it._replace(has_damaged_wal=log.damaged > 0 and it.entry > log.certain_up_to) for it in log.writes]
+    writes = [it._replace(is_above_commit=0 < log.commit_index < it.entry) for it in writes]
     # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
     if log.has_users:
         writes = [it._replace(needs_rights=_user(message(it.data)) != b"root") for it in writes]
@@ -137,7 +142,7 @@ class _Log:
         self.writes: list[Write] = []
         self.notes: list[str] = []
         self.has_users = False
-        self.damaged = self.certain_up_to = self._last_index = self._commit_index = 0
+        self.damaged = self.certain_up_to = self._last_index = self.commit_index = 0
         self._terms: dict[int, int] = {}
 
     def read(self, record: Record | Trouble) -> None:
@@ -152,7 +157,7 @@ class _Log:
             elif record.kind == ENTRY:
                 self._entry(message(record.data))
             elif record.kind == HARD_STATE:
-                self._commit_index = integer(message(record.data), 3)
+                self.commit_index = integer(message(record.data), 3)
             elif record.kind == SNAPSHOT:
                 self._snapshot(message(record.data))
         except ValueError:
@@ -160,7 +165,7 @@ class _Log:
 
     def _skip(self) -> None:
         if not self.damaged:
-            self.certain_up_to = self._commit_index
+            self.certain_up_to = self.commit_index
         self.damaged += 1
         self.notes.append(tr("raftlab skips a damaged record after entry {index}", index=self._last_index))
 
@@ -196,9 +201,9 @@ class _Log:
     def _snapshot(self, snapshot: Fields) -> None:
         """Mark the uncommitted writes, unless the snapshot's term proves that it continues this log."""
         index, term = integer(snapshot, 1), integer(snapshot, 2)
-        if index <= self._commit_index or self._terms.get(min(index, self._last_index)) == term:
+        if index <= self.commit_index or self._terms.get(min(index, self._last_index)) == term:
             return
-        self.writes = [it._replace(is_replaced=True) if it.entry > self._commit_index else it for it in self.writes]
+        self.writes = [it._replace(is_replaced=True) if it.entry > self.commit_index else it for it in self.writes]
 
 
 def _fits_its_kind(record: Record) -> bool:
