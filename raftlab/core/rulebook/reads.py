@@ -11,7 +11,7 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "A linearizable read waits until the leader has committed an entry of its own term. Then the leader "
-            "remembers its commit index. The leader also needs a new confirmation from a majority that it still leads. "
+            "remembers its commit index. A majority must also confirm again that this node is still the leader. "
             "It applies all entries up to the remembered index. Then it answers the read. If the leader steps down "
             "before a majority has answered, it refuses the read.\n"
             "In raftlab, a new leader asks the majority while it waits for its first commit. etcd asks afterwards.\n"
