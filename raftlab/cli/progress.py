@@ -86,7 +86,7 @@ def reset(lessons: tuple[str, ...]) -> None:
     """
     progress = _checked(Progress.open())
     names = [open_lesson(name)[0].name for name in lessons] or list(progress.lessons)
-    if progress.path is None or progress.lessons.keys().isdisjoint(names):
+    if progress.path is None or all(progress.lesson(name).is_empty for name in names):
         say(tr("There is no progress to reset."))
         return
     copy = progress.keep_copy("reset")

@@ -66,6 +66,10 @@ class LessonRecord(Struct):
     hinted: set[str] = set()
     was_reset: bool = False
 
+    @property
+    def is_empty(self) -> bool:
+        return self == LessonRecord(was_reset=self.was_reset)
+
     def first_unfinished(self, ids: Sequence[str], start: int = 0) -> int:
         """Return the number of the first unfinished step from `start` on, or else of the last step."""
         return next((place for place in range(start, len(ids)) if ids[place] not in self.steps), len(ids) - 1)

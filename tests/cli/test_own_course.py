@@ -92,6 +92,7 @@ def test_a_reset_takes_only_the_named_lessons_and_each_reset_has_its_own_copy() 
 
     first = run("progress reset 7").split()[-1]
     assert [it.done for it in Progress.open().lessons.values()] == [False, True]
+    assert "There is no progress to reset." in run("progress reset 7")
     copy = run("progress reset").split()[-1]
     run(f"progress import {copy}")
     assert [it.done for it in Progress.open().lessons.values()] == [False, True]

@@ -1333,6 +1333,15 @@ def test_a_what_if_says_what_becomes_of_a_read_a_snapshot_and_deleted_entries(
     assert sum(words in f"{it.sentence} {it.reason}" for it in what_if(name, sentence, keys)[1]) == 1
 
 
+def test_the_preview_of_a_cut_has_no_frames_of_the_story() -> None:
+    it = scenario_at("joint-consensus", 3)
+    assert "2 of 3 old voters" in drawn_texts(it.view()).values()
+
+    it.press("/")
+
+    assert "2 of 3 old voters" not in drawn_texts(it.view()).values()
+
+
 def test_a_snapshot_does_not_call_a_committed_list_of_voters_uncommitted() -> None:
     beats = presenter("tests/data/stories/snapshot-keeps-change.yaml").player.show.beats
 

@@ -178,7 +178,7 @@ class LectureDrawing:
 
     def _cut(self, view: LectureScreen, scene: Scene, place: int) -> Frame:
         """Draw a line at the partition that the teacher plans. Show the number of running nodes on each side."""
-        picture = replace(scene.after, cuts=(place,), bars=(), lit=0, waiting=())
+        picture = replace(scene.after, cuts=(place,), bars=(), frames=(), lit=0, waiting=())
         leader = next((row.name for row in picture.rows if row.role == "leader"), None)
         above, below = picture.rows[:place], picture.rows[place:]
         sentence = tr("Where should the network be cut?")
