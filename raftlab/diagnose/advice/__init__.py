@@ -3,4 +3,5 @@
 1. `choice` chooses the playbook's actions for one case, and `commands` fills in their values.
 2. `change_check` adds a question about a recent change.
 3. When all findings are known, `completion` adds the advice for the whole cluster, with `starts` and `membership`.
+4. `repeats` removes the steps that an earlier finding already has.
 """

@@ -24,9 +24,7 @@ TLS_NOTE: Final = tr("If your client URLs begin with `https://`, add your TLS fl
 _OLD_TOOL: Final = tr("If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`.")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
-    "BACKUP_DIR": tr(
-        "BACKUP_DIR is a new directory for the copy. If the node uses `--wal-dir`, also copy its WAL."
-    ),
+    "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy. If the node uses `--wal-dir`, also copy its WAL."),
     "CERT": tr("CERT is the certificate file."),
     "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`, such as `http://HOST:2379`."),
     "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),

@@ -69,7 +69,7 @@ def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
         return tr("{nodes} can reach each other. They are a majority.", nodes=nodes)
     if not has_all_links and (weak := weak_leader(cluster)):
         return sentences(running, weak)
-    if not can_elect(cluster, config, live):
+    if not can_reach_majority(cluster, config, live):
         return running
     return sentences(
         running, tr("That is a majority.") if has_returns else tr_as("after a crash", "That is a majority.")
@@ -120,7 +120,7 @@ def _majority_has_waiting_entry(cluster: Cluster, config: Config) -> bool:
     )
 
 
-def can_elect(cluster: Cluster, config: Config, names: list[str]) -> bool:
+def can_reach_majority(cluster: Cluster, config: Config, names: list[str]) -> bool:
     """Return whether one of these nodes can get answers from a majority."""
     lost = [set(ends) for ends in permutations(names, 2) if loses_all(cluster.link(*ends))]
     return any(is_quorum(config, [it for it in names if {name, it} not in lost]) for name in names)

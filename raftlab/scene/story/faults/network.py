@@ -11,7 +11,7 @@ from raftlab.core.quorum import configuration, is_quorum, majority, voters_of
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, has_majority, loses_all, members, reached, runs, share_in_words, sides
 from raftlab.scene.story.beat import Beat, Draft
-from raftlab.scene.story.faults.majority import can_elect, no_part
+from raftlab.scene.story.faults.majority import can_reach_majority, no_part
 from raftlab.scene.words import list_or_count
 from raftlab.view.voter_words import count_words
 
@@ -144,7 +144,9 @@ def _side_of_rest(cluster: Cluster, rest: list[str], voters: tuple[str, ...]) ->
         )
     if len(live) < majority(len(voters)):
         return sentences(side, tr("That is not a majority."))
-    return sentences(side, tr("That is a majority.")) if can_elect(cluster, Config(voters=voters), live) else side
+    return (
+        sentences(side, tr("That is a majority.")) if can_reach_majority(cluster, Config(voters=voters), live) else side
+    )
 
 
 def _some_links(cluster: Cluster, cut: list[tuple[str, str]]) -> Draft:
