@@ -262,6 +262,15 @@ async def test_in_a_wide_window_a_dialog_stays_beside_the_text() -> None:
         assert not app.screen.query_one(".box").region.overlaps(screen.query_one("#text").region)
 
 
+async def test_in_a_large_window_a_dialog_stays_below_the_logs() -> None:
+    async with showing(lambda: screen_at("joint-consensus", 6), (140, 45)) as (app, pilot):
+        last_log = max(y for y, line in enumerate(words_on(app).splitlines()) if "┆old+new┆" in line)
+        await pilot.press("slash")
+        await pilot.pause()
+
+        assert app.screen.query_one(".box").region.y > last_log
+
+
 async def test_without_room_for_a_border_a_bar_marks_the_text() -> None:
     async with showing(lambda: screen_at("partition-recovery", 3), SMALL, with_frames=True) as (app, _):
         rows = [it.text for it in app.screen._compositor.render_strips()]
