@@ -37,7 +37,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             rule = texts_for(event, term, is_leader=role is LEADER, log=node.log if node else None, events=events)
             name_of_rule = shown(event.invariant)
             effect = tr("The rule {invariant} says: {sentence}", invariant=name_of_rule, sentence=rule.sentence)
-            actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.checklist)
+            actions = Action(rule.look_at, reason=rule.advice), *map(Action, rule.otherwise + rule.checklist)
             return _report(found("broken-rule", _sentence(event.text), effect, event.proofs, position, *actions))
     for position in timeline.postings("InvariantBroken"):
         if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":

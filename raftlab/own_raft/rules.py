@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.events import BecameLeader, EntriesAppended, Event, InvariantBroken, LogTruncated
+from raftlab.core.events import BecameLeader, EntriesAppended, Event, InvariantBroken, LogTruncated, VoteGranted
 from raftlab.core.events.replication import appended_by
 from raftlab.core.widths import cut
 from raftlab.language import sentences, shown, tr
@@ -26,12 +26,13 @@ class RuleTexts(Struct, frozen=True):
     effect: str
     look_at: str
     advice: str = ""
+    otherwise: tuple[str, ...] = ()  # These paragraphs name less likely causes. The checklist belongs to the last one.
     checklist: tuple[str, ...] = ()
 
     def after(self, look_at: str, advice: str) -> RuleTexts:
         """Return texts that name a more likely cause first. The usual advice follows it."""
         otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), self.look_at, self.advice)
-        return replace(self, look_at=look_at, advice=sentences(advice, otherwise))
+        return replace(self, look_at=look_at, advice=advice, otherwise=(otherwise, *self.otherwise))
 
     def instead(self, look_at: str, advice: str) -> RuleTexts:
         """Return texts that name only another cause."""
@@ -46,6 +47,7 @@ _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
 _APPEND_ENTRIES: Final = tr("Look at the code that answers AppendEntries.")
 _SENDING: Final = tr("Look at the code that sends entries, and at the code that stores them.")
 _SNAPSHOT: Final = tr("Look at the code that takes or installs a snapshot.")
+_ELECTION: Final = tr("Look at the code that starts an election.")
 _COUNTING: Final = tr("Look at the code that counts the votes.")
 _LEADER_COMMIT: Final = tr("Look at the code that increases the leader's commit index.")
 _FOLLOWER_COMMIT: Final = tr("Look at the code that sets a follower's commit index.")
@@ -84,8 +86,12 @@ _CAPITALS: Final = tr("In Go, the name of each field in an RPC must start with a
 _COMMAND_ARRIVES: Final = sentences(tr("Check that the whole command arrives."), _CAPITALS)
 _NO_DELETION: Final = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
 _NEW_SNAPSHOT: Final = tr(
-    "The node records a new snapshot in the line that breaks the rule. When the node shortens its log, each remaining "
-    "entry must keep its index. Also check the recorded field `first`."
+    "The node breaks the rule at the moment when it records a new snapshot. When the node shortens its log, each "
+    "remaining entry must keep its index. Also check the recorded field `first`."
+)
+_CONFIRMS_CONFLICT: Final = tr(
+    "Check the code that answers AppendEntries, too. A follower must replace a conflicting entry before it confirms a "
+    "request."
 )
 _COMMAND_WIDTH: Final = 40
 _NO_COMMAND: Final = ("nil", "None", "null", "_")
@@ -124,7 +130,7 @@ TEXTS_BY_RULE: Final = {
         "5.2",
         tr("A node starts each election in a new term."),
         _TWO_LEADERS,
-        tr("Look at the code that starts an election."),
+        _ELECTION,
         tr("The node must add 1 to its term before it asks for votes."),
     ),
     "Step Down": RuleTexts(
@@ -163,7 +169,7 @@ TEXTS_BY_RULE: Final = {
         tr("A follower stores each entry at the same index as the leader."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        sentences(
+        checklist=(
             tr(
                 "The first entry of a request belongs at `prevLogIndex + 1`, even if the follower's log is longer. "
                 "If the log ends before `prevLogIndex`, refuse the request."
@@ -247,7 +253,7 @@ TEXTS_BY_RULE: Final = {
             ),
             tr("Ignore answers from older terms."),
             tr("Reset `matchIndex` after each election."),
-            tr("Check that a follower replaces a conflicting entry before it confirms a request."),
+            _CONFIRMS_CONFLICT,
         ),
     ),
     "State Machine Safety": RuleTexts(
@@ -319,13 +325,16 @@ def _last_proof(broken: InvariantBroken) -> int:
     return broken.proofs[-1][0]
 
 
+def _shows_conflict(broken: InvariantBroken, events: Sequence[Event]) -> bool:
+    """Return whether the proofs show entries from different terms at the index of the violation."""
+    proofs = (entry for at, _ in broken.proofs for event in events[at : at + 1] for entry in appended_by(event))
+    return len({it.term for it in proofs if it.index == broken.index}) > 1
+
+
 def _may_keep_conflicts(broken: InvariantBroken, events: Sequence[Event]) -> bool:
-    """Return whether a follower's conflicting entry can explain a wrong commit, and no node ever deletes an entry."""
+    """Return whether the run goes on after a wrong commit, and no node ever deletes an entry."""
     if not any(type(it) is BecameLeader for it in events[_last_proof(broken) :]):
         return False  # Many tests stop at a wrong commit, before the follower can delete its entry.
-    proofs = (entry for at, _ in broken.proofs for event in events[at : at + 1] for entry in appended_by(event))
-    if broken.invariant == "Quorum Commit" and len({it.term for it in proofs if it.index == broken.index}) < 2:
-        return False
     return not any(type(it) is LogTruncated or (type(it) is EntriesAppended and it.in_place) for it in events)
 
 
@@ -413,8 +422,11 @@ def _most_exact_texts(
                 "this rule, check which value the leader sends as `leaderCommit`."
             )
             return usual.instead(_FOLLOWER_COMMIT, advice)
-        case "Quorum Commit" if _may_keep_conflicts(broken, events):
-            return usual.after(_APPEND_ENTRIES, sentences(_NO_DELETION, _CONFLICT))
+        case "Quorum Commit" if _shows_conflict(broken, events):
+            if _may_keep_conflicts(broken, events):
+                usual = replace(usual, checklist=tuple(it for it in usual.checklist if it != _CONFIRMS_CONFLICT))
+                return usual.after(_APPEND_ENTRIES, sentences(_NO_DELETION, _CONFLICT))
+            return usual.checking_first(_CONFIRMS_CONFLICT)
         case "Commit Within Log" if is_leader:
             advice = tr(
                 "raftlab counts entries from 1. Leave out `log[0]` only if it is a placeholder. Add 1 to `commit` only "
@@ -426,6 +438,8 @@ def _most_exact_texts(
             return replace(usual, look_at=tr("Look at the code where the leader appends a new entry."))
         case "Saved Before Seen" if not is_leader and appended_by(events[_last_proof(broken)]):
             return replace(usual, look_at=_APPEND_ENTRIES)
+        case "Saved Before Seen" if type(vote := events[_last_proof(broken)]) is VoteGranted:
+            return replace(usual, look_at=_ELECTION if vote.candidate == vote.node else _REQUEST_VOTE)
         case "Leader Creates Entries" if is_leader:
             return replace(usual, advice=tr("A new entry must get the leader's current term."))
     return usual
@@ -445,7 +459,7 @@ def _for_election(usual: RuleTexts, broken: InvariantBroken, term: int) -> RuleT
             "starts an election. Then it must refuse all other candidates of this term.",
             node=broken.node,
         )
-        return usual.instead(TEXTS_BY_RULE["Candidate Term"].look_at, advice)
+        return usual.instead(_ELECTION, advice)
     return usual.checking_first(_LATE_VOTE) if broken.voters_from_older_terms else usual
 
 

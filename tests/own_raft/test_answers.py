@@ -1152,7 +1152,8 @@ def test_a_leader_that_steps_down_late_is_the_first_advice(path, tmp_path):
     )
 
     assert text.index("a is still the leader") < text.index("This is a bug if") < text.index("answers AppendEntries")
-    assert "the bug is elsewhere. Look at the code that answers AppendEntries." in check(path).first.rule.advice
+    assert "the bug is elsewhere. Look at the code that answers AppendEntries." in text
+    assert "\n\nIf that code is correct" in run("check", path).stdout
     assert "The rule Step Down" in run("check", path, tmp_path / "clear").stdout
 
 
@@ -1202,7 +1203,16 @@ def test_only_unexplained_votes_for_node_0_get_a_question_about_0(path, votes, n
         (f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; a term=2 role=follower", "for itself", "a votes for a"),
         (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", "the leader appends", "makes this change"),
         (f"{ELECTED}; a log=1; b log=1 unsaved=true", "answers AppendEntries", "lock"),
-        (f"{ELECTED}; c term=1 vote=a unsaved=true", "makes this change", "AppendEntries"),
+        (f"{ELECTED}; c term=1 vote=a unsaved=true", "answers RequestVote", "AppendEntries"),
+        (f"{ELECTED}; c term=2 role=candidate vote=c unsaved=true", "starts an election", "answers RequestVote"),
+        (f"{ELECTED}; a log=11; a command=y", "Leader a changes its entry 1.", "deletes its entry"),
+        (f"{ELECTED}; a log=11; a command=y", "command of this entry from `x` to `y`", "no longer has"),
+        (f"{ELECTED}; a log=11; a log=1", "Leader a deletes its entry 2.", "changes its entry"),
+        (
+            f"{SECOND}; a log=11; b log=122; a term=2 role=follower log=112",
+            "Its entry 2 is from term 1.",
+            "before it is",
+        ),
         (f"{ELECTED}; c term=1 role=candidate vote=a; c role=leader", "c becomes the leader, although", "was a cand"),
         (f"{SECOND}; b log=12; c log=12; a log=11; b down=true", "term 1 on a, but term 2 on c", "term 2 on b"),
     ],
@@ -1566,6 +1576,8 @@ def test_the_proof_of_a_different_entry_describes_its_own_line(path):
     text = said(path, f"{CONFLICT}; {FOLLOWS}; b commit=2")
 
     assert "a term 1 leader a doesn't count for the majority: it stores entry 2 from term 1, not from term 2" in text
+    assert "a term 2 follower a is now in term 2, but still has its entry 2 from term 1." in text
+    assert "answers AppendEntries" in check(path).first.rule.checklist[0]
 
 
 @pytest.mark.parametrize(("first", "is_behind"), [(2, True), (3, False)])
@@ -1797,7 +1809,7 @@ def test_a_command_at_too_low_an_index_points_to_the_leaders_request(path):
 
     assert "sends" in rule.look_at
     assert "a has stored `y` as entry 2" in rule.advice
-    assert rule.advice.endswith("the bug is elsewhere. Look at the code that answers AppendEntries.")
+    assert rule.otherwise[-1].endswith("the bug is elsewhere. Look at the code that answers AppendEntries.")
 
 
 def test_an_entry_that_arrives_with_term_0_is_in_the_proof_and_in_the_advice(path):

@@ -1376,7 +1376,8 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
     def note(columns):
         return picture_notes.snapshot_note(Mock(rows=[Mock(snapshot=42, log=())], columns=columns)).text
 
-    assert "1–42 is a snapshot" in note((41, 42, 43))
+    assert "bar at the start of a log is a snapshot" in note((41, 42, 43))
+    assert "bar" not in note((43, 44, 45))
     assert "stripes at the left" not in note((41, 42, 43))
     assert "stripes at the left of a log mark everything before index 43" in note((43, 44, 45))
 

@@ -164,6 +164,7 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
             ("p", rule_text(first)),
             ("pre", "\n\n".join(proof)),
             ("p", sentences(rule.look_at, rule.advice)),
+            *(("p", it) for it in rule.otherwise),
             *(("p", f"• {it}") for it in rule.checklist),
         ]
     parts.append(("p", run.panic.sentence() if run.panic else ""))

@@ -50,6 +50,9 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
         if first.votes and len(answer.nodes) <= 7 and not is_low:
             _print_votes(first, len(answer.nodes))
         _paragraph(sentences(rule.look_at, rule.advice))
+        for text in rule.otherwise:
+            say()
+            _paragraph(text)
         _list(rule.checklist)
         say()
     main, remarks = answer.paragraphs(with_facts=with_facts, has_failed=has_failed)

@@ -312,12 +312,13 @@ def _step(answer: Answer, stepper: Stepper, number: int, step: ProofLine) -> Ele
 
 def _rule(finding: Finding, remarks: list[Element]) -> Element:
     rule = finding.rule
+    paragraphs = rule.advice, *rule.otherwise, *(f"• {it}" for it in rule.checklist)
     return tag(
         "aside",
         tag("p.muted", tr("Broken rule: {invariant}", invariant=shown(finding.invariant))),
         tag("h2", tr("It says: {sentence}", sentence=rule.sentence)),
         tag("b", rule.look_at),
-        [tag("p.muted", marked(text)) for text in (rule.advice, *(f"• {it}" for it in rule.checklist)) if text],
+        [tag("p.muted", marked(text)) for text in paragraphs if text],
         tag("p.muted", tr("Raft paper, section {section}", section=rule.section)),
         remarks,
     )

@@ -127,7 +127,8 @@ class Commits:
         *others, commit = _commit_without(state, lacking, entry)
         rest = (it for it in found.latest.values() if it.node != state.node)
         storing = [stores(it, entry) for it in rest if it.log.entry(entry.index) == entry]
-        proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS]]), commit
+        kept = _kept_conflicts(lacking, entry)
+        proofs = *in_order([start, *storing[:_MOST_FOLLOWERS], *others[:_MOST_FOLLOWERS], *kept[:1]]), commit
         found.add("Quorum Commit", text, *proofs, needs=(Assumption.EVERY_CHANGE, Assumption.VOTERS), index=entry.index)
 
     def _check_early_follower(self, state: State, entry: Entry) -> None:
@@ -255,6 +256,16 @@ def _commit_without(state: State, lacking: list[State], entry: Entry) -> list[Pr
     text = stored("{node} commits entry {index}, but {nodes} don't have it.")
     commit = proof(state, "commit", text, index=entry.index, nodes=listed_in_english(short))
     return [*(_lacking(it, entry) for it in lacking if it.node not in short), commit]
+
+
+def _kept_conflicts(lacking: list[State], entry: Entry) -> list[Proof]:
+    """Return the proofs that nodes have reached the term of `entry`, but keep an older entry at its index."""
+    text = stored("{node} is now in term {term}, but still has its entry {index} from term {old}.")
+    return [
+        proof(it, "term", text, index=own.index, old=own.term)
+        for it in lacking
+        if (own := it.log.entry(entry.index)) and it.since(own).term < entry.term == it.term
+    ]
 
 
 def _lacking(state: State, entry: Entry) -> Proof:

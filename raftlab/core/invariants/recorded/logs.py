@@ -89,7 +89,10 @@ class Logs:
             return
         is_really_gone = not state.changes_snapshot and state.log.term_at(index) != entry.term
         if state.stays_leader and state.term == old.term:
-            text = state.fill_in(stored("Leader {node} deletes its entry {index}."), index=index)
+            text = stored("Leader {node} deletes its entry {index}.")
+            if state.log.entry(index):
+                text = stored("Leader {node} changes its entry {index}.")
+            text = state.fill_in(text, index=index)
             self._found.add("Leader Append-Only", text, _has(old, entry), _deletes(state, entry), index=index)
         elif is_really_gone and self.leader_has(state.term, entry):
             self._report_deleted_leader_entry(state, entry)
@@ -327,7 +330,10 @@ def _has(state: State, entry: Entry) -> Proof:
 
 def _deletes(state: State, entry: Entry) -> Proof:
     new = state.log.entry(entry.index)
-    if new and new.term != entry.term:
+    if new and new.term == entry.term and new.text and entry.text:
+        text = stored("{node} changes the command of this entry from `{old}` to `{new}`.")
+        return proof(state, "log", text, old=entry.text, new=new.text)
+    if new:
         text = stored("{node} replaces this entry with an entry from term {term}.")
         return proof(state, "log", text, term=new.term)
     return _no_longer_has(state, "log" if state.added else "last", entry.index)
@@ -354,5 +360,5 @@ def _stores_command(state: State, entry: Entry) -> Proof:
 
 
 def _stores_after(state: State, entry: Entry, before: int | None) -> Proof:
-    text = stored("{node} stores entry {index}. The entry before it is from term {before}.")
-    return proof(state, "log", text, index=entry.index, before=before)
+    text = stored("{node} stores entry {index}. Its entry {previous} is from term {before}.")
+    return proof(state, "log", text, index=entry.index, previous=entry.index - 1, before=before)

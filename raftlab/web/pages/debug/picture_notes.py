@@ -8,7 +8,7 @@ from raftlab.core.model import is_etcd_id
 from raftlab.core.quorum import majority
 from raftlab.core.screen_text import screen_text
 from raftlab.language import listed, sentences, tr
-from raftlab.scene.picture import Picture, snapshot_text
+from raftlab.scene.picture import Picture
 from raftlab.scene.short_names import short_name
 from raftlab.web.elements import Child, marked, tag
 
@@ -18,9 +18,8 @@ def snapshot_note(shown: Picture) -> Child:
     if not shown.columns:
         return None
     first, notes = shown.columns[0], []
-    if bars := [row.snapshot for row in shown.rows if row.snapshot >= first]:
-        text = tr("The bar `{entries}` is a snapshot. It replaces the old log entries with these numbers.")
-        notes.append(text.format(entries=snapshot_text(bars[0])))
+    if any(row.snapshot >= first for row in shown.rows):
+        notes.append(tr("A bar at the start of a log is a snapshot. It replaces all entries up to the end of the bar."))
     if first > 1 and any(row.snapshot < first and (row.log or row.snapshot) for row in shown.rows):
         text = tr(
             "Thin stripes at the left of a log mark everything before index {index}. "
