@@ -45,7 +45,11 @@ def command(directory: Path, last: int) -> None:
     printed = [it.lines() for it in writes[-last:]]
     if count := sum(all(line.startswith("#") for line in it) for it in printed):
         notes.append(
-            tr("raftlab prints only comments for {count} of the writes. Check these writes yourself", count=count)
+            tr(
+                "raftlab prints only comments for {count} of the writes, so a shell skips them. "
+                "Check these writes yourself. If a command is right and you need it, remove its `#`",
+                count=count,
+            )
         )
     for lines in printed:
         say(*lines)

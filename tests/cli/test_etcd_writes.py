@@ -65,7 +65,10 @@ def test_a_write_becomes_a_command_with_its_whole_value(request_data: bytes, com
     wal = Writer()
     wal.entry(1, 1, request_data)
 
-    note = "note: raftlab prints only comments for 1 of the writes. Check these writes yourself"
+    note = (
+        "note: raftlab prints only comments for 1 of the writes, so a shell skips them. "
+        "Check these writes yourself. If a command is right and you need it, remove its `#`"
+    )
 
     assert _commands(wal, tmp_path) == command.splitlines() + [note] * command.startswith("#")
 
