@@ -386,3 +386,25 @@ def test_a_first_health_check_without_a_result_is_no_trouble(
         file.writelines(f'{{"level":"warn","ts":"2026-03-09T02:00:{it:02}.200Z",{probe}}}\n' for it in seconds)
 
     assert [it.kind for it in diagnose(open_traces([str(logs)]).timeline).findings] == kinds
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "is_trusted"),
+    [
+        ("", "", True),
+        ("", "; 20 a stops; 30 a starts 0; 32 a asks 4", False),
+        ("", "; 20 a fails fatal error: fault; 30 a reloads; 32 a asks 4", False),
+        ("1 a leads 2; 3 a stops; 4 a forces; 4 a reloads; ", "", False),
+    ],
+)
+def test_an_only_voter_is_restored_from_its_own_database_only_if_its_data_is_beyond_doubt(
+    before: str, after: str, is_trusted: bool, tmp_path: Path
+) -> None:
+    added = "5 a leads 3; 10 a voters 10 11; 10 a lists b; 12 a gives-up 3; 13 a is-refused b"
+    write_logs(f"0 a voters 10; {before}{added}{after}", tmp_path / "logs")
+
+    findings = diagnose(open_traces([str(tmp_path / "logs")]).timeline).findings
+
+    (finding,) = (it for it in findings if it.kind == "new-voter-missing")
+    assert any("from its own database" in it.text for it in finding.do_first) == is_trusted
+    assert any("snapshot status" in it.command for it in finding.do_first) != is_trusted
