@@ -216,12 +216,14 @@ def _effect(known: Evidence, case: Case, values: dict[str, Any]) -> str:
 
 
 def _how_often(known: Evidence, cases: list[Case], named_times: tuple[str, ...]) -> str:
-    """If there are several cases, return their number and the time of the first one."""
+    """If there are several cases, return their number and the time of the first one, or else of the last one."""
     if len(cases) == 1:
         return ""
     is_late = kinds()[cases[0].kind].sign in ("higher-term", "new-leader")
-    time = known.time(min(it.first.at_us if is_late else it.start_us for it in cases))
+    time, *_, latest = map(known.time, sorted(it.first.at_us if is_late else it.start_us for it in cases))
     first = tr("The earliest known case was at {time}.", time=time)
+    if time in named_times and not any(it.first.unseen for it in cases):  # The reader already knows the first time.
+        first = tr("The latest known case was at {time}.", time=latest)
     if cases[0].first.unseen:  # Only a later line, such as the restart, shows that the process has ended.
         first = tr("The first time was before {time}.", time=time)
     if cases[0].kind == "leader-lost":  # The trouble began at an unknown time before the election.

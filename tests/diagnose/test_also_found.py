@@ -25,7 +25,7 @@ SMALL_DELAYS = "healthy; 5 a is-late 1ms; 6 a is-late 2ms; 7 a is-late 3ms; 8 a 
         ("copykill-34", "what ended the process", "old data"),
         ("leaderurl-35", "address back", "old data"),
         ("portdown-35", "Find out why n3 stopped", "Start n"),
-        ("swap-34", "who sent the signal", "Read the error"),
+        ("swap-34", "find out who did", "Read the error"),
         ("forcereadd-35", "Follow the advice for the main finding", "are healthy"),
         ("torn-35", "1. If n1 works again now, skip", "rebuild"),
         ("twocas-35", "find out what ended the process", "If n1 is still down"),

@@ -21,7 +21,7 @@ NO_ACCESS = "10 bc fails cannot access data directory: open /d: permission denie
         (WRONG_KEY, "`--auth-token`", "password"),
         (WRONG_KEY, "from 02:00:20 to 02:00:30", "login failed"),
         ("20 c reloads; 21 c follows a 2; 40 c reloads; 41 c follows a 2", "was before 02:00:20", "time was at"),
-        (NO_ACCESS, "Then start b and c", "Repeat them for"),
+        (NO_ACCESS, "The steps above are for b. Repeat them for c.", "Then start b and c"),
     ],
 )
 def test_an_answer_has_the_right_words(outage: str, right: str, wrong: str, tmp_path: Path) -> None:

@@ -344,7 +344,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         purpose: repeat-writes
         command: raftlab etcd writes OLD_DIR
         risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
-        reason: Each WAL can have confirmed writes that no database has. Also read the printed comments. Skip a write if its key already has a newer value. If the cluster lacks even the first printed write, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`.
+        reason: Each WAL can have confirmed writes that no database has. Skip a write if its key already has a newer value. If the cluster lacks even the first printed write, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`. A command that begins with `#` doesn't run, and a comment says why. For example, a damaged WAL can show a write that no client has sent. So check each such command. If it is right and you need it, remove its `#`.
       - &same-hashes
         text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
         purpose: compare-hashes
@@ -504,33 +504,34 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!behind}{?!bad_sum}{?!bad_length}{?!database}Check whether somebody has moved or deleted files from {node}'s folders `member/snap` and `member/wal`. If you find these files, put them back and start {node}."
       reason: Don't replace a file with an older copy. If all nodes work again, skip the next steps.
     - *repair
-    - text: "{?is_damaged_alone}{?with_bad_database}Stop the clients. Move {node}'s folder `member/snap` away, and start {node}. If {node} has your oldest and your newest keys, start the clients, and skip the restore."
-      wipes: true
-      reason: If the WAL still has all entries, etcd makes a new database from them. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys.
-    - text: "{?is_damaged_alone}{?with_bad_database}If {node} can't start or lacks keys, stop it. Restore it from your newest backup, and start it."
-      wipes: true
-      purpose: new-cluster
-      command: |-
-        etcdutl snapshot restore DB \
-          --name {name} --data-dir NEW_DIR --initial-cluster-token NEW \
-          --initial-cluster {name}={peer_url} \
-          --initial-advertise-peer-urls {peer_url}
-      risk: &keep-the-copy "Risk: you lose all changes that are not in the restored file, even confirmed ones. Keep the copy of the data directory."
-      reason: An older copy of `member/snap/db` also works as a backup. Only for such a file, add `--skip-hash-check`.
-    - text: "{?is_damaged_alone}{?!with_bad_database}Stop the clients, and restore {node} from its own database. Start {node}, and check that it has your keys."
-      wipes: true
-      purpose: new-cluster
-      command: &restore-own |-
-        etcdutl snapshot restore DATA_DIR/member/snap/db --skip-hash-check \
-          --name {name} --data-dir NEW_DIR --initial-cluster-token NEW \
-          --initial-cluster {name}={peer_url} \
-          --initial-advertise-peer-urls {peer_url}
-      risk: *keep-the-copy
-      reason: If the database is damaged too, restore your newest backup instead, without `--skip-hash-check`.
-    - <<: *last-writes
-      text: "{?is_damaged_alone}If you have restored {node}, list the last writes in its old WAL. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Then start the clients."
-    - <<: *watchers
-      text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
+    - &repair-alone
+      - text: "{?is_damaged_alone}{?with_bad_database}Stop the clients. Move {node}'s folder `member/snap` away, and start {node}. If {node} has your oldest and your newest keys, start the clients, and skip the restore."
+        wipes: true
+        reason: If the WAL still has all entries, etcd makes a new database from them. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys.
+      - text: "{?is_damaged_alone}{?with_bad_database}If {node} can't start or lacks keys, stop it. Restore it from your newest backup, and start it."
+        wipes: true
+        purpose: new-cluster
+        command: |-
+          etcdutl snapshot restore DB \
+            --name {name} --data-dir NEW_DIR --initial-cluster-token NEW \
+            --initial-cluster {name}={peer_url} \
+            --initial-advertise-peer-urls {peer_url}
+        risk: &keep-the-copy "Risk: you lose all changes that are not in the restored file, even confirmed ones. Keep the copy of the data directory."
+        reason: An older copy of `member/snap/db` also works as a backup. Only for such a file, add `--skip-hash-check`.
+      - text: "{?is_damaged_alone}{?!with_bad_database}Stop the clients, and restore {node} from its own database. Start {node}, and check that it has your keys."
+        wipes: true
+        purpose: new-cluster
+        command: &restore-own |-
+          etcdutl snapshot restore DATA_DIR/member/snap/db --skip-hash-check \
+            --name {name} --data-dir NEW_DIR --initial-cluster-token NEW \
+            --initial-cluster {name}={peer_url} \
+            --initial-advertise-peer-urls {peer_url}
+        risk: *keep-the-copy
+        reason: If the database is damaged too, restore your newest backup instead, without `--skip-hash-check`.
+      - <<: *last-writes
+        text: "{?is_damaged_alone}If you have restored {node}, list the last writes in its old WAL. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Then start the clients."
+      - <<: *watchers
+        text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
     - text: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
@@ -602,10 +603,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
       reason: etcd's database library is called `bolt`. It can cause a memory fault if the database file is too short.
     - *copy
-    - text: "Look for a complete copy of {node}'s data directory from after {node} last worked. If you find one, start {node} with it."
+    - text: "If somebody has just moved or copied {node}'s data to its current place, check whether the original is complete. If so, start {node} with the original."
       risk: "Risk: with an older copy, a node forgets entries and votes. So don't use an older copy."
-      reason: If somebody has moved the data, look in its old place. If all nodes work again, skip the next steps.
+      reason: If the node has worked since the move or the copy, the original is too old. If all nodes work again, skip the next steps.
+    # The database can be good, and no other node has its keys.
+    - text: "{?is_damaged_alone}If {node} is still down, start it once more. If it works now, skip the next steps."
     - *repair
+    - *repair-alone
   unknown-peer-removal: [*copy, *repair]
   already-bootstrapped:
     - text: "{?old_wal}Look for {node}'s `.wal` files in its earlier `--wal-dir`."
@@ -1030,7 +1034,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!wrong_type}Check that the directory and its files belong to the user who runs etcd."
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
-    - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that `{directory}` contains only this node's data. If so, run this command as root. Then start {together}."
+    - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that `{directory}` contains only {node}'s data. If so, run this command as root. Then start {node}."
       command: "chown -R ETCD_USER {directory}"
       reason: ETCD_USER is the user who runs etcd.
   no-memory:

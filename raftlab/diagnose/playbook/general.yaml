@@ -61,7 +61,7 @@ advice:
     - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with <still_down:its|their> old data."
       purpose: start-if-down
       starts: [still_down]
-    - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
+    - text: "{?back}If you didn't stop {signalled} yourself, find out who did: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
     - text: "{?back}{?!commanded}{?!signalled}{?!ended_without_reason}{?!ended_with_error}{?several_nodes}Check whether the errors of {nodes} have the same cause, such as a shared disk or setting."
     - &why-ended

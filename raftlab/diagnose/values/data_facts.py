@@ -93,7 +93,8 @@ class DataFacts:
         """The cluster has only this node, and the files show whether its database or its WAL is damaged."""
         case, history = self._case, self._history
         is_alone = history.has_led_alone(case.node, case.start_us) and not self._known.has_learners()
-        is_clear = case.kind == "damaged-files" and case.node in (*self.with_bad_database, *self.too_damaged)
+        is_damage = case.kind in ("damaged-files", "memory-fault")
+        is_clear = is_damage and case.node in (*self.with_bad_database, *self.too_damaged)
         return is_alone and is_clear and len(history.files) == 1 and not self.two_versions
 
     @property
