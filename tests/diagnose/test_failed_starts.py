@@ -103,13 +103,7 @@ def test_a_slow_start_has_the_time_at_which_its_process_began(
     assert (f"The process was already running at 02:00:{began}" in said) == (began < 47)
 
 
-@pytest.mark.parametrize(
-    ("directory", "word"),
-    [("/", "DIRECTORY"), ("/var/lib", "DIRECTORY"), ("/etc", "DIRECTORY"), ("/var/lib/etcd", "/var/lib/etcd")],
-)
-def test_no_command_changes_the_owner_of_a_system_folder(directory: str, word: str, tmp_path: Path) -> None:
-    denied = zap(
-        30, "fatal", "failed to list data directory", dir=directory, error=f"open {directory}: permission denied"
-    )
+def test_chown_gets_no_path_from_a_log_file(tmp_path: Path) -> None:
+    denied = zap(30, "fatal", "failed to list data directory", dir="/usr", error="open /usr: permission denied")
 
-    assert f"chown -R ETCD_USER {word}\n" in as_text(diagnosed(leader_log(tmp_path, denied)), 500)
+    assert "chown -R ETCD_USER DATA_DIR\n" in as_text(diagnosed(leader_log(tmp_path, denied)), 500)

@@ -16,8 +16,6 @@ from raftlab.language import sentences, tr
 
 _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= [&|>]|;|$)", re.MULTILINE)
 """Matches a whole `etcdctl` command without `--endpoints`."""
-_HARMLESS: Final = re.compile(r"(?!/+(bin|etc|home|lib|opt|root|usr|var|var/lib)?/*$)[\w./:@-]+")
-"""Matches a word that has no special meaning in a shell, and isn't a folder of the operating system."""
 RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of a running node, such as `http://HOST:2379`.")
 EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
 TLS_NOTE: Final = tr("If your client URLs begin with `https://`, add your TLS flags.")
@@ -69,7 +67,7 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
     """Return the action with its values. Its text is "" if it lacks a value, or if its conditions don't fit."""
     needed = {key: it for key, it in values.items() if f"{{{key}}}" in advice.command}
     # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
-    words = {key: it if _HARMLESS.fullmatch(str(it)) else key.upper() for key, it in needed.items()}
+    words = {key: it if re.fullmatch(r"(?!-)[\w./:@-]+", str(it)) else key.upper() for key, it in needed.items()}
     text = fill(advice.text, values)
     code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
     return Action(

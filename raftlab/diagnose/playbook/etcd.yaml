@@ -1035,7 +1035,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
     - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that `{directory}` contains only {node}'s data. If so, run this command as root. Then start {node}."
-      command: "chown -R ETCD_USER {directory}"
+      command: chown -R ETCD_USER DATA_DIR  # A wrong path from a log file, such as /usr, would ruin the machine.
       reason: ETCD_USER is the user who runs etcd.
   no-memory:
     - text: "Check {node}'s free memory and its memory limits."
