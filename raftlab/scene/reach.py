@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from raftlab.core.events import MessageSent
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, REMOVED, UP
-from raftlab.core.quorum import configuration, is_quorum, majority, voters_of
+from raftlab.core.quorum import committed_index, configuration, is_quorum, majority, voters_of
 from raftlab.language import listed, tr_as
 
 if TYPE_CHECKING:
@@ -107,23 +107,31 @@ def can_elect(cluster: Cluster, names: Collection[str]) -> bool:
     return any(config.voters and is_quorum(config, voters) for config, voters in votes)
 
 
+def is_list_committed(cluster: Cluster, node: Node) -> bool:
+    """Return whether the list of voters that a node uses is committed. If its index is unknown, return True."""
+    same = (it for it in cluster.nodes.values() if (it.config_index, it.config) == (node.config_index, node.config))
+    return node.config_index is UNKNOWN or any(node.config_index <= committed_index(cluster, it) for it in same)
+
+
 def is_voter(cluster: Cluster, node: Node) -> bool:
     """Return whether a picture shows a node as a voter.
 
     During a membership change, the nodes have different lists of voters. So we ask the leaders, and the candidates
     of the highest term. If there are none, we ask the nodes that use the list from `configuration`.
-    One "yes" is enough. Each asked node answers from its own list. In two cases, the list of `node` answers instead:
+    One "yes" is enough. Each asked node answers from its own list. In three cases, the list of `node` answers instead:
 
     - The list of `node` has a higher log index. Example: n3 has entry 5, which removes n3. Leader n1 lacks this entry
       and still lists n3. The picture shows n3 without a vote.
     - `node` lists itself as a voter, and the link from the asked node to `node` is cut. Example: leader n1 removes n3,
       but n3 is cut off and can't know this. The picture still shows n3 as a voter.
+    - `node` uses "old+new", and the asked node's list isn't committed yet. Then an old voter can still be needed.
     """
 
     def keeps_own_list(other: Node) -> bool:
         is_later = UNKNOWN not in (node.config_index, other.config_index) and node.config_index > other.config_index
         is_own_voter = node.name in voters_of(config_of(cluster, node.name))
-        return is_later or (is_own_voter and cluster.is_cut(other.name, node.name))
+        is_joint = own is not UNKNOWN and bool(own.outgoing) and not is_list_committed(cluster, other)
+        return is_later or (is_own_voter and (is_joint or cluster.is_cut(other.name, node.name)))
 
     own = node.config
     if own is not UNKNOWN and own.voters and all(it.config == own for it in cluster.nodes.values()):

@@ -105,7 +105,13 @@ class NodeFaults:
                 return tr("Other nodes still have {nodes} in their list of voters.", nodes=nodes)
             return tr_count("{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=nodes)
         if set(who).isdisjoint(voters_of(group.config)):
-            return tr("The membership change isn't finished yet.") if set(who) & _voters_in_change(cluster) else ""
+            if set(who) & _voters_in_change(cluster):
+                return tr("The membership change isn't finished yet.")
+            lists = [voters_of(config_of(cluster, name)) for name in cluster.nodes if runs(cluster, name)]
+            known = [name for name in who if any(name in it for it in lists)]
+            is_sure = known and self.walk.timeline.header.is_simulation  # Log files don't show each node's list.
+            text = tr("Other nodes still have {nodes} in their list of voters.")
+            return text.format(nodes=list_or_count(known)) if is_sure else ""
         return "" if is_removal else who_is_left(cluster, group.config, has_returns=bool(group.returning))
 
     def _still_votes(self, name: str, group: FaultGroup) -> bool:

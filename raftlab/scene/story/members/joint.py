@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.model import LEADER
 from raftlab.core.quorum import is_quorum, majority, voters_of
 from raftlab.language import tr, tr_count
-from raftlab.scene.reach import groups, own_copy, share_in_words
+from raftlab.scene.reach import confirmed_by, groups, own_copy, runs, share_in_words
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import JointConfirmations
 from raftlab.scene.words import list_or_count
@@ -15,7 +15,7 @@ from raftlab.scene.words import list_or_count
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.core.model import Config
+    from raftlab.core.model import Cluster, Config, Node
     from raftlab.scene.story.walk import Walk
 
 
@@ -31,6 +31,13 @@ class JointEntry:
         self._followers: list[str] = []  # These voters have confirmed the entry.
         self._own: tuple[str, ...] = ()  # This has the leader's name if the entry is on its disk.
         self._half: JointConfirmations | None = None  # the first beat
+        self._earlier: list[str] = []  # These followers have confirmed the entry before the story starts.
+
+    def take_over(self, leader: Node) -> None:
+        """Start with the confirmations that the leader has already counted."""
+        self._leader, self._own = leader.name, own_copy(leader, self._index)
+        self._earlier = [it for it in confirmed_by(leader, self._index) if it != leader.name]
+        self._followers = list(self._earlier)
 
     def is_reached(self, name: str, index: int) -> bool:
         """Return whether the node leads with this configuration, and `index` includes its entry."""
@@ -40,7 +47,7 @@ class JointEntry:
     def count(self, leader: str, follower: str) -> None:
         """Count a confirmation. If only one of the two lists has a majority, add or extend the first beat."""
         if leader != self._leader:
-            self._leader, self._followers, self._half = leader, [], None
+            self._leader, self._followers, self._earlier, self._half = leader, [], [], None
         if follower in (leader, *self._followers) or follower not in voters_of(self._config):
             return
         self._followers.append(follower)
@@ -48,18 +55,21 @@ class JointEntry:
         if because := _half_confirmed(self._config, [*self._own, *self._followers]):
             if self._half is not None:  # One beat shows all confirmations that aren't enough yet.
                 self.walk.forget(self._half)
-            self._half = self._note(list(self._followers), (), Draft(_confirming(self._followers), because))
+            new = self._followers[len(self._earlier) :]
+            self._half = self._note(new, self._earlier, Draft(_confirming(self.walk.cluster, new), because))
 
     def commit(self, leader: str) -> None:
         """Add the beat for the last confirmations, which let the leader commit the entry."""
-        shown = () if self._half is None else self._half.nodes
+        shown = [*self._earlier, *(self._half.nodes if self._half else ())]
         because = tr("Now majorities of the old voters and of the new voters have confirmed it.")
         # If the followers aren't enough, the leader's own fsync was the last thing that the commit needed.
         if self._leader and not self._own and not is_quorum(self._config, self._followers):
             draft = Draft(tr("{node} has saved the new list on its own disk.", node=leader), because)
             beat = self._note([self._leader], self._followers, draft)
         elif new := [name for name in self._followers if name not in shown]:
-            beat = self._note(new, shown, Draft(_confirming(new, too=bool(shown)), because))
+            if not runs(self.walk.cluster, new[-1]):
+                because = tr("Its answer arrives only now. So {node} has both majorities, and can commit.", node=leader)
+            beat = self._note(new, shown, Draft(_confirming(self.walk.cluster, new, too=bool(shown)), because))
         else:
             return
         beat.position -= 1  # The current event is the commit. The last confirmation comes before it.
@@ -73,8 +83,10 @@ class JointEntry:
         return self.walk.note(beat)
 
 
-def _confirming(who: list[str], *, too: bool = False) -> str:
+def _confirming(cluster: Cluster, who: list[str], *, too: bool = False) -> str:
     """Return the sentence of a beat in which nodes confirm a joint configuration."""
+    if stopped := [name for name in who if not runs(cluster, name)]:
+        return tr('{node} confirmed "old+new" before it stopped.', node=stopped[-1])
     nodes = list_or_count(who)
     if too:
         return tr_count('{nodes} confirms "old+new", too.', '{nodes} confirm "old+new", too.', len(who), nodes=nodes)

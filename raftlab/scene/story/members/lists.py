@@ -10,7 +10,7 @@ from raftlab.core import events as e
 from raftlab.core.model import LEADER
 from raftlab.core.quorum import majority, voters_of
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import commits_lists_first, confirmed_by, own_copy, share_in_words
+from raftlab.scene.reach import commits_lists_first, confirmed_by, is_list_committed, own_copy, share_in_words
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.beat_families import ConfigEntry
 from raftlab.scene.story.members.joint import JointEntry
@@ -42,6 +42,10 @@ class Members:
         self.walk = walk
         self._voters = walk.voters  # If the story starts in the middle of a run, the cluster already has voters.
         self._joint: JointEntry | None = None  # This entry waits for its commit.
+        leader = walk.cluster.leader() if walk.timeline.header.is_simulation else None
+        if leader and _has_two_lists(leader.config) and not is_list_committed(walk.cluster, leader):
+            self._joint = JointEntry(walk, leader.config_index, leader.config)
+            self._joint.take_over(leader)
         self.handlers: Handlers = {
             e.ClusterCreated: self.begin,
             e.ConfigChanged: self.change,
