@@ -48,7 +48,7 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     """Draw the bars beside their nodes. They are thinner if they are close to each other, or share a client's room."""
     bars, found = layout.picture.bars, list[Shape]()
     middles = [layout.bar_y(bar) for bar in bars]
-    if len(weakest := layout.picture.fitting_bars()) < len(bars):
+    if len(bars) > len({bar.node for bar in bars}) > 1:
         step = (layout.places.bottom - layout.places.top) / len(bars)
         if step >= 150 and not layout.picture.client:  # Not every bar can be beside its node, so name the node.
             for rank, bar in enumerate(sorted(bars, key=lambda it: layout.y[it.node])):
@@ -56,7 +56,8 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
                 y = layout.places.top + 50 + rank * step
                 found += _bar(layout, named, bars.index(bar), y, 56, "" if rank else bar.title)
             return found
-        bars, middles = weakest, [layout.y[bar.node] for bar in weakest]
+        if len(weakest := layout.picture.fitting_bars()) < len(bars):
+            bars, middles = weakest, [layout.y[bar.node] for bar in weakest]
     if len({bar.node for bar in bars}) == 1:
         middles.sort()  # The bar of the old voters goes above the bar of the new voters.
         if len(bars) == 2 and layout.picture.cuts and not layout.picture.client:

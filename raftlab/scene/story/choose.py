@@ -112,6 +112,7 @@ def tell(
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
         is_complete: If true, the story tells whole elections, every commit and every deletion, even beyond `most`.
+            Outside a lecture, it also tells each step-down for a higher term.
         is_lecture: This implies `is_complete`. But if no majority runs at the end, repeated elections share one beat.
         has_short_commits: If true, one beat shows how a leader sends an entry, gets confirmations and commits it.
     """
@@ -134,7 +135,8 @@ def tell(
     if header.is_live_etcd:
         beats = with_whole_elections(possible, beats)
     elif is_complete or is_lecture:
-        kept = [it for it in possible if it in beats or it.is_about("entry.more", "log.drop")]
+        always = ("entry.more", "log.drop") if is_lecture else ("entry.more", "log.drop", "down.term")
+        kept = [it for it in possible if it in beats or it.is_about(*always)]
         beats = with_whole_elections(possible, kept)
     elif len(longer := with_rivals_starts(possible, beats)) <= most + 1:
         beats = longer

@@ -28,6 +28,7 @@ _NODE_FIRST: Final = tr(
     "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
 )
 _HELP: Final = tr("Press a node's number, and then c, r, z, w or /. To cut off several nodes, press / first.")
+_UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
 
@@ -173,8 +174,8 @@ class Story(Layer):
     def _with_remarks(self, scene: Scene) -> Scene:
         """Say that the teacher's actions are undone. Or name the part that explains why an old entry must wait."""
         presenter = self.presenter
-        if presenter.reply.undone:
-            scene = replace(scene, reason=tr("We undo your change. PageUp brings it back."))
+        if presenter.reply.undone and scene.sentence != presenter.part.rule:  # A rule's frame includes the reason.
+            scene = replace(scene, reason=_UNDONE)
         if scene.reason == OLD_ENTRY:
             for number, part in enumerate(presenter.planned, 1):
                 if part.explains_old_entries and part is not presenter.part:
@@ -227,7 +228,8 @@ class Story(Layer):
             scene = replace(scene, terms=(*scene.terms, 0))
         heading = tr("What if? (The Home key returns to the story.)") if is_what_if else ""
         is_rule = bool(rule) and scene.sentence == rule
-        return LectureScreen(scene, heading=heading, keys=hints, message=reply.message, is_rule=is_rule)
+        message = _UNDONE if is_rule and reply.undone else reply.message
+        return LectureScreen(scene, heading=heading, keys=hints, message=message, is_rule=is_rule)
 
 
 class NextActionQuestion(Layer):

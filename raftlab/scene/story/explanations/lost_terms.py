@@ -207,7 +207,7 @@ def _why_nobody_wins(timeline: Timeline, term: int, end: int) -> str:
             len(crashed),
             nodes=listed(crashed),
         )
-    return tr("Nobody has a majority.")
+    return tr("Nobody has enough votes.")
 
 
 def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -> None:
