@@ -461,6 +461,17 @@ def test_after_an_action_the_prepared_story_goes_on_where_it_was() -> None:
     assert given(it)
 
 
+def test_the_frame_of_a_rule_has_no_remark_about_undone_actions() -> None:
+    it = lecture()
+    press(it, "pagedown")
+    it.part.rule = it.view().scene.sentence
+    press(it, "w", "home")
+
+    assert it.view().is_rule
+    assert "We undo" in it.view().message
+    assert "We undo" not in it.view().scene.reason
+
+
 def test_after_the_end_of_a_scenario_the_teacher_can_still_act() -> None:
     it = presenter("healthy-cluster")
     press(it, "end", *["pagedown"] * 12)
@@ -1289,6 +1300,39 @@ def test_the_preview_of_a_cut_counts_with_each_sides_own_lists(sentence: str, ke
     texts = drawn_texts(what_if("joint-consensus", sentence, keys)[0].view())
 
     assert [texts["side above"], texts["side below"]] == sides
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence", "keys", "words"),
+    [
+        ("joint-consensus", "4 of 6 nodes confirm", "5 c 6 c", 'n5 confirmed "old+new" before it stopped.'),
+        ("joint-consensus", "4 of 6 nodes confirm", "2 c", 'n5 confirms "old+new", too.'),
+        ("bridge-partition", "so it starts an election", "w", "n2 answers n3 with the higher term 3, so n3 steps down"),
+    ],
+)
+def test_a_what_if_says_why_an_entry_is_committed_or_a_crown_goes(
+    name: str, sentence: str, keys: str, words: str
+) -> None:
+    assert any(words in it.sentence for it in what_if(name, sentence, keys)[1])
+
+
+def test_an_old_voter_counts_until_the_new_list_is_committed() -> None:
+    it, scenes = what_if("joint-consensus", "4 of 6 nodes confirm", "5 c 6 c")
+    stored = next(scene for scene in scenes if "stores a new list" in scene.sentence)
+    it.player.go(next(at for at, scene in enumerate(scenes) if "n1, n3 and n4 ask" in scene.sentence))
+
+    press(it, "1", "c")
+
+    assert [row.name for row in stored.after.rows if row.is_learner] == ["n1"]
+    assert it.view().scene.reason == "Other nodes still have n1 in their list of voters."
+
+
+def test_the_bars_of_two_candidates_with_different_lists_name_their_nodes() -> None:
+    scenes = what_if("joint-consensus", "4 of 6 nodes confirm", "5 c 6 c")[1]
+    rivals = next(it for it in scenes if len(it.after.bars) == 4)
+    rivals = replace(rivals, after=replace(rivals.after, bars=rivals.after.bars[1:]))
+
+    assert "n3: 0 of 3 new voters" in drawn_texts(LectureScreen(rivals)).values()
 
 
 def test_a_what_if_keeps_the_width_of_the_entries() -> None:
