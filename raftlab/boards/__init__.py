@@ -11,6 +11,7 @@ KINDS: Final = {
     "etcd-conf": "raftlab.boards.etcd_conf:EtcdConf",
     "etcd-discovery": "raftlab.boards.etcd_discovery:EtcdDiscovery",
     "etcd-quota": "raftlab.boards.etcd_quota:EtcdQuota",
+    "etcd-restore": "raftlab.boards.etcd_restore:EtcdRestore",
     "table": "raftlab.boards.table:WordTable",
     "result": "raftlab.boards.result:Result",
     "logs": "raftlab.boards.log_table:LogTable",

@@ -9,7 +9,7 @@ from raftlab.tui.learn import LearnScreen
 from raftlab.tui.starting import learn_screen
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
-from tests.tui.screens import WIDE, showing, words_in
+from tests.tui.screens import SMALL, WIDE, showing, words_in, words_on
 from tests.tutor.small import small
 
 
@@ -51,6 +51,37 @@ def test_a_command_that_comes_too_early_does_not_end_the_task_about_the_quota() 
 
     assert play.verdict is None
     assert "still too large" in play.boards[-1].sheet().sentence
+
+
+@pytest.mark.parametrize(
+    ("files", "words"),
+    [
+        ("2", ["n1 ← Thursday's backup mon tue wed thu fri", "n2 not restored yet", "Choose a file for n2."]),
+        ("111", ["n3 ← n1's database mon tue wed thu fri", "the same keys", "lost four keys"]),
+        ("232", ["n2 ← Tuesday's backup mon tue wed thu fri", "its nodes have different keys"]),
+    ],
+)
+async def test_a_small_terminal_shows_the_keys_of_each_restored_node(files: str, words: list[str]) -> None:
+    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "exam-one-file")
+    screen = LearnScreen(play)
+
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        for file in files:
+            await pilot.press("r", file)
+            if screen.show.is_playing:
+                await pilot.press("n")
+        shown = " ".join(words_on(app).split())
+
+    assert [it for it in words if it not in shown] == []
+
+
+@pytest.mark.parametrize(
+    ("file", "kept", "missing"), [("database", "mon", "tue wed thu fri"), ("thursday", "mon tue wed thu", "fri")]
+)
+def test_a_restored_node_lacks_the_keys_that_came_after_its_file(file: str, kept: str, missing: str) -> None:
+    (board,) = open_lesson("etcd-from-zero")[0].boards["saved"].move("restore", file)
+
+    assert [box.text for box in board.sheet().rows[-3][1:]] == [kept, missing]
 
 
 def test_the_explanation_below_an_error_says_that_it_is_about_the_selected_line() -> None:
