@@ -148,15 +148,15 @@ def test_all_frames_of_a_step_share_their_pictures():
     assert home._plain(player.scene().after) is home._plain(player.scene().after)
 
 
-def test_the_caption_says_that_confirmations_are_sent_while_the_bar_lacks_them():
-    assert "n3 and n5 send their confirmations of x=4." in sentences(Reader(""), 8)
+def test_the_caption_says_that_confirmations_travel_while_the_bar_lacks_them():
+    assert "The confirmations of x=4 travel from n3 and n5 to n4." in sentences(Reader(""), 8)
 
 
 def test_the_caption_says_why_the_bar_counts_fewer_nodes_than_the_logs_show():
     reader = Reader("")
     for _ in range(80):
         reader.send({"tick": 100})
-        if "send their confirmations" in reader.view.text:
+        if "confirmations of x=4 travel" in reader.view.text:
             break
 
     assert "n4 can't see the other logs." in reader.view.text

@@ -251,14 +251,15 @@ def _send_draft(commit: Commit) -> Draft:
 
 
 def _confirm_draft(commit: Commit) -> Draft:
-    text = tr("{who} sends its confirmation of {what}.")
+    text = tr("The confirmation of {what} travels from {who} to {leader}.")
     if len(commit.followers) > 1:
-        text = tr("{who} send their confirmations of {what}.")
+        text = tr("The confirmations of {what} travel from {who} to {leader}.")
     itself = tr("{leader} counts itself, too.", leader=commit.node) if commit.node in commit.voters else ""
     because = _majority(commit)
     if len(commit.voters) > len(enough(commit.config, commit.voters)):
         because = sentences(tr("So the entry has more copies than it needs."), _enough_copies(commit))
-    return Draft(text.format(who=list_or_count(commit.followers), what=commit.what), sentences(itself, because))
+    text = text.format(leader=commit.node, who=list_or_count(commit.followers), what=commit.what)
+    return Draft(text, sentences(itself, because))
 
 
 def _whole_commit_draft(commit: Commit) -> Draft:
