@@ -132,8 +132,6 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         if play.step.plays_by_itself and not screen.show.is_playing:
             return None  # `enter` starts the animation.
         return tr_as("key", "stop") if screen.show.moving else tr_as("key", "play")
-    if screen.controls.has_failed and action == "enter":  # This key also starts again, but the texts name `t`.
-        return None
     if action == "do('reset')" and not play.step.is_task:
         return tr("watch again")
     if action != "enter":

@@ -148,7 +148,7 @@ class LessonControls:
             return tr("next step") if play.index + 1 < play.steps else tr("finish the lesson")
         if play.step.plays_by_itself:
             return tr_as("a story", "watch")
-        return tr("try again") if play.step.is_task else tr("check my answer")
+        return tr("retry") if play.step.is_task else tr("check my answer")
 
     @property
     def goal(self) -> str:
