@@ -1168,7 +1168,7 @@ def test_the_label_of_a_request_names_the_only_leader() -> None:
 
 @pytest.mark.parametrize(
     ("name", "step", "result"),
-    [("commit", 10, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
+    [("commit", 11, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
 )
 def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> None:
     show = at(name, step)
@@ -1181,7 +1181,7 @@ def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> No
 
 @pytest.mark.parametrize(
     ("name", "step", "label"),
-    [("disks", 7, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 10, "")],
+    [("disks", 7, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 11, "")],
 )
 def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str) -> None:
     show = at(name, step)
@@ -1616,7 +1616,7 @@ def test_a_vote_request_to_the_leader_has_an_arrow_too() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "step", "label"), [("commit", 9, "2 of 5 confirmed"), ("vote-rule", 6, "3 of 5 votes")]
+    ("name", "step", "label"), [("commit", 10, "2 of 5 confirmed"), ("vote-rule", 6, "3 of 5 votes")]
 )
 def test_a_step_that_counts_nodes_ends_with_a_majority_bar(name: str, step: int, label: str) -> None:
     assert all(label in it for it in texts_in(replace(last_scenes(name, step)[0], reason="")))
