@@ -25,9 +25,9 @@ class _File(NamedTuple):
 _NODES: Final = ("n1", "n2", "n3")
 _KEYS: Final = ("mon", "tue", "wed", "thu", "fri")
 _FILES: Final = {
-    "database": _File(tr("n1's database"), tr("Friday"), 500, 1),
-    "thursday": _File(tr("Thursday's backup"), tr("Thursday"), 900, 4),
-    "tuesday": _File(tr("Tuesday's backup"), tr("Tuesday"), 700, 2),
+    "database": _File(tr("n1's database"), tr("Friday"), 501, 1),
+    "thursday": _File(tr("Thursday's backup"), tr("Thursday"), 504, 4),
+    "tuesday": _File(tr("Tuesday's backup"), tr("Tuesday"), 502, 2),
 }
 
 

@@ -296,8 +296,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   rebuild:
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
-      reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest keys.
-    - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest keys. If so, skip the restore. Otherwise stop all nodes again."
+      reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest unchanged keys.
+    - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If so, skip the restore. Otherwise stop all nodes again."
       command: etcdctl endpoint hashkv --cluster
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
       reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again. Then start the clients.
@@ -313,7 +313,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: "Risk: a file with a higher revision can lack the keys of the other version. Keep all files."
     - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
-      reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
+      reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it. If it is a node's `member/snap/db`, add `--skip-hash-check`."
         wipes: true
@@ -505,7 +505,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Don't replace a file with an older copy. If all nodes work again, skip the next steps.
     - *repair
     - &repair-alone
-      - text: "{?is_damaged_alone}{?with_bad_database}Stop the clients. Move {node}'s folder `member/snap` away, and start {node}. If {node} has your oldest and your newest keys, start the clients, and skip the restore."
+      - text: "{?is_damaged_alone}{?with_bad_database}Stop the clients. Move {node}'s folder `member/snap` away, and start {node}. Check your newest keys, and the oldest keys that no client has changed. If {node} has them, start the clients, and skip the restore."
         wipes: true
         reason: If the WAL still has all entries, etcd makes a new database from them. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys.
       - text: "{?is_damaged_alone}{?with_bad_database}If {node} can't start or lacks keys, stop it. Restore it from your newest backup, and start it."
