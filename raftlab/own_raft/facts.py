@@ -9,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.language import listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from raftlab.core.log import Log
 
@@ -18,12 +18,15 @@ Table = tuple[tuple[str, str, str], ...]
 END_HEADING: Final = (tr("node"), tr("last commit index"), tr("last log index"))
 COMMITS: Final = (e.CommitAdvanced, e.SnapshotInstalled)
 _MANY_TERMS: Final = 8
+_CLEANUP_US: Final = 100_000
+"""A test that kills all nodes at its end needs at most this many microseconds to do so."""
 
 
 class Facts:
     """The end of a run that has had a leader. `logs` has the last log of each node."""
 
     def __init__(self, events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> None:
+        events = _without_cleanup(events, logs)
         self.events, self.logs, self.has_clock = events, logs, has_clock
         self.wins = [it for it in events if type(it) is e.BecameLeader]
         self.win, self.leader = self.wins[-1], str(self.wins[-1].node)
@@ -35,8 +38,7 @@ class Facts:
         self.highest_term = max((it.term for it in advances), default=0)
         self.is_replaced = self.highest_term > self.win.term
         self.next_term = max(it.term for it in self.wins) + 1  # No term from here on has a winner.
-        last = {it.node: it for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
-        self.running = running = {it for it in logs if type(last.get(it)) is not e.NodeCrashed}
+        self.running = running = _running(events, logs)
         terms = {it.node: it.term for it in advances}
         self.in_leaders_term = sorted(it for it in running if terms.get(it) == self.win.term)  # only running nodes
         self.left_behind: set[str] = set()  # the running nodes that miss many terms without a winner
@@ -81,6 +83,21 @@ class Facts:
             name = node if node in self.running else tr("{node} (down)", node=node)
             rows.append((name, commit, str(self.logs[node].last_index)))
         return tuple(rows)
+
+
+def _running(events: Sequence[e.Event], nodes: Iterable[str]) -> set[str]:
+    last = {it.node: it for it in events if isinstance(it, (e.NodeCrashed, e.NodeRestarted))}
+    return {it for it in nodes if type(last.get(it)) is not e.NodeCrashed}
+
+
+def _without_cleanup(events: Sequence[e.Event], nodes: Iterable[str]) -> Sequence[e.Event]:
+    """Return the events without the last crashes if no node survives them. These crashes only end the test."""
+    if _running(events, nodes):
+        return events
+    end = len(events)
+    while type(events[end - 1]) is e.NodeCrashed and events[-1].at_us - events[end - 1].at_us <= _CLEANUP_US:
+        end -= 1
+    return events[:end]
 
 
 def _last_terms(first: int, last: int) -> str:

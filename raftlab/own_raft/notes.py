@@ -73,6 +73,11 @@ def notes_on(recording: Recording, trace: Imported) -> Iterator[str]:
     # A late or kept vote can look like a missing line, so its hint comes before the doubts about the recorder.
     has_odd_vote = bool(recording.verdict.late_votes) or any(recording.kept_votes())
     is_explained = assumption is Assumption.EVERY_CHANGE and has_odd_vote and not trace.doubt
+    # A wrong vote after a restart looks like a missing line, too. But the broken rule already explains this vote.
+    if assumption is Assumption.EVERY_CHANGE and any(
+        it.state.restarted and it.state.has_new_vote for it in recording.verdict.violations
+    ):
+        assumption = None
     if len(recording.nodes) == 1:
         yield tr(
             "The recording has only one node. If your cluster has more nodes, check the files of all nodes together."

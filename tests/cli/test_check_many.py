@@ -1052,7 +1052,7 @@ def test_the_table_tells_timeouts_from_failures(results: str, words: str, capsys
         (["b vote=none"] * 2, "resets its vote", "two"),
         (
             [f"c term=1; c term=2 role=candidate vote=c; {it} term=2 role=follower" for it in "ba"],
-            "keeps this vote",
+            "keeps its vote for",
             "two",
         ),
         (["b vote=none; c term=1 unsaved=true", "b vote=none"], "resets its vote", "two"),

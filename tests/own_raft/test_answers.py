@@ -24,6 +24,8 @@ from raftlab.view.describe import describe
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, NEEDS_SNAPSHOT, SECOND, STORED, UNREST, recording
 from tests.own_raft.recordings import by_timer, from_engine, write
 
+KILLED = "a down=true; b down=true; c down=true"
+
 
 @pytest.fixture
 def path(tmp_path):
@@ -319,7 +321,7 @@ def test_a_step_has_the_role_of_its_line(path):
         ),
         (
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",
-            "b votes for a in term 1, and keeps this vote in term 2.",
+            "b moves to term 2 as a follower, but keeps its vote for a from term 1.",
         ),
         ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
@@ -814,6 +816,11 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{ELECTED}; a log=111; c term=1", "b and c don't catch up with a", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1", "`prevLogTerm` that the leader sends", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1; b down=true", "c doesn't catch up with a", "b and c don't"),
+        (f"{ELECTED}; a log=111; c term=1; {KILLED}", "b and c don't catch up with a", "(down)"),
+        (f"{ELECTED}; a log=111; c term=1; b down=true; a down=true ms=500; c down=true", "b (down)", "c (down)"),
+        (f"{STORED}; {KILLED}", "The leader must also count itself", "(down)"),
+        (f"{ELECTED}; b boot=1 vote=c", "b restarts with a vote for c", "votes twice"),
+        (f"{ELECTED}; b boot=1 vote=c", "b forgets its vote when it restarts", "every change"),
         (f"{ELECTED}; a log=11; b log=11; b commit=2; b log=1 first=2", "ignore this snapshot", "answers Append"),
         (f"{STORED}; b log=11; a commit=1", "answers AppendEntries", "creates entry"),
         (f"{SECOND}; a log=11; b log=12; b role=follower log=11", "an entry from an older leader", "doesn't have"),
@@ -1125,7 +1132,7 @@ def test_a_node_that_restarts_after_a_vote_has_not_asked_for_it(path, end, is_ke
     end = end.format(restart="a boot=5 down=false role=follower")
 
     assert (
-        "keeps this vote" in said(path, f"{ELECTED}; a down=true; c term=2 role=candidate vote=c; {end}")
+        "keeps its vote for" in said(path, f"{ELECTED}; a down=true; c term=2 role=candidate vote=c; {end}")
     ) == is_kept
 
 
@@ -1269,7 +1276,7 @@ def test_two_hints_ask_about_0_once_and_only_if_both_votes_are_for_node_0(path, 
 
     text = " ".join(check(path).notes)
 
-    assert [text.count(it) for it in ("keeps this vote", "arrived late", '0 for "no vote"')] == [1, 1, count]
+    assert [text.count(it) for it in ("keeps its vote for", "arrived late", '0 for "no vote"')] == [1, 1, count]
 
 
 def test_with_several_files_the_last_line_of_a_node_can_explain_an_earlier_vote(path, tmp_path):
@@ -1277,7 +1284,7 @@ def test_with_several_files_the_last_line_of_a_node_can_explain_an_earlier_vote(
     files = [tmp_path / it for it in "abc"]
     write_each_node(files, changes)
 
-    assert "keeps this vote" in said(path, changes)
+    assert "keeps its vote for" in said(path, changes)
     assert not check(*files).hints
 
 
@@ -1752,7 +1759,7 @@ def test_a_kept_vote_does_not_point_to_the_log_comparison(path):
     elections = (f"b term={it} role=candidate vote=b; c term={it}" for it in range(2, 12))
     text = said(path, f"{ELECTED}; c term=1 vote=a; a role=follower; " + ";".join(elections))
 
-    assert "keeps this vote" in text
+    assert "keeps its vote for" in text
     assert "compares the logs" not in text
 
 
@@ -1842,7 +1849,7 @@ def test_a_kept_vote_comes_before_the_doubt_that_it_causes(path):
 
     hint, doubt, *_ = check(path).notes
 
-    assert "keeps this vote" in hint
+    assert "keeps its vote for" in hint
     assert "doesn't show every change" in doubt
 
 

@@ -80,10 +80,10 @@ def _kept_vote(recording: Recording, trace: Imported) -> PossibleBug | None:
     # A candidate that doesn't vote for itself can keep its old vote. Then this advice would point to correct code.
     if not (state := next(recording.kept_votes(), None)) or _no_own_vote(recording, trace):
         return None
-    text = stored("{node} votes for {vote} in term {old_term}, and keeps this vote in term {term}.")
+    text = stored("{node} moves to term {term} as a follower, but keeps its vote for {vote} from term {old_term}.")
     if state.vote == state.node:
-        text = stored("{node} votes for itself in term {old_term}, and keeps this vote in term {term}.")
-    why = stored("But the recording doesn't show {vote} as a candidate in term {term}.")
+        text = stored("{node} moves to term {term} as a follower, but keeps its vote for itself from term {old_term}.")
+    why = stored("The recording doesn't show {vote} as a candidate in term {term}.")
     advice = stored("Check that a node resets its vote when it sees a higher term.")
     return _bug(
         "kept-vote", recording, trace, state, text, why, advice, *_about_zero(recording), old_term=state.previous.term

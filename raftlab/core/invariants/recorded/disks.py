@@ -124,27 +124,27 @@ class Disks:
     def _report_loss(self, restart: State) -> None:
         """Report the term, the vote or the entry that a node has lost. Report nothing if a leader can explain it."""
         old, entry = restart.previous, restart.deleted
-        is_same_term, has_leader = restart.term == old.term, restart.term in self._elections.leaders
+        is_same_term, leader = restart.term == old.term, self._elections.leaders.get(restart.term)
         if restart.term < old.term:
             text = old.fill_in(stored("{node} forgets term {term} when it restarts."))
             now = proof(restart, "term", stored("{node} restarts in term {term}."))
             self._found.add("Persistent State", text, in_term(old), now)
         elif is_same_term and old.vote not in (None, restart.vote):
             text = old.fill_in(stored("{node} forgets its vote when it restarts."))
-            now = proof(
-                restart, "vote", stored("{node} restarts without this vote. So it can vote twice in term {term}.")
-            )
+            words = stored("{node} restarts without this vote. So it can vote twice in term {term}.")
+            if restart.vote:
+                words = stored("{node} restarts with a vote for {vote}, although it is still in term {term}.")
             # In some implementations, a node changes its vote when it hears from the leader.
             # So in a term with a leader, a missing line could explain the lost vote.
-            needs = (Assumption.EVERY_CHANGE,) if has_leader else ()
-            self._found.add("Persistent State", text, _has_voted(old), now, needs=needs)
+            needs = (Assumption.EVERY_CHANGE,) if leader and restart.vote in (None, leader.node) else ()
+            self._found.add("Persistent State", text, _has_voted(old), proof(restart, "vote", words), needs=needs)
         elif restart.log.last_index < old.log.snapshot_index:
             self._report_lost_entry(restart, restart.log.last_index + 1)
         elif entry is not None and restart.log.snapshot_index <= old.log.snapshot_index:
             # The node may record its first line long after the restart. By then, a leader may have replaced the entry.
             if entry.index <= old.commit or (is_same_term and self._logs.leader_has(restart.term, entry)):
                 self._report_lost_entry(restart, entry.index)
-            elif is_same_term and not restart.added and not has_leader:
+            elif is_same_term and not restart.added and not leader:
                 self._report_lost_entry(restart, entry.index, (Assumption.EVERY_CHANGE,))
 
     def _report_lost_entry(self, state: State, index: int, needs: tuple[Assumption, ...] = ()) -> None:

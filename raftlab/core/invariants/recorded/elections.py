@@ -71,7 +71,8 @@ class Elections:
         can_be_leader_name = _votes_and_stores(state) or (leader is not None and leader.node == vote)
         needs = (Assumption.ONLY_VOTES,) if can_be_leader_name else ()
         first = self.votes.setdefault((term, node), state)
-        if first.vote != vote:
+        loses_vote = state.restarted and state.previous.vote  # `Disks` reports this. A restart gives no second vote.
+        if first.vote != vote and not loses_vote:
             text = state.fill_in(stored("{node} votes twice in term {term}."))
             self._found.add("Vote Once", text, _vote(first), *_reset(state), _second_vote(state), needs=needs)
         if vote != node:
