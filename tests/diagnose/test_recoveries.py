@@ -160,7 +160,11 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),
         ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.json", "snapshot save"),
         ("corrupt-majority", "compare the values.*member remove", "remove the node with the different hash"),
-        ("two-databases", "` away.*nodes together.*oldest unchanged keys.*one at a time", "applies the committed|never restored"),
+        (
+            "two-databases",
+            "` away.*nodes together.*oldest unchanged keys.*one at a time",
+            "applies the committed|never restored",
+        ),
         ("empty-voter", "first: Copy the old data.*n1 and n2.*keys.json.*member remove", "mount, restart|that ended"),
         ("empty-voter-repaired", "first: Copy the old data", "seems to be over"),
         ("empty-voter-restarted", "first: Copy the old data", " start n2 with this data|mount, and start n2"),
