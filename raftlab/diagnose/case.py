@@ -152,6 +152,8 @@ class Case:
         new = _replacement(history, old, start_us, end_us)
         if new is None or new.node == old:
             return
+        if any(it.restored for it in history.all("started", new.node, start_us, new.at_us)):
+            return  # The leader of a restored cluster replaces nobody.
         cause_us = self._cause_us(new, start_us)
         if cause_us is not None and self._has_hit_leader(old, cause_us, new.at_us):
             self.mark("new_leader", new)

@@ -23,7 +23,7 @@ class General(Struct):
     can_be_earlier: bool = False  # The trouble began at an unknown time before its first sign.
     log_is_missing: bool = False  # A log file that could confirm this case is missing.
     are_needed: bool = False  # Without the nodes that have the trouble, there is no majority.
-    other_voters: list[str] = []  # The voters that don't have the trouble.
+    other_voters: list[str] = []  # The voters that don't have the trouble. In "empty-majority", learners count too.
     observer: str = ""  # A third node that reaches both ends of a broken link.
     longest_us: int = 0  # The length of the longest case among several merged ones.
 
@@ -147,6 +147,7 @@ class Stops(Struct):
     starting: list[str] = []  # These voters have begun a start that neither succeeds nor fails.
     to_restart: list[str] = []  # These other voters stay down. They are not removed, and did not fail to join.
     learners: list[str] = []  # The learners at the time when the majority was lost.
+    runs_again: bool = False  # The node that finds no majority has stopped and restarted before this search.
     begins_later: bool = False  # The node's log file begins after its crash.
     starts: int = 0  # The number of failed starts, if there are several.
     old_directory: str = ""  # The node's earlier data directory, if the error names another one.

@@ -58,6 +58,9 @@ def test_the_answer_says_what_happened(name: str, right: str, wrong: str) -> Non
         ("15 c stops; 20 ab stops; 23 a starts 2", "From about 02:00:20 on, nobody can write."),
         ("9 c fails cannot commit tx (write db: file too large)", "c could not write to a file"),
         ("9 b stops; 10.1 c stops; 10.8 bc starts 2; 20 b is-taken-for c; 20 c is-taken-for b", "for at least 700 ms"),
+        ("15 a stops; 20 bc stops; 23 a starts 2; 25 a asks 3", "a is running again, but finds no majority."),
+        ("9 b reads-eof a; 10 b is-refused a; 100 ab restores; 101 b leads 2", "a crashed or was killed, and then"),
+        ("5 a has-learner 13; 6 d follows a 2; 20 abc starts 0; 22 a leads 2", "Perhaps these keys are still on d."),
     ],
 )
 def test_the_answer_is_exact(outage: str, words: str, tmp_path: Path) -> None:

@@ -45,10 +45,12 @@ def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
 
 
 def add_the_old_cluster(case: Case) -> None:
-    """Add the old leader, and the voters that can still have the old data. The case lasts until the files end."""
+    """Add the old leader, and the nodes that can still have the old data. The case lasts until the files end."""
     history = case.history
     case.lost_data.is_etcd = history.is_etcd
-    case.general.other_voters = [name for name in case.voters if name not in case.nodes]
+    config = history.last("voters", end_us=case.start_us - 1)
+    learners = [it for it in config.learners if it in history.files or history.about("connected", it)] if config else []
+    case.general.other_voters = [name for name in dict.fromkeys((*case.voters, *learners)) if name not in case.nodes]
     changes = changes_before(history, case.start_us, case.end_us)
     case.lost_data.has_new_directory = {it.node for it in changes if it.flag == "data-dir"}.issuperset(case.nodes)
     case.mark("before", history.last("new-leader", end_us=case.start_us))

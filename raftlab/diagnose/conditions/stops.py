@@ -185,6 +185,8 @@ def add_the_remaining_nodes(case: Case) -> None:
         searches = [it for name in case.voters if (it := history.period("search", name, case.start_us))] + searches
     # A leader can still vote while it shuts down. So we ignore an election that succeeds in this time.
     case.mark("alone", next((it for it in searches if not it.is_back or it.end_us >= case.end_us), None))
+    if (alone := case.marks.get("alone")) and alone.node in case.nodes:
+        case.stops.runs_again = bool(history.first("started", alone.node, case.start_us, alone.at_us - 1))
 
 
 def _recent_removal(case: Case) -> Sign | None:

@@ -76,7 +76,7 @@ UNREACHED: Final = tr(
     "The last logged <unreached:attempt|attempts> to connect to <unreached:voter|voters> {unreached} failed."
 )
 COPY_COUNTS: Final = tr("{copy} is part of this majority, but it uses the ID of {owner}.")
-ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All {size} voters now form one cluster, with restored data.")
+ALL_RESTORED: Final = tr("{?all_follow}{?all_restored}All voters now form one cluster, with restored data.")
 SAME_TERM: Final = (
     tr("{?restored}Term numbers restart after a restore, so term {term} appears more than once."),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),

@@ -977,7 +977,7 @@ majority-lost:
     first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time.", "{?first.unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
-    alone: "{alone} finds no majority."
+    alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]
     back: ["{unblocked} is no longer blocked, and loads its data.", "{back} restarts."]
     last_node: &last-stop ["{?last_node.is_new_start}{last_node} begins a new start. So its old process has ended before this time.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
