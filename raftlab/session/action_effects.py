@@ -106,7 +106,7 @@ class ActionEffects(Struct, frozen=True):
         beats = with_open_election(timeline, story.beats, self.position, self.seen)
         if is_lecture:
             delay_losses(timeline, beats)
-            beats = with_late_entries(timeline, beats)
+        beats = with_late_entries(timeline, beats)
         if request := self._missing_request(beats[0]):
             beats = [request, *beats]
         if not is_lecture and any(it.is_about("read.") for it in self.seen):  # A lecture explains its own readers.

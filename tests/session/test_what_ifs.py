@@ -76,6 +76,9 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         ("exactly-once", "leader of term 2", "3 c > >", "n2 sends `add x 5`, but nobody can answer."),
         ("tests/data/stories/ring.yaml", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
         ("tests/data/stories/ring.yaml", "still leads", "4 c > >", "but it doesn't step down"),
+        ("exactly-once", "Alice sends", "1 c >", "n2 and n3 get `add x 5`. n1's message was already on its way."),
+        ("joint-consensus", "4 of 6 nodes", "1 c > > >", "n6, n4 and n5 confirm entry 4 of term 2."),
+        ("joint-consensus", "4 of 6 nodes", "1 c > > > >", 'own term. So n3 can also commit "old+new".'),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),
     ],
 )
