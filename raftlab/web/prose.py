@@ -37,4 +37,10 @@ def needs_keys(text: str) -> bool:
 def inline(line: str) -> list[Child]:
     """Convert the Markdown inside one paragraph, such as **bold** text, into elements."""
     line = re.sub(UNIT_SPACE, "\N{NO-BREAK SPACE}", line.replace("\n", " "))
-    return [tag(style, marked(text)) if style else text for style, text in spans(line)]
+    return [tag(style, (_flags if style == "code" else marked)(text)) if style else text for style, text in spans(line)]
+
+
+def _flags(code: str) -> list[Child]:
+    """Return the code with an element for each flag. Otherwise a browser can end a line after the flag's hyphens."""
+    parts = re.split(r"(?<!\S)(--?[a-z][a-z-]*)", code)  # not translated
+    return [tag("span.flag-word", it) if place % 2 else it for place, it in enumerate(parts) if it]

@@ -124,6 +124,12 @@ def test_markdown_becomes_elements():
     assert [(it.tag, it.text) for it in found] == [("p", "One x two"), ("ul", "ab"), ("ol", "c"), ("pre", "*d*\ne")]
 
 
+def test_each_flag_in_code_is_one_element_so_that_no_line_ends_inside_it():
+    (code,) = next(prose("`hashkv --cluster -w table`")).children
+    assert [it.text for it in code.children if not isinstance(it, str)] == ["--cluster", "-w"]
+    assert code.text == "hashkv --cluster -w table"
+
+
 def test_the_index_of_the_site_replaces_all_lessons(tmp_path, monkeypatch):
     groups = (course.Group("Start", (course.Entry(1, "one", "One"),)),)
     (tmp_path / course.INDEX).write_bytes(msgspec.json.encode(groups))
