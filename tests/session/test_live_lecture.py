@@ -1501,8 +1501,9 @@ def test_a_candidate_cannot_win_a_term_after_the_students_saw_it_lose() -> None:
 
 
 def test_after_an_early_repair_the_captions_explain_the_second_entry_and_the_election() -> None:
-    assert after(12, 2, "x >").sentence == '"old+new" is committed. So n3 adds the entry "new".'
-    assert after(12, 2, "x > > >").reason.startswith("n1 never got the entry that removes it.")
+    assert after(12, 2, "x >").sentence == 'n1 confirms "old+new", too.'
+    assert after(12, 2, "x > >").sentence == '"old+new" is committed. So n3 adds the entry "new".'
+    assert after(12, 2, "x > > > >").reason.startswith("n1 never got the entry that removes it.")
 
 
 def test_a_dashed_entry_that_the_leader_lacks_gets_no_caption_about_older_entries() -> None:

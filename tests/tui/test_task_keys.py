@@ -207,7 +207,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
     (progress := Progress()).finish_lesson(lesson.name)
     screen = LearnScreen(LessonPlay(lesson, words, progress))
     async with showing(lambda: screen) as (app, pilot):
-        assert "n skips a step" in words_on(app)
+        assert "n skips one step" in words_on(app)
         for index in range(1, len(lesson.steps)):
             await pilot.press("n")
             assert screen.play.index == index

@@ -251,9 +251,9 @@ def _send_draft(commit: Commit) -> Draft:
 
 
 def _confirm_draft(commit: Commit) -> Draft:
-    text = tr("The confirmation of {what} travels from {who} to {leader}.")
+    text = tr("{leader} gets {who}'s confirmation of {what}.")
     if len(commit.followers) > 1:
-        text = tr("The confirmations of {what} travel from {who} to {leader}.")
+        text = tr("{leader} gets confirmations of {what} from {who}.")
     itself = tr("{leader} counts itself, too.", leader=commit.node) if commit.node in commit.voters else ""
     because = _majority(commit)
     if len(commit.voters) > len(enough(commit.config, commit.voters)):
