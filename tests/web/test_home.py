@@ -148,7 +148,7 @@ def test_all_frames_of_a_step_share_their_pictures():
     assert home._plain(player.scene().after) is home._plain(player.scene().after)
 
 
-def test_the_caption_says_that_confirmations_travel_while_the_bar_lacks_them():
+def test_the_caption_names_the_confirmations_that_are_on_their_way():
     assert "n4 gets confirmations of x=4 from n3 and n5." in sentences(Reader(""), 8)
 
 
