@@ -94,10 +94,9 @@ def _without_cleanup(events: Sequence[e.Event], nodes: Iterable[str]) -> Sequenc
     """Return the events without the last crashes if no node survives them. These crashes only end the test."""
     if _running(events, nodes):
         return events
-    end = len(events)
-    while type(events[end - 1]) is e.NodeCrashed and events[-1].at_us - events[end - 1].at_us <= _CLEANUP_US:
-        end -= 1
-    return events[:end]
+    last_crashes = {it.node: it for it in events if type(it) is e.NodeCrashed}.values()
+    cleanup = {id(it) for it in last_crashes if events[-1].at_us - it.at_us <= _CLEANUP_US}
+    return [it for it in events if id(it) not in cleanup]
 
 
 def _last_terms(first: int, last: int) -> str:

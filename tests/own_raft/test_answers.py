@@ -818,6 +818,7 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{ELECTED}; a log=111; c term=1; b down=true", "c doesn't catch up with a", "b and c don't"),
         (f"{ELECTED}; a log=111; c term=1; {KILLED}", "b and c don't catch up with a", "(down)"),
         (f"{ELECTED}; a log=111; c term=1; b down=true; a down=true ms=500; c down=true", "b (down)", "c (down)"),
+        (f"{ELECTED}; a log=111; c term=1; b down=true; c down=true; a log=1111; a down=true", "catch up", "(down)"),
         (f"{STORED}; {KILLED}", "The leader must also count itself", "(down)"),
         (f"{ELECTED}; b boot=1 vote=c", "b restarts with a vote for c", "votes twice"),
         (f"{ELECTED}; b boot=1 vote=c", "b forgets its vote when it restarts", "every change"),
