@@ -308,11 +308,11 @@ def test_a_problem_always_has_a_reason(error: OSError, text: str) -> None:
 def test_a_file_that_only_quotes_a_mark_is_not_replaced(tmp_path: Path) -> None:
     own = '{\n "extra_data": {\n  "generator": "raftlab"\n },'
     (path := tmp_path / "results.json").write_text(own)
-    files.Mark.GRADESCOPE.check(path)
+    files.Signature.GRADESCOPE.check(path)
 
     path.write_text(f"My notes:\n{own}")
     with pytest.raises(RaftlabError):
-        files.Mark.GRADESCOPE.check(path)
+        files.Signature.GRADESCOPE.check(path)
 
 
 def test_a_text_of_the_largest_size_is_read_without_its_byte_order_mark(tmp_path: Path) -> None:

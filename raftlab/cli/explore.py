@@ -16,7 +16,7 @@ from raftlab.cli.explore_work import Resources, memory_limit, work
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_output, print_json, say
-from raftlab.files import Mark, check_writable, is_stream, refuse_input, whole_file
+from raftlab.files import Signature, check_writable, is_stream, refuse_input, whole_file
 from raftlab.language import listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
@@ -152,7 +152,7 @@ def command(
     if checkpoint and is_stream(checkpoint):
         raise click.UsageError(tr("--checkpoint needs a normal file. Use a name such as saved.search"))
     if graph:
-        Mark.GRAPH.check(Path(graph))
+        Signature.GRAPH.check(Path(graph))
     if trace:
         check_replaceable(trace, is_simulation=True)
     failure = work(exploration, question, Resources(max_seconds, max_memory, checkpoint, jobs, dask))
@@ -186,7 +186,7 @@ def _draw(runs: AllRuns, path: str) -> None:
         text = tr("raftlab wrote no graph: a graph can have at most {most_states} states. Use smaller limits.")
         say(text.format(most_states=MOST_STATES), err=True)
         return
-    with keeping_edits(Path(path)), whole_file(path, Mark.GRAPH.check) as file:
+    with keeping_edits(Path(path)), whole_file(path, Signature.GRAPH.check) as file:
         file.write(picture(runs).encode())
 
 

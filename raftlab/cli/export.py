@@ -20,7 +20,7 @@ from raftlab.exports.json_ import json_pieces
 from raftlab.exports.mermaid import mermaid
 from raftlab.exports.shiviz import shiviz
 from raftlab.exports.svg import space_time_svg
-from raftlab.files import Mark, refuse_input, whole_file
+from raftlab.files import Signature, refuse_input, whole_file
 from raftlab.language import shown, tr
 from raftlab.session import Opened, open_scenario, open_traces
 from raftlab.session.opening import has_events, scenario_names
@@ -31,12 +31,12 @@ from raftlab.view.modified import incomplete_note, modified_label, variants_of
 class Format(NamedTuple):
     """One format of `raftlab export`.
 
-    `words` describes it in the help and in errors. An export replaces only a file with its `mark`.
+    `words` describes it in the help and in errors. An export replaces only a file with its `signature`.
     `pieces` returns the content of the file, as texts to write in order.
     """
 
     words: str
-    mark: Mark
+    signature: Signature
     pieces: Callable[[Opened, range, Scenario | None], Iterable[str]]
 
 
@@ -72,17 +72,19 @@ def _html(opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[s
 FORMATS: Final = {
     ".mmd": Format(
         tr("a Mermaid sequence diagram"),
-        Mark.MERMAID,
+        Signature.MERMAID,
         lambda opened, asked, _: [mermaid(opened.timeline, asked)],
     ),
     ".svg": Format(
         tr("a space-time diagram"),
-        Mark.SPACE_TIME,
+        Signature.SPACE_TIME,
         lambda opened, asked, _: [space_time_svg(opened.timeline, asked.start, asked.stop)],
     ),
-    ".shiviz": Format(tr("a log for ShiViz"), Mark.SHIVIZ, lambda opened, asked, _: shiviz(opened.timeline, asked)),
-    ".json": Format(tr("the chosen events, and the state before them"), Mark.JSON, _json),
-    ".html": Format(tr("a web page that shows the run in pictures, even offline"), Mark.PAGE, _html),
+    ".shiviz": Format(
+        tr("a log for ShiViz"), Signature.SHIVIZ, lambda opened, asked, _: shiviz(opened.timeline, asked)
+    ),
+    ".json": Format(tr("the chosen events, and the state before them"), Signature.JSON, _json),
+    ".html": Format(tr("a web page that shows the run in pictures, even offline"), Signature.PAGE, _html),
 }
 
 
@@ -111,12 +113,12 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
         raise RaftlabError(text.format(file=output, endings=", ".join(FORMATS)))
     chosen = FORMATS[ending]
     refuse_input(path, (*traces, kind))
-    chosen.mark.check(path)
+    chosen.signature.check(path)
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
     warn_of_source(timeline, err=True)
     asked = asked_range(timeline, first, last)
-    with keeping_edits(path), whole_file(path, chosen.mark.check) as file:
+    with keeping_edits(path), whole_file(path, chosen.signature.check) as file:
         whole_scenario = scenario if (first, last) == (None, None) else None
         for piece in chosen.pieces(opened, asked, whole_scenario):
             file.write(piece.encode())

@@ -12,7 +12,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import lesson_or_number, lessons_option
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
-from raftlab.files import STANDARD_OUTPUT, Mark
+from raftlab.files import STANDARD_OUTPUT, Signature
 from raftlab.language import tr
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.course import course
@@ -70,7 +70,7 @@ def report(file: Path, name: str) -> None:
             tr("the report is a web page. Choose a name that ends with .html, not {file!r}", file=str(file))
         )
     exams = [open_lesson(lesson.name) for group in course() for lesson in group.lessons if lesson.questions]
-    Mark.REPORT.check(file)
+    Signature.REPORT.check(file)
     with keeping_edits(file):
         write_report(file, _checked(Progress.open()), name, exams)
     say(tr("raftlab wrote your report to {file}.", file=file))

@@ -108,7 +108,7 @@ def refuse_entries(step: Step, leader: str, message: AppendEntries) -> None:
     log, rejected_index = step.node.log, message.prev_log_index
     conflict_term = log.term_at(rejected_index) or 0
     conflict_index = _start_of_term(log, rejected_index) if conflict_term else log.last_index + 1
-    refused = AppendRefused(*step.stamp, "check_consistency", leader, rejected_index, "log")
+    refused = AppendRefused(*step.stamp, "check_consistency", leader, prev_log_index=rejected_index, reason="log")
     if step.cluster.parameters.back_off == "by_term":  # The event shows the conflict only if the leader uses it.
         refused = replace(refused, conflict_term=conflict_term, conflict_index=conflict_index)
     step.because(step.emit(refused))

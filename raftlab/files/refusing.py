@@ -56,12 +56,12 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
                 )
 
 
-class Mark(Enum):
-    """The pattern for the start of each kind of output. raftlab replaces a file only if it has this mark.
+class Signature(Enum):
+    """The pattern for the start of each kind of output. raftlab replaces a file only if it has this signature.
 
-    Each mark has raftlab's name, because other programs write the same formats. Traces, saved searches and progress
-    files also start with this name. Their writers check it, because they must read the old file anyway.
-    An edited output still has its mark. So `cli.edited_outputs` first makes a copy of it.
+    Each signature has raftlab's name, because other programs write the same formats. Traces, saved searches and
+    progress files also start with this name. Their writers check it, because they must read the old file anyway.
+    An edited output still has its signature. So `cli.edited_outputs` first makes a copy of it.
     """
 
     GRADESCOPE = rb'\{\s*"extra_data":\s*\{\s*"generator":\s*"raftlab"'
@@ -73,10 +73,10 @@ class Mark(Enum):
     PAGE = rb'(?s)<!doctype html>.{,2000}<meta name="generator" content="raftlab">'
     REPORT = rb'(?s)<!doctype html>.{,2000}<meta name="generator" content="raftlab report">'
     SITE = rb"(?s)<!doctype html>.{,2000} data-recorded=.{,2000}<title>raftlab</title>"
-    FILM = rb"(?s).*?Drawn by raftlab show"  # Videos and PDF files can have their mark at the end.
+    FILM = rb"(?s).*?Drawn by raftlab show"  # Videos and PDF files can have their signature at the end.
 
     def check(self, path: Path) -> None:
-        """Raise a RaftlabError if the file has content, but lacks this mark.
+        """Raise a RaftlabError if the file has content, but lacks this signature.
 
         This protects files from a typing mistake. For example, the shell can turn `-o *.json` into a log file's name.
         """

@@ -33,7 +33,7 @@ def whole_file(
     Standard output, pipes and devices get the data directly.
     `check` raises a RaftlabError if the file at `path` must stay. It runs just before the rename, because another
     program can create the file while raftlab works. By default, every file stays. To replace an earlier output, pass
-    the `check` of its `Mark`. Pass None only if you have read the old file, or if the folder belongs to raftlab.
+    the `check` of its `Signature`. Pass None only if you have read the old file, or if the folder belongs to raftlab.
 
     Raises:
         RaftlabError: `check` refused. The message gives its reason, and the name under which the new file is saved.

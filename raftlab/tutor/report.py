@@ -10,7 +10,7 @@ from pathlib import Path
 from string import Template
 from typing import TYPE_CHECKING
 
-from raftlab.files import Mark, whole_file
+from raftlab.files import Signature, whole_file
 from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import term_colour, text_on_term
 from raftlab.tutor.course import course
@@ -33,9 +33,9 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
         LessonError: the course has mistakes.
         RaftlabError: the file exists, and isn't a report.
     """
-    Mark.REPORT.check(path)
+    Signature.REPORT.check(path)
     page = report_page(progress, name, exams)
-    with whole_file(path, Mark.REPORT.check) as file:
+    with whole_file(path, Signature.REPORT.check) as file:
         file.write(page.encode(errors="replace"))
 
 

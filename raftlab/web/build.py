@@ -30,7 +30,7 @@ from platformdirs import user_cache_path
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
 from raftlab.exports.html import PAINTER
-from raftlab.files import Mark
+from raftlab.files import Signature
 from raftlab.language import LANGUAGE, LANGUAGES, compiled
 from raftlab.scene.colours import DARK, LIGHT, Theme
 from raftlab.web.recording import RECORDED, write_recordings
@@ -59,7 +59,7 @@ def build(out: Path) -> None:
     old_versions = [it.parent for it in out.glob("[0-9a-f]" * 12 + "/pyodide.js")]
     if out.is_file() or (any(out.glob("*")) and not old_versions):
         raise RaftlabError(f"{out} already exists and is not a raftlab site. Name an empty folder.")
-    Mark.SITE.check(out / "index.html")
+    Signature.SITE.check(out / "index.html")
     with tempfile.TemporaryDirectory() as folder:
         parts, library = Path(folder, "parts"), Path(folder, "library")
         _write_static(parts)

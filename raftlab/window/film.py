@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import IO, TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
-from raftlab.files import Mark, whole_file
+from raftlab.files import Signature, whole_file
 from raftlab.language import tr
 from raftlab.scene.lecture.slide_drawing import SlideDrawing
 from raftlab.session.handout import Page, storyboard_pages
@@ -57,7 +57,7 @@ def check_export(path: Path, endings: tuple[str, ...]) -> None:
         )
     if not path.parent.is_dir():
         raise RaftlabError(tr("{path}: there is no folder {parent}. Create it first", path=path, parent=path.parent))
-    Mark.FILM.check(path)
+    Signature.FILM.check(path)
     if path.suffix.lower() == ".mp4":
         _ffmpeg()
 
@@ -129,7 +129,7 @@ def export(
 @contextmanager
 def _new_file(path: Path) -> Iterator[IO[bytes]]:
     try:
-        with whole_file(path, Mark.FILM.check) as file:
+        with whole_file(path, Signature.FILM.check) as file:
             yield file
     except OSError as error:
         raise RaftlabError(

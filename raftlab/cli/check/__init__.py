@@ -25,7 +25,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import beside_output, print_json, say
 from raftlab.core.errors import RaftlabError, TraceError
-from raftlab.files import Mark, check_readable, is_stream, problem_text, refuse_input
+from raftlab.files import Signature, check_readable, is_stream, problem_text, refuse_input
 from raftlab.importers.own_raft import porcupine
 from raftlab.importers.source import Source
 from raftlab.jobs import cores
@@ -251,7 +251,7 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
                 tr("raftlab needs the name {name} for its own file. Choose another name", name=report.name)
             )
     if gradescope:
-        Mark.GRADESCOPE.check(gradescope)
+        Signature.GRADESCOPE.check(gradescope)
         if html and os.path.realpath(html) == os.path.realpath(gradescope):
             raise click.UsageError(tr("--gradescope and --html name the same file. Use two different files"))
 

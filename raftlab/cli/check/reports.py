@@ -18,7 +18,7 @@ from raftlab.cli.edited_outputs import keeping_edits
 from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
-from raftlab.files import Mark, whole_file
+from raftlab.files import Signature, whole_file
 from raftlab.language import listed, sentences, shown, tr, tr_as
 from raftlab.own_raft.answer import Answer
 from raftlab.own_raft.folders import on_all_cores
@@ -204,7 +204,7 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
         tests.append({"name": name, "score": score, "max_score": 1, "status": status, "output": output})
     total = sum(it["score"] for it in tests)
     results = {"extra_data": {"generator": "raftlab"}, "score": total, "output": error, "tests": tests}
-    with keeping_edits(path), whole_file(path, Mark.GRADESCOPE.check) as file:
+    with keeping_edits(path), whole_file(path, Signature.GRADESCOPE.check) as file:
         file.write(json.dumps(results | {"output_format": "text", "test_output_format": "text"}, indent=1).encode())
 
 
@@ -240,7 +240,7 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
     from raftlab.session import open_traces
 
     path, student, runs = task
-    Mark.PAGE.check(path)
+    Signature.PAGE.check(path)
     run = ranked(runs)[0]
     text = "".join(
         f"<{tag}>" + re.sub(r"`([^`]*)`", r"<code>\1</code>", escape(words)) + f"</{tag}>"
@@ -259,5 +259,5 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
         text = page(show, student, report=text, opens_at_end=bool(run.first))
     else:
         text = text_page(student, text)
-    with keeping_edits(path), whole_file(path, Mark.PAGE.check) as file:
+    with keeping_edits(path), whole_file(path, Signature.PAGE.check) as file:
         file.write(text.encode(errors="replace"))

@@ -14,7 +14,7 @@ from raftlab.diagnose.changes import has_lowest_quota, never_answered
 from raftlab.diagnose.client_urls import usable_urls
 from raftlab.diagnose.ending.splits import has_left
 from raftlab.diagnose.evidence import Evidence
-from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.history import UNNAMED, is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import SLACK
@@ -320,9 +320,3 @@ class RepairFacts:
     def same_trouble(self) -> list[str]:
         """All nodes with this kind of trouble, also the node itself."""
         return sorted({it.node for it in self._known.outcomes if it.kind == self._case.kind})
-
-
-def _last_url(history: ClusterHistory, node: str) -> str:
-    """Return the peer URL in the node's last flags, or else the one that the cluster has stored, or ""."""
-    flags = history.last("flags", node)
-    return flags.logged.url if flags else history.peer_urls.get(node, "")
