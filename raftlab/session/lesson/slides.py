@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
     from raftlab.tutor.steps import LessonStep
 
-_MOST_PARAGRAPHS: Final = 10
+_MOST_PARAGRAPHS: Final = 8
 """A slide has room for a picture below this many paragraphs or lines of code."""
 _BOLD_WORDS: Final = 5
 """If a bold text has this many words, its sentence becomes the heading of a slide."""
@@ -68,6 +68,7 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     page = _page(show)
     if solved := _parts_of_question(play, solved=True):
         slides.append(replace(_with_caption(page, title), text=solved))
+        title = play.words.title
     return slides + _text_slides(page, words.right, title=title), task
 
 
@@ -119,9 +120,13 @@ def _text_slides(page: Slide, text: str, *, title: str) -> list[Slide]:
     """Return the slides that show a text above the picture of `page`.
 
     A list or a piece of code can't be cut into captions. Such a text gets one slide, with the heading `title`.
+    If this text is too long, a table follows on its own slide.
     """
     if any(it.kind == "code" or it.mark for it in blocks(text)):
-        return [replace(_with_caption(page, title), text=paragraphs(text))]
+        lines = paragraphs(text)
+        if page.sheet.rows and len(lines) > _MOST_PARAGRAPHS:
+            return [replace(_with_caption(Slide(Sheet()), title), text=lines), replace(page, title="")]
+        return [replace(_with_caption(page, title), text=lines)]
     bold = [plain(it) for it in re.findall(r"\*\*(.+?)\*\*", text, re.DOTALL) if words_to_read(it) >= _BOLD_WORDS]
     captions: list[tuple[str, str]] = []
     for paragraph in paragraphs(text):
