@@ -47,6 +47,12 @@ def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
     return found
 
 
+def is_removed(cluster: Cluster, name: str) -> bool:
+    """Return whether a committed entry has removed the node, and the node's log lacks this entry."""
+    missed = missed_configuration(cluster, cluster.nodes[name])
+    return missed is not None and name not in missed.members()
+
+
 def _rank(node: Node) -> tuple[int, ...]:
     """Return a key that sorts nodes first by whether they run, then by whether they lead, then by their logs."""
     runs, leads = node.status in (UP, PAUSED), node.role is LEADER

@@ -30,7 +30,12 @@ from raftlab.scene.story.explanations.lost_terms import (
     name_skipped_elections,
     with_open_election,
 )
-from raftlab.scene.story.explanations.surprises import explain_slow_entries, explain_surprises, with_late_entries
+from raftlab.scene.story.explanations.surprises import (
+    explain_slow_entries,
+    explain_surprises,
+    name_removed_candidates,
+    with_late_entries,
+)
 from raftlab.scene.story.reads import with_failed_read
 from raftlab.scene.words import is_person
 from raftlab.session.live_questions import ask_if_due, open_questions
@@ -148,6 +153,7 @@ class ActionEffects(Struct, frozen=True):
             self._say_that_nothing_is_missing(show)
         else:
             name_skipped_elections(timeline, show.beats, self.position)
+            name_removed_candidates(timeline, show.beats)
             explain_surprises(timeline, show.beats, self.position, self.seen)
 
     def _name_buyers(self, show: Show) -> None:

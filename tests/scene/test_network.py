@@ -71,6 +71,13 @@ def test_three_rows_show_the_broken_link_the_bridge_and_pre_vote() -> None:
         assert {"PreVote on" in it.remark for it in picture.rows} == {number >= switch}
 
 
+def test_each_leader_across_the_bridge_gets_its_own_picture() -> None:
+    story = show("bridge-partition")
+    rows = (row for number in range(len(story.beats)) for row in story.act(number).end.rows)
+
+    assert {it.term for it in rows if it.role == "leader"} == {1, 2, 3, 4, 5, 6, 7}
+
+
 def test_a_step_down_shows_both_messages_away_from_the_broken_link() -> None:
     story = show("bridge-partition")
     act = story.act(next(number for number, it in enumerate(story.beats) if "next heartbeat" in it.sentence))

@@ -724,7 +724,7 @@ def test_a_crash_does_not_rule_out_a_commit_whose_answers_are_on_the_way() -> No
 def test_a_story_says_why_a_removed_node_starts_an_election() -> None:
     story = told_with("", "1s, members: [n1, n2]")
 
-    assert any(beat.reason.startswith("It doesn't know that it was removed. n3 needs") for beat in story.beats)
+    assert any(beat.reason.startswith("n3 never got the entry that removes it.") for beat in story.beats)
 
 
 def test_a_removed_voter_wins_without_its_own_vote() -> None:

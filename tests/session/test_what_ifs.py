@@ -77,8 +77,13 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         ("tests/data/stories/ring.yaml", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
         ("tests/data/stories/ring.yaml", "still leads", "4 c > >", "but it doesn't step down"),
         ("exactly-once", "Alice sends", "1 c >", "n2 and n3 get `add x 5`. n1's message was already on its way."),
-        ("joint-consensus", "4 of 6 nodes", "1 c > > >", "n6, n4 and n5 confirm entry 4 of term 2."),
+        ("joint-consensus", "4 of 6 nodes", "1 c > > >", "n6, n4 and n5 confirm n3's empty entry 4."),
         ("joint-consensus", "4 of 6 nodes", "1 c > > > >", 'own term. So n3 can also commit "old+new".'),
+        ("joint-consensus", "n5 confirms", "1 c >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
+        ("joint-consensus", "n5 confirms", "1 c > > > >", "n3 never got the entry that removes it. It gets no heart"),
+        ("joint-consensus", "n5 confirms", "1 c > > > > >", "steps down. n3 is removed and can't win. But its"),
+        ("joint-consensus", "n5 confirms", "1 c > > > > > >", "n3 can't win: its log lacks the committed entry"),
+        ("joint-consensus", "So entry 3", "1 c" + " >" * 9, "5 more times. n2 is removed and can't win. But its"),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),
     ],
 )
@@ -86,6 +91,13 @@ def test_the_caption_explains_the_new_state(name: str, caption: str, keys: str, 
     scene = scene_after(name, caption, keys)
 
     assert words in f"{scene.sentence} {scene.reason}"
+
+
+def test_the_comparison_of_last_entries_does_not_cover_the_bar_of_the_new_voters() -> None:
+    scene = scene_after("joint-consensus", "n5 confirms", "1 c > > > > > >")
+    texts = {it.text: it.y for it in Drawing(DARK).frame(scene).still if isinstance(it, Text)}
+
+    assert abs(texts.get("The last entries:", 0) - texts["0 of 3 new voters"]) > 200
 
 
 def test_the_label_names_check_quorum_because_it_is_an_extra_rule() -> None:

@@ -111,7 +111,7 @@ class Layout:
         if beside_nodes:  # The word "candidate" is at the left of its node.
             nodes = [self.y[row.name] for row in self.picture.rows if row.role == "candidate"]
             nodes += (self.y[it.node] for it in self.picture.clients if it.node in self.y)
-            nodes += map(self.bar_y, self.picture.bars)
+        nodes += map(self.bar_y, self.picture.bars)
         lines = map(self.cut_y, self.picture.cuts)
         busy = sorted([*((y - 120, y + below) for y in nodes), *((y - 4, y + 20) for y in lines)])
         tops = accumulate([self.places.top + 20, *(end for _, end in busy)], max)

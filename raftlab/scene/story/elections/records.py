@@ -13,7 +13,7 @@ from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
-from raftlab.core.quorum import counted_voters, missed_configuration
+from raftlab.core.quorum import counted_voters, is_removed
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import both_shares, config_of, runs
 from raftlab.scene.story.beat import Draft, Wording
@@ -51,6 +51,7 @@ class Election(Struct):
     win_position: int = 0  # the position of the win, or 0
     end_us: int | None = None  # This is None while the election goes on.
     is_held: bool = False  # If true, the vote requests still wait for the candidate's disk.
+    is_removed: bool = False  # If true, the candidate lacks a committed entry that removes it.
 
     def has_ended_before(self, at_us: int) -> bool:
         """Return whether the election ends before this time."""
@@ -138,7 +139,7 @@ class Elections:
         election = Election(
             name, term, *walk.now, is_pre_vote=isinstance(event, e.BecamePreCandidate), is_forced=is_forced,
             start_reason=cause, config=config_of(walk.cluster, name), yes=[name],
-            sent_votes=self._sent_votes[name, term],
+            sent_votes=self._sent_votes[name, term], is_removed=is_removed(walk.cluster, name),
         )  # fmt: skip
         self.all.append(election)
         self.latest[name] = election
@@ -162,8 +163,9 @@ class Elections:
     def _why_it_starts(self, name: str, event: e.Event) -> str:
         """Return a text that says why a node starts an election or a PreVote round by itself."""
         cluster, node = self.walk.cluster, self.walk.cluster.nodes[name]
-        if (missed := missed_configuration(cluster, node)) and name not in missed.members():
-            return tr("It doesn't know that it was removed.")
+        if is_removed(cluster, name):
+            text = tr("{node} never got the entry that removes it. It gets no heartbeats, so its timer has run out.")
+            return text.format(node=name)
         if event.rule != "ask_first" and node.current_term == 1 and not self._had_leader():
             return tr("There is no leader yet.")
         leader = max(self.leader_terms, key=self.leader_terms.__getitem__, default=None)

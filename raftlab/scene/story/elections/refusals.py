@@ -66,6 +66,8 @@ def why_refused(refusals: list[Refusal], election: Election) -> str:
     match refusals[0].reason:
         case "log" if count == 1 and refusals[0].logs:
             return refusals[0].logs
+        case "log" if election.is_removed and not election.win_position:
+            return tr("{node} can't win: its log lacks the committed entry that removes it.", **facts)
         case "log" if all(it.is_longer for it in refusals):
             return tr("The logs of {nodes} end with the same term as {node}'s, but are longer.", **facts)
         case "log":

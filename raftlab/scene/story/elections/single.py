@@ -65,7 +65,7 @@ def _start_beat(walk: Walk, election: Election, rivals: list[Election], cause: s
     return ElectionBeat(
         "elect.start",
         *walk.at(election.position),
-        draft=Draft(text, sentences(cause, outlook)),
+        draft=Draft(text, cause if election.is_removed else sentences(cause, outlook)),
         wording=Wording(without_term=tr("{node} starts a new election, and asks for votes.", node=name)),
     )
 

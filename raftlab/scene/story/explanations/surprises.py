@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.messages import RequestVote
-from raftlab.core.model import CANDIDATE, CRASHED
-from raftlab.core.quorum import is_quorum
+from raftlab.core.model import CANDIDATE, CRASHED, LEADER, Config
+from raftlab.core.quorum import is_quorum, is_removed, voters_of
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
 from raftlab.scene.marks import Marks
@@ -18,6 +18,7 @@ from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import Commit, ElectionResult
 from raftlab.scene.story.explanations.lost_terms import won_terms
 from raftlab.scene.words import entry_name, list_or_count
+from raftlab.trace.looking_back import causing_arrival
 from raftlab.view.describe.phrases import capital
 
 if TYPE_CHECKING:
@@ -43,16 +44,20 @@ def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
 def _late_entries(timeline: Timeline, start: int, stop: int) -> Iterator[Beat]:
     """Yield a beat for the entries that arrive in this range of positions, although their sender doesn't run."""
     late: dict[tuple[str, str], dict[str, int]] = {}  # For a sender and an entry: each receiver and its position.
+    contents: dict[str, str] = {}  # A name such as "entry 4" doesn't say what is in the entry.
     for at, event in enumerate(timeline.events(start, max(start, stop)), start):
         if entries := appended_by(event):
             arrival = timeline.event(timeline.step_start(at))
             if isinstance(arrival, e.MessageReceived) and not runs(timeline.state(at), arrival.sender):
                 what = entry_name(entries[0]) if len(entries) == 1 else tr("{count} entries", count=len(entries))
                 late.setdefault((arrival.sender, what), {})[str(event.node)] = at
+                if len(entries) == 1 and entries[0].kind == "config":
+                    voters = listed(voters_of(Config.parse(entries[0].text)))
+                    contents[what] = tr("Entry {index} lists the voters {nodes}.", index=entries[0].index, nodes=voters)
     for (sender, what), who in late.items():
         at, nodes = max(who.values()), list_or_count(sorted(who), _NAMED_NODES)
         sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)
-        reason = tr("{node}'s message was already on its way.", node=sender)
+        reason = sentences(contents.get(what, ""), tr("{node}'s message was already on its way.", node=sender))
         yield Beat("custom", at, timeline.time_of(at), sentence, reason)
 
 
@@ -79,6 +84,32 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
         elif isinstance(beat, Commit) and beat.is_about("entry.commit", "entry.can"):
             beat.reason = _old_confirmations(timeline.state(beat.position), beat) or beat.reason
     _explain_repeated_colours(beats, seen)
+
+
+def name_removed_candidates(timeline: Timeline, beats: list[Beat]) -> None:
+    """If removed nodes are the cause of a step-down or of many elections, say so in the reason of this beat."""
+    for before, beat in pairwise(beats):
+        if beat.is_about("down.term", "elect.many") and not timeline.header.modified:
+            first = before.position + 1 if beat.is_about("elect.many") else beat.position
+            beat.reason = _removed_candidates(timeline, first, beat.position) or beat.reason
+
+
+def _removed_candidates(timeline: Timeline, first: int, last: int) -> str:
+    """If vote requests of removed nodes make leaders step down from position `first` to `last`, say so."""
+    removed = set()
+    for at in (it for it in timeline.postings("BecameFollower") if first <= it <= last):
+        arrival, before = causing_arrival(timeline, timeline.event(at)), timeline.state(timeline.step_start(at))
+        is_request = arrival is not None and isinstance(arrival.message, RequestVote)
+        if arrival and is_request and before.nodes[arrival.node].role is LEADER and is_removed(before, arrival.sender):
+            removed.add(arrival.sender)
+    if not removed:
+        return ""
+    return tr_count(
+        "{nodes} is removed and can't win. But its higher term makes a leader step down.",
+        "{nodes} are removed and can't win. But their higher terms make leaders step down.",
+        len(removed),
+        nodes=list_or_count(sorted(removed)),
+    )
 
 
 def _is_repaired(before: Cluster, after: Cluster, name: str) -> bool:

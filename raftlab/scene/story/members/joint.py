@@ -103,6 +103,8 @@ class JointEntry:
         """Return the words for the entry whose confirmations the leader counts."""
         leader = self.walk.cluster.nodes[self._leader]
         if (index := self._counted(leader)) > self._index:
+            if (entry := leader.log.entry(index)) and entry.kind == "noop":
+                return tr("{node}'s empty entry {index}", node=leader.name, index=index)
             return tr("entry {index} of term {term}", index=index, term=leader.current_term)
         return tr('"old+new"')
 
