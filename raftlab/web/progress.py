@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Final
 
 from raftlab.core.errors import LessonError
-from raftlab.language import tr
+from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.tutor.course import course
 from raftlab.tutor.progress import LessonRecord, Progress, read_records, write_records
 from raftlab.web.elements import Child, tag
 from raftlab.web.page import Browser
@@ -19,6 +21,7 @@ class BrowserProgress(Progress):
     def __init__(self, browser: Browser) -> None:
         super().__init__()
         self._browser = browser
+        self.unreadable: set[str] = set()  # raftlab can't read the saved progress of these lessons.
         names = [name.removeprefix(_PREFIX) for name in browser.storage if name.startswith(_PREFIX)]
         self.lessons = {name: self._stored(name) for name in names}
 
@@ -35,8 +38,22 @@ class BrowserProgress(Progress):
             try:
                 return read_records(text, name).get(name, LessonRecord())
             except LessonError:
+                self.unreadable.add(name)
                 self._browser.storage[f"unreadable {_PREFIX}{name}"] = text  # not translated
         return LessonRecord()
+
+
+def unreadable_warning(names: Collection[str]) -> Child:
+    """Return a warning that raftlab can't read the progress of these lessons. Without lessons, return False."""
+    numbers = [str(it.number) for group in course() for it in group.lessons if it.name in names]
+    words = tr_count(
+        "raftlab can't read your saved progress in lesson {numbers}, so this lesson starts again.",
+        "raftlab can't read your saved progress in lessons {numbers}, so these lessons start again.",
+        len(numbers),
+        numbers=listed(numbers),
+    )
+    advice = tr("If you have exported your progress, you can import it below the list of lessons.")
+    return bool(numbers) and tag("p.lost-progress", sentences(words, advice), role="alert")
 
 
 def storage_warning(browser: Browser) -> Child:

@@ -534,3 +534,9 @@ def test_the_page_explains_why_it_opens_before_your_finished_steps():
     learner.use("Skip this step")
     assert learner.play.index == 3
     assert "Skip this step" not in learner.view.text
+
+
+@pytest.mark.parametrize(("name", "is_told"), [("", True), ("elections", True), ("commit", False)])
+def test_the_course_and_the_lesson_say_that_its_saved_progress_is_damaged(name, is_told):
+    reader = Reader(f"#/learn/{name}", storage={"progress elections": '{"raftlab_progress": 1, "less'})
+    assert ("can't read your saved progress in lesson 4" in reader.view.text) == is_told

@@ -13,7 +13,7 @@ from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress, loses_answers, write_records
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.page import Address, Browser, Page, Problem
-from raftlab.web.progress import BrowserProgress, storage_warning
+from raftlab.web.progress import BrowserProgress, storage_warning, unreadable_warning
 from raftlab.web.sheet import term_style
 from raftlab.web.stage import Stage
 
@@ -53,7 +53,8 @@ class Course(Page):
             tag("p", self._message, role="status"),
         )
         top = tag("div.card", self._next(current, progress))
-        return tag("div.course", header(menu("learn")), tag("main", top, groups, foot), id="course")
+        main = tag("main", unreadable_warning(progress.unreadable), top, groups, foot)
+        return tag("div.course", header(menu("learn")), main, id="course")
 
     def _next(self, lesson: Entry | None, progress: Progress) -> Child:
         if lesson is None:

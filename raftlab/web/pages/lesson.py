@@ -28,7 +28,7 @@ from raftlab.web.answers import answers_of
 from raftlab.web.elements import Child, Element, button, header, marked, tag
 from raftlab.web.legend import legend
 from raftlab.web.page import Browser, Page
-from raftlab.web.progress import BrowserProgress, storage_warning
+from raftlab.web.progress import BrowserProgress, storage_warning, unreadable_warning
 from raftlab.web.prose import inline, needs_keys, prose, without_keys
 from raftlab.web.sheet import table
 from raftlab.web.stage import Stage, calm, caption, is_crowded
@@ -41,7 +41,9 @@ class LessonPage(Page):
     """
 
     def __init__(self, browser: Browser, name: str, *, at_end: bool = False) -> None:
-        self.play = play = LessonPlay(*open_lesson(name), BrowserProgress(browser))
+        progress = BrowserProgress(browser)
+        self._warning = unreadable_warning(progress.unreadable & {name})
+        self.play = play = LessonPlay(*open_lesson(name), progress)
         if at_end and play.is_repeated:
             play.go(play.last_open)
         self.title, self._browser, self._name = play.words.title, browser, name
@@ -104,9 +106,8 @@ class LessonPage(Page):
         """Return the page. The focus moves to each new part, such as the text, the animation or the reply."""
         play, controls = self.play, self._controls
         goal = bool(controls.goal) and tag("h2", inline(controls.goal), id="goal")
-        text = tag(
-            "div.text", self._prose(play.text), not play.step.answer and goal, tabindex=-1, data_focus=self._begun
-        )
+        words = (play.index == 0 and self._warning, self._prose(play.text), not play.step.answer and goal)
+        text = tag("div.text", words, tabindex=-1, data_focus=self._begun)
         reply = tag("div.reply", self._reply(), tabindex=-1)
         if reply.text and play.kind != "read" and not self._show.is_playing:
             reply.attributes["data-focus"] = reply.text
