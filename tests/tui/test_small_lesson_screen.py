@@ -94,7 +94,7 @@ async def test_after_a_wrong_answer_the_question_and_all_options_stay() -> None:
 
 
 async def test_a_long_summary_gets_the_whole_screen() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 13), SMALL) as (app, _):
+    async with showing(lambda: screen_at("etcd-from-zero", 14), SMALL) as (app, _):
         assert not {"↑", "↓"} & set(words_in(app, "#text"))
 
 
@@ -387,7 +387,7 @@ async def test_your_right_answer_gets_a_tick() -> None:
         ("split-votes", 4, "", "There is no leader.", 2),
         ("split-votes", 4, "", "time left", 2),
         ("partition-recovery", 9, "", "┆t1 x=7┆", 2),
-        ("commit", 4, "", "t1 x=", 4),
+        ("commit", 4, "", "term 1", 4),
         ("commit", 4, "", "▐▄█▄▌", 1),
         ("commit", 9, "", "┆ y=1┆", 2),
         ("commit", 9, "", "n3 2", 1),
@@ -503,7 +503,7 @@ async def test_while_you_type_the_last_line_offers_only_the_keys_of_the_dialog()
 
 
 async def test_a_long_text_beside_the_picture_scrolls_from_its_first_line_to_its_last() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 13), (124, 28)) as (app, pilot):
+    async with showing(lambda: screen_at("etcd-from-zero", 14), (124, 28)) as (app, pilot):
         at_first = words_on(app)
         await pilot.press(*["pagedown"] * 4)
 
