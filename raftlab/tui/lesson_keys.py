@@ -44,7 +44,7 @@ LESSON_KEYS: list[BindingType] = [
     shown("s", "do('solve')", tr("show the solution"), tr("show the solution")),
     shown("b", "do('back')", tr_as("key", "back"), tr("go back to the previous step")),
     hidden("n", "do('next')", tr("skip the animation. After a solved step, go to the next step")),
-    hidden("N", "do('skip_all')", tr("skip all steps that you have finished before")),
+    hidden("N", "do('skip_all')", tr("skip to the furthest step that you can open")),
     hidden("pageup", "scroll(-5)", tr("scroll the text up")),
     hidden("pagedown", "scroll(5)", tr("scroll the text down")),
     hidden("1", "digit(1)", tr("choose an answer, or type a number"), display="0-9"),

@@ -232,7 +232,10 @@ class Progress:
 
     def keep_copy(self, before: str) -> Path | None:
         """Write a backup beside the progress file, and return its path. Return None if `path` is None."""
-        return None if self.path is None else _keep_copy(self.lessons, self.path, before)
+        if self.path is None:
+            return None
+        with locked(self.path.parent):  # Otherwise two processes could choose the same name.
+            return _keep_copy(self.lessons, self.path, before)
 
     def reset(self, lessons: Iterable[str]) -> None:
         """Delete the learner's progress in these lessons."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from raftlab.core.errors import CommandError
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.starting import learn_screen
@@ -62,7 +63,7 @@ def test_a_command_that_comes_too_early_does_not_end_the_task_about_the_quota() 
     ],
 )
 async def test_a_small_terminal_shows_the_keys_of_each_restored_node(files: str, words: list[str]) -> None:
-    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "exam-one-file")
+    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "exam-restore-nodes")
     screen = LearnScreen(play)
 
     async with showing(lambda: screen, SMALL) as (app, pilot):
@@ -76,12 +77,25 @@ async def test_a_small_terminal_shows_the_keys_of_each_restored_node(files: str,
 
 
 @pytest.mark.parametrize(
-    ("file", "kept", "missing"), [("database", "mon", "tue wed thu fri"), ("thursday", "mon tue wed thu", "fri")]
+    ("file", "kept", "missing"),
+    [
+        ("database", "mon", "tue wed thu fri"),
+        ("tuesday", "mon tue", "wed thu fri"),
+        ("thursday", "mon tue wed thu", "fri"),
+    ],
 )
 def test_a_restored_node_lacks_the_keys_that_came_after_its_file(file: str, kept: str, missing: str) -> None:
     (board,) = open_lesson("etcd-from-zero")[0].boards["saved"].move("restore", file)
 
     assert [box.text for box in board.sheet().rows[-3][1:]] == [kept, missing]
+
+
+def test_the_right_file_has_the_highest_revision_and_other_names_are_refused() -> None:
+    board = open_lesson("etcd-from-zero")[0].boards["saved"]
+
+    assert max(board.sheet().rows[1:4], key=lambda row: int(row[2].text))[0].text == "Thursday's backup"
+    with pytest.raises(CommandError, match="one of these files"):
+        board.move("restore", "monday")
 
 
 def test_the_explanation_below_an_error_says_that_it_is_about_the_selected_line() -> None:

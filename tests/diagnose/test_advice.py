@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.diagnose import as_markdown, as_text
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.filling import fill
-from raftlab.diagnose.playbook import kinds, system_of
+from raftlab.diagnose.playbook import Action, kinds, system_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
@@ -683,3 +683,8 @@ def test_each_restore_compares_all_nodes_first_and_keeps_the_hash_check() -> Non
             is_chosen = "snapshot save chosen.db" in action.text or all(it in advice[kind][:place] for it in rule)
             has_only_backups = is_alone and "{?with_bad_database}" in action.text
             assert "snapshot restore" not in action.command or is_chosen or is_only_file or has_only_backups, kind
+
+
+@pytest.mark.parametrize(("word", "shown"), [("n-1", "n-1"), ("--force", "NODE"), ("a;b", "NODE"), ("$(a)", "NODE")])
+def test_only_a_harmless_word_from_a_log_file_gets_into_a_command(word: str, shown: str) -> None:
+    assert filled(Action("Look at the node.", "ping {node}"), {"node": word}).command == f"ping {shown}"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest.mock import patch
 
@@ -310,3 +311,10 @@ def test_only_a_new_hint_makes_an_exam_result_worse(hinted: set[str]) -> None:
     own = LessonRecord(first_tries={"door": FirstTry("a", right=True)}, hinted=hinted)
 
     assert own.loses_by(LessonRecord(hinted={"door"})) == (not hinted)
+
+
+def test_backups_at_the_same_time_get_different_names(tmp_path: Path) -> None:
+    progress = Progress(tmp_path / "progress.json")
+
+    with ThreadPoolExecutor(4) as pool:
+        assert len(set(pool.map(progress.keep_copy, ["reset"] * 8))) == 8
