@@ -73,6 +73,9 @@ def with_changes(known: Evidence, finding: Finding, case: Case) -> Finding:
 
 def _new_addresses(known: Evidence, case: Case) -> list[Change]:
     """Return the new peer URL with which a stopped node restarts. Only other nodes log that they can't reach it."""
+    if case.addresses.moved:
+        changes = changes_before(known.history, case.start_us, known.history.end_us)
+        return [it for it in changes if it.flag == "initial-advertise-peer-urls" and it.node in case.addresses.moved]
     changes = changes_before(known.history, case.start_us, case.end_us + MOMENT) if case.kind == "stopped" else []
     urls = (it for it in changes if it.is_new_flag and it.flag == "initial-advertise-peer-urls")
     return [it for it in urls if it.node == case.node and it.sign.at_us > case.start_us]

@@ -17,6 +17,7 @@ from raftlab.diagnose.additions import (
 )
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.advice.completion import completed
+from raftlab.diagnose.advice.jumps import with_jumps
 from raftlab.diagnose.advice.repeats import without_repeats
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, joined_finding
@@ -159,7 +160,7 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     return Diagnosis(
         healthy=False,
         headline=main.headline,
-        findings=tuple(map(urls.in_finding, findings)),
+        findings=tuple(with_jumps(urls.in_finding(it)) for it in findings),
         remarks=_remarks(known, findings),
         missing=known.surely_missing(),
         ending=sentences(SEEMS_OVER, ending) if seems_over and writes != SEEMS_OVER else ending,

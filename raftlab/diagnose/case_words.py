@@ -30,6 +30,7 @@ _QUIET: Final = tr(
     "Perhaps the node or its machine began to hang at some later time, or the file is incomplete."
 )
 _NOT_SLOW: Final = tr("On {not_slow}, raftlab found no slow request.")
+_STUCK: Final = tr("{stuck} has restarted and found a leader, but its first request still timed out at {stuck.time}.")
 _ALONE: Final = (
     tr(
         "{?alone_led}Leader {alone} lost its majority, so nobody could write. "
@@ -212,7 +213,7 @@ def _effect(known: Evidence, case: Case, values: dict[str, Any]) -> str:
     repeats = case.last.at_us > case.first.at_us + SLACK
     own = fill(kinds()[case.kind].effect, values)
     when = "" if own else _when_shown(known, [case.start_us, *starts_us.values()], repeats=repeats)
-    return sentences(own, when, *(fill(it, values) for it in (_MAJORITY, _ALONE, _QUIET, _NOT_SLOW)))
+    return sentences(own, when, *(fill(it, values) for it in (_MAJORITY, _ALONE, _QUIET, _NOT_SLOW, _STUCK)))
 
 
 def _how_often(known: Evidence, cases: list[Case], named_times: tuple[str, ...]) -> str:

@@ -114,6 +114,7 @@ class Addresses(Struct):
     old_address: str = ""  # The other nodes look for the node at this address.
     other_port: bool = False  # The node listens at the right IP address, but has never used the right port.
     connects_itself: bool = False  # The node opens connections itself, although the others can't connect to it.
+    moved: list[str] = []  # These nodes have restarted with new peer URLs, and no leader was elected since then.
     host: str = ""  # The first name that DNS doesn't find.
     hosts: list[str] = []  # All names that DNS doesn't find.
 

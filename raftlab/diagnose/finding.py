@@ -60,6 +60,14 @@ class Finding(Struct, frozen=True):
         """Return the finding with these steps instead of its own, in the order of time."""
         return replace(self, steps=tuple(sorted(steps, key=lambda it: (it.at_us, it.event))))
 
+    @property
+    def adds_a_node(self) -> bool:
+        """Return whether the advice adds a node to the running cluster.
+
+        The advice for an empty cluster first stops all nodes. No other step must start them with their data.
+        """
+        return self.kind != "empty-majority" and any(it.purpose == "add-node" for it in self.do_first)
+
     def has_command(self, command: str) -> bool:
         """Return whether some action already runs this command."""
         return any(command in it.command for it in self.do_first)

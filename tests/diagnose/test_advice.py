@@ -38,7 +38,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "First stop all nodes and clients, and copy each node's data directory"),
         ("torn-35", "3b. If half or more of the voters can't start with their data, rebuild"),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
-        ("emptymajority-35", "4. If you don't find all old data, stop all nodes."),
+        ("emptymajority-35", "7. If you haven't got a working cluster with your old keys, make sure that all nodes"),
         ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
         ("forcenew-35", "Start the other nodes with their old data. They can start, because only"),
     ],

@@ -126,7 +126,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
             "^n1 expected TLS.*\nThe files show failed connections.*no sign that this trouble has ended",
             "nc -vz|urls=http:",
         ),
-        ("token-35", "(?s)^n2 and n3 started without their data.*first: If n1 still runs, stop it", "empty directory"),
+        ("token-35", "(?s)^n2 and n3 started without their data.*first: If n1 still runs, stop it", "n1 with an empty"),
         ("addlate-35", "connection to 3d58d8 fails: .*127.0.0.1:28559", "replaced"),
         ("portdown-35", "^An attempt to start n1 failed: .* was already in use", "replaced"),
         ("nofile-34", "^Leader n1 ran out of open files, and n3 replaced it", "^n1 ran"),

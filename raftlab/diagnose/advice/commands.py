@@ -77,6 +77,7 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
         advice.is_fallback,
         risk=fill(advice.risk, values),
         purpose=advice.purpose,
+        skips_through=advice.skips_through,
         repair_first=_nodes_in(values, advice.repair_first),
         starts=_nodes_in(values, advice.starts),
         stops=_nodes_in(values, advice.stops),

@@ -16,7 +16,7 @@ from raftlab.language import sentences, tr
 
 def with_third_voter(known: Evidence, main: Finding) -> Finding:
     """If the ending warns that only 2 voters remain, advise to add a voter, unless the finding already does."""
-    if not (known.describes_the_end(main) and known.shows_majority() and known.two_remain()) or _adds_a_node(main):
+    if not (known.describes_the_end(main) and known.shows_majority() and known.two_remain()) or main.adds_a_node:
         return main
     advice = known.system.advice.get("not-promoted" if known.lacks_promotion() else "two-voters", ())
     new = [filled(it, {"learner": known.learner()}) for it in advice]
@@ -58,7 +58,7 @@ def with_other_voters_first(known: Evidence, finding: Finding, findings: tuple[F
     repair: set[str] = set()  # These voters can be repaired where they are.
     remove: set[str] = set()  # The advice for these voters replaces them.
     for other in findings:
-        (remove if _adds_a_node(other) else repair).update(known.still_troubled(other).difference(finding.nodes))
+        (remove if other.adds_a_node else repair).update(known.still_troubled(other).difference(finding.nodes))
     repair = repair.difference(remove, *(it.repair_first for it in finding.do_first))
     if known.ending.cannot_commit:  # A node without its data could help to elect a leader that lacks entries.
         repair -= not_back_after(known.history, DATA_IS_GONE)
@@ -103,17 +103,13 @@ def with_forced_start_warning(known: Evidence, finding: Finding) -> Finding:
     return replace(finding, do_first=tuple(actions))
 
 
-def _adds_a_node(finding: Finding) -> bool:
-    return any(it.purpose == "add-node" for it in finding.do_first)
-
-
 def _place_of_a_new_node(finding: Finding) -> int | None:
     """Return the place of the first action that adds a node to the cluster, or that saves a snapshot for this.
 
     Return None if the advice adds no node, or adds nodes only to a new cluster.
     """
     purposes = [it.purpose for it in finding.do_first]
-    if "add-node" not in purposes or "new-cluster" in purposes[: (place := purposes.index("add-node"))]:
+    if not finding.adds_a_node or "new-cluster" in purposes[: (place := purposes.index("add-node"))]:
         return None
     while place and (finding.do_first[place].is_fallback or purposes[place - 1] == "save-snapshot"):
         place -= 1

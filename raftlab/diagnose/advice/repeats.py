@@ -33,7 +33,7 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
         it.purpose in _REBUILD and _is_in(main, it) for it in left
     )
     left = _without_second_rebuild(left, main)
-    if can_be_repaired and finding.nodes and any(it.purpose == "add-node" for it in left):
+    if can_be_repaired and finding.nodes and replace(finding, do_first=tuple(left)).adds_a_node:
         skip = Advice(tr("If {nodes} <nodes:works|work> again now, skip the next steps."))
         left.insert(0, filled(skip, {"nodes": list(finding.nodes)}))
     return replace(finding, do_first=tuple(left) or main.do_first)

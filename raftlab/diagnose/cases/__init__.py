@@ -14,4 +14,10 @@ def find_cases(history: ClusterHistory) -> list[Case]:
     """Return the cases that the diagnosis reports, the most important one first."""
     cases = merged(without_effects(detected(history)))
     mark_later_errors(cases)
-    return without_repeats(ranked(cases))
+    return without_repeats(ranked(_without_restarts_of_a_repair(cases)))
+
+
+def _without_restarts_of_a_repair(cases: list[Case]) -> list[Case]:
+    """Leave out planned restarts after an empty cluster has formed. The advice for that trouble asks for them."""
+    wins_us = [it.marks["new_leader"].at_us for it in cases if it.kind == "empty-majority"]
+    return [it for it in cases if not (it.kind == "stopped" and it.is_back and wins_us and it.start_us > min(wins_us))]

@@ -9,9 +9,10 @@ from msgspec.structs import replace
 
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import changes_before, is_undone
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, START_TIME
+from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
 
 _PORT_OPENS: Final = 4 * SECOND
 """A node that has run for less than this time can still have a closed port."""
@@ -80,6 +81,22 @@ def add_other_wrong_address(case: Case) -> None:
         return bool(updates) and any(updates[-1].logged.address in it.logged.error for it in errors)
 
     case.addresses.also_wrong = next((it for it in case.others if fails(it, case.node) and fails(case.node, it)), "")
+
+
+def add_new_peer_urls(case: Case) -> None:
+    """Add the nodes that restart with a new peer URL, unless the cluster has stored a new URL or elects a leader."""
+    history = case.history
+    if history.first("new-leader", start_us=case.start_us):
+        return
+    if any(history.about("unreachable", it, case.start_us) for it in case.nodes):
+        return  # These errors get their own finding, which compares the addresses.
+    changes = changes_before(history, case.start_us, history.end_us)
+    urls = (it for it in changes if it.is_new_flag and it.flag == "initial-advertise-peer-urls")
+    nodes = {it.node for it in urls if it.sign.at_us >= case.start_us - SLACK and not is_undone(history, it)}
+    # A node that returns to its first URL hasn't moved.
+    values = {it: history.settings("initial-advertise-peer-urls", it) for it in nodes}
+    nodes = {it for it in nodes if values[it][0].logged.value != values[it][-1].logged.value}
+    case.addresses.moved = sorted(it for it in nodes if not history.about("address-updated", it))
 
 
 def find_unused_port(case: Case) -> bool:

@@ -60,6 +60,7 @@ def add_the_old_cluster(case: Case) -> None:
         joins = history.first("follows", name, case.marks["new_leader"].at_us)
         if joins and not any(it.restored for it in history.all("started", joins.peer, case.start_us, joins.at_us)):
             case.mark("joins", joins)
+            case.mark("stuck", _still_times_out(history, joins))
     case.end_us = history.end_us
     # Without its WAL, a node begins in term 0, but it keeps its database. etcd 3.4 doesn't log the revision.
     new = case.marks["new_leader"]
@@ -70,6 +71,15 @@ def add_the_old_cluster(case: Case) -> None:
         case.mark("high_revision", best)
         case.mark("low_revision", None if best is opened else opened)  # With empty logs, any node can win.
     case.lost_data.has_unknown_database = history.is_etcd and not (opened or case.lost_data.has_new_directory)
+
+
+def _still_times_out(history: ClusterHistory, joins: Sign) -> Sign | None:
+    """Return the last timeout of a node's first request, if the node has restarted and stays stuck with a leader."""
+    start = history.last("started", joins.node, joins.at_us)
+    follows = history.first("follows", joins.node, start.at_us) if start else None
+    errors = history.all("error", joins.node, follows.at_us) if follows else []
+    failures = [it for it in errors if re.search("publish.*timed out", it.logged.text)]
+    return failures[-1] if len(failures) >= OFTEN else None
 
 
 def find_lost_commits(case: Case) -> bool:

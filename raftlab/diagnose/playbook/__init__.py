@@ -77,6 +77,7 @@ Purpose = Literal[
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
     "repeat-writes",  # After a restore, the user repeats the writes that only the old WALs have.
     "compare-hashes",  # After a restore, the user checks that all nodes have the same data.
+    "restart-watchers",  # After a restore, the user restarts the programs that watch keys.
     "save-snapshot",  # The command saves a snapshot, before a risky step.
     "start-if-down",  # The text only says: if these nodes are still down, start them with their old data.
     "before-restarts",  # The user must do this before any restart.
@@ -90,6 +91,8 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
         reason: This says why, and explains the placeholders in `command`.
         is_fallback: This action is an alternative to the previous one, so its text must begin with its condition.
         purpose: The code recognizes a few actions by this word.
+        skips_through: If this action repairs the cluster, the user skips all actions up to and including the next
+            one with this purpose. The diagnosis adds the number of the following step to the text.
         repair_first: The text sends the user to the advice for these nodes first.
         starts: The text tells the user to start these nodes.
         stops: The text tells the user to stop or restart these nodes, one at a time.
@@ -104,6 +107,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     note: str = ""
     risk: str = ""
     purpose: Purpose | None = None
+    skips_through: Purpose | None = None
     repair_first: tuple[str, ...] = ()
     starts: tuple[str, ...] = ()
     stops: tuple[str, ...] = ()

@@ -286,7 +286,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   disks-lost:
     - &before-rebuild
-      text: "If you can't get a majority of the voters running with their old data, rebuild the cluster. This is the last resort. For a rebuild, first stop all nodes and clients, and copy each node's data directory."
+      text: "If all nodes are healthy and have your keys, the repair is done. If you can't get a majority of the voters running with their old data, rebuild the cluster. This is the last resort. For a rebuild, first stop all nodes and clients, and copy each node's data directory."
       wipes: true
       purpose: prepare-rebuild
       command: cp -a DATA_DIR BACKUP_DIR
@@ -297,10 +297,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest unchanged keys.
-    - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If so, skip the restore. Otherwise stop all nodes again."
+    - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+      skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
-      reason: A majority also applies the last entries in the WAL. If you skip the restore, remove each node that is still down, and add it again. Then start the clients.
+      reason: A majority also applies the last entries in the WAL.
     - text: "If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
       reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
     - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
@@ -310,7 +311,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node with a good database was in the majority until the last writes, prefer its database. Older backups can lack changes, and so can nodes that left the majority earlier.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
-        risk: "Risk: a file with a higher revision can lack the keys of the other version. Keep all files."
+        risk: "Risk: a file with a higher revision can lack the keys of the other version. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
     - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
       reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
@@ -324,7 +325,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-advertise-peer-urls PEER_URL
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
         reason: Don't skip the hash check for a saved snapshot. This check finds damage in the file. A node's database can lack the last confirmed writes, even if its WAL has them. Each restored node becomes a voter, even if it was a learner.
-      - text: "{?two_versions}Do you also need keys from another backup or database? Then restore that file as a separate cluster with one node. Start this node, and save its keys in `keys.json`."
+      - text: "{?two_versions}Do you also need keys from another file, such as a snapshot that you have saved? Then restore that file as a separate cluster with one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
         reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that file. For `member/snap/db`, add `--skip-hash-check`. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. For each further file, repeat this step and the next one in a new folder.
@@ -336,14 +337,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             @sh "echo \(.value // "") | base64 -d | " +
             @sh "etcdctl --endpoints=CLIENT_URL put -- \(.key | @base64d)"
           ' keys.json > put.sh
-        risk: "Risk: a line can overwrite a newer value, or bring back a deleted key. The keys lose their leases."
+        risk: "Risk: a line can overwrite a value that you need, or bring back a deleted key. The keys lose their leases."
         reason: CLIENT_URL must belong to the repaired cluster. The newest changes are at the end of the script. A line with an empty value fails, so write that key by hand.
       - &last-writes  # These writes can be newer than the copied keys, so they come later.
         text: If you have restored or added nodes, list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order.
         wipes: true
         purpose: repeat-writes
         command: raftlab etcd writes OLD_DIR
-        risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And an old write can overwrite a newer value."
+        risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
         reason: Each WAL can have confirmed writes that no database has. Skip a write if its key already has a newer value. If the cluster lacks even the first printed write, add `--last 1000`. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`. A command that begins with `#` doesn't run, and a comment says why. For example, a damaged WAL can show a write that no client has sent. So check each such command. If it is right and you need it, remove its `#`.
       - &same-hashes
         text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
@@ -351,12 +352,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: etcdctl endpoint hashkv --cluster
         reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database.
       - &watchers
+        purpose: restart-watchers
         text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
         reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`, if your version of etcd has these flags.
   empty-majority:
     - &keep-stopped
       text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
-      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node. Check whether your copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key. If it is 0, look for the key in the WAL with `raftlab etcd writes . --last 100000 | grep -F OLD_KEY`.
+      reason: &old-data-changes A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
@@ -364,14 +366,29 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
       reason: &new-file Use a new file name, because this command overwrites an older snapshot without a warning.
-    - text: "{?!high_revision}Look for the old data on the machines of the empty nodes. Perhaps the data still exists, and `--data-dir` is wrong or a disk isn't mounted. If you find all old data, stop all nodes. Then start them with their old data, and skip the restore."
-      reason: Keep the new data directories, too. They have the keys that clients wrote to the new cluster.
-    - text: "{?high_revision}Look for the old WALs. Perhaps `--wal-dir` is wrong, or a disk isn't mounted. If you find all old data, stop all nodes. Then start them with their old data, and skip the restore."
-    - &stop-all
-      text: "If you don't find all old data, stop all nodes. Copy each node's data directory. The next steps rebuild the cluster."
+    - text: "Stop all nodes, and look for the old data of {nodes}. Perhaps `--data-dir` or `--wal-dir` is wrong, or a disk isn't mounted. Copy each old and each new data directory."
+      command: cp -a DATA_DIR BACKUP_DIR
+    # Both clusters have the same IDs, and can have the same terms. So Raft can't tell their entries apart.
+    # The empty nodes are a majority, so each committed entry is in at least one of their old directories.
+    - text: "Move the data of {other_voters} to another place, and keep <other_voters:this node|these nodes> stopped."
+      wipes: true
+      risk: "Risk: this data can contain entries of the new cluster. If you start a node with it, these entries can overwrite or delete old keys on all nodes."
+    - text: "{?!high_revision}If each empty node still has its old data directory, start only {nodes} with these directories. Don't use a directory that the new cluster has used."
+      wipes: true
+    - text: "{?!high_revision}If the cluster now has a leader and your old keys, remove {other_voters}. After that, add each removed node again."
+      wipes: true
+      purpose: add-node
+      skips_through: new-cluster
+      command: &remove-and-add |-
+        etcdctl member remove ID
+        etcdctl member add NAME --peer-urls=PEER_URL
+      reason: &add-one-by-one "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
+    - text: "{?!high_revision}{?!other_voters}If the cluster now has a leader and your old keys, start the clients."
+      skips_through: new-cluster
+    - text: "If you haven't got a working cluster with your old keys, make sure that all nodes are stopped. The next steps rebuild the cluster."
       wipes: true
       purpose: prepare-restore
-      command: cp -a DATA_DIR BACKUP_DIR
+      reason: &find-old-key Check whether a copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key. If it is 0, look for the key in the WAL with `raftlab etcd writes . --last 100000 | grep -F OLD_KEY`.
     - &restore [*choose-file, *restore-chosen]
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   lost-commits:
@@ -381,9 +398,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
       reason: *new-file
-    - &cannot-merge
-      <<: *stop-all
-      text: "Raft can't merge the versions of the data, so rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+    - <<: &stop-all
+        text: "Raft can't merge the versions of the data, so rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+        wipes: true
+        purpose: prepare-restore
+        command: cp -a DATA_DIR BACKUP_DIR
+      reason: *find-old-key
     - *restore
   kept-database:
     - {text: "Stop the clients, and copy each node's data directory.", command: cp -a DATA_DIR BACKUP_DIR}
@@ -399,7 +419,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         wipes: true
         command: etcdctl --endpoints=CLIENT_URL get "" --prefix --keys-only --consistency=s
         reason: To see the values too, leave out `--keys-only`. A higher revision doesn't prove that a node has all keys.
-      - *cannot-merge
+      - *stop-all
       - *restore
   empty-voter:
     - text: "Copy the old data of {nodes} to a safe place, if it still exists. Perhaps some confirmed writes are only there."
@@ -505,7 +525,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Don't replace a file with an older copy. If all nodes work again, skip the next steps.
     - *repair
     - &repair-alone
-      - text: "{?is_damaged_alone}{?with_bad_database}Stop the clients. Move {node}'s folder `member/snap` away, and start {node}. Check your newest keys, and the oldest keys that no client has changed. If {node} has them, start the clients, and skip the restore."
+      - text: "{?is_damaged_alone}{?with_bad_database}Stop the clients. Move {node}'s folder `member/snap` away, and start {node}. Check your newest keys, and the oldest keys that no client has changed. If {node} has them, start the clients."
+        skips_through: restart-watchers
         wipes: true
         reason: If the WAL still has all entries, etcd makes a new database from them. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys.
       - text: "{?is_damaged_alone}{?with_bad_database}If {node} can't start or lacks keys, stop it. Restore it from your newest backup, and start it."
@@ -687,7 +708,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
     - *restore
   different-snapshots: &different-restores
-    - <<: *cannot-merge
+    - <<: *stop-all
       reason: A restored node has the keys of its snapshot, and the changes since the restore. Only the old data directories have the changes between the snapshot and the restore. So a higher revision doesn't prove that a node has all keys.
     - *restore
   not-restored: *different-restores
@@ -746,10 +767,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. To copy their old keys, continue with the steps about `keys.json`. Then also do the step about the old WAL.
       wipes: true
       purpose: add-node
-      command: |-
-        etcdctl member remove ID
-        etcdctl member add NAME --peer-urls=PEER_URL
-      reason: "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
+      command: *remove-and-add
+      reason: *add-one-by-one
       risk: "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
     - <<: *stop-all
       text: "If the chosen cluster can't get a majority, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
@@ -952,6 +971,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?enough}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down
       starts: [also_down]
+  all-ended:
+    - text: "If the cluster has no leader, restart {moved} with the addresses that the cluster has stored. Don't delete any data."
+      reason: *address-flags
+    - text: "Look for one cause that affects all machines: a power failure, a shared host, or a script."
+      command: last -x reboot; journalctl -t kernel
   other-addresses:
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down

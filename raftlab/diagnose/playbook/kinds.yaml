@@ -935,10 +935,11 @@ all-ended:
   sign: down
   each: sign
   when: [find_crash_of_all]
-  add: [add_last_line]
+  add: [add_last_line, add_new_peer_urls]
   unless: [all-ended, empty-majority]
   headline:
     - "{nodes} crashed or were killed while {down_earlier} <down_earlier:was|were> already down. So the whole cluster was down."
+    - "{nodes} crashed or were killed. Then {moved} restarted with <moved:a new peer URL|new peer URLs>."
     - "{?both}{nodes} both crashed or were killed. raftlab can't tell why."
     - "All {size} nodes crashed or were killed. raftlab can't tell why."
   effect:
@@ -974,7 +975,7 @@ majority-lost:
     - "{?unseen}This began at {time} or earlier. Since then, nobody can write."
     - "From about {time} on, nobody can write."
   steps:
-    first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time.", "{?first.unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]

@@ -1,0 +1,24 @@
+"""Say where the user goes on after a step that makes a restore needless."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.rendering import numbered
+from raftlab.language import sentences, tr
+
+
+def with_jumps(finding: Finding) -> Finding:
+    """Add the next step to each action that has `skips_through`. The advice must be final, or the numbers change."""
+    actions = list(finding.do_first)
+    numbers = [number.rstrip(". ") for _, number in numbered(actions)]
+    for place, action in enumerate(finding.do_first):
+        later = range(place + 1, len(actions)) if action.skips_through else ()
+        last = next((at for at in later if actions[at].purpose == action.skips_through), None)
+        if last is None:
+            continue
+        goal = numbers[last + 1 :]
+        jump = tr("Then go to step {number}.", number=goal[0]) if goal else tr("Then skip the remaining steps.")
+        actions[place] = replace(action, text=sentences(action.text, jump))
+    return replace(finding, do_first=tuple(actions))

@@ -1,0 +1,93 @@
+"""The advice must be safe, and must say where to go on. All log files come from real etcd clusters."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli.diagnose import command
+from raftlab.diagnose import as_text
+from raftlab.diagnose.playbook import system_of
+from tests.diagnose.test_outages import OUTAGES, diagnosed, recorded
+
+REPAIRS = OUTAGES.parent / "during-repairs"
+
+
+def answer(folder: str) -> str:
+    return as_text(diagnosed(REPAIRS / folder), 900)
+
+
+def test_a_node_that_can_have_entries_of_an_empty_cluster_never_starts_with_its_data() -> None:
+    steps = (
+        "Copy each old and each new data directory",
+        "Move the data of n1 to another place",
+        "start only n2 and n3",
+        "remove n1",
+    )
+
+    assert re.search(".*".join(steps), answer("wrong-directory"), re.DOTALL)
+    assert "start them with their old data" not in answer("wrong-directory")
+
+
+def test_a_database_that_the_new_cluster_has_used_never_gets_its_old_wal_back() -> None:
+    text = as_text(diagnosed(OUTAGES / "nowals-35"), 900)
+
+    assert "start them with their old data" not in text
+    assert "start only" not in text
+
+
+@pytest.mark.parametrize(
+    ("folder", "goal"),
+    [
+        ("wrong-directory", "Do you also need keys from another file, such as a snapshot that you have saved?"),
+        ("no-databases", "Run `journalctl -k`"),
+    ],
+)
+def test_a_repair_without_a_restore_names_the_next_step(folder: str, goal: str) -> None:
+    (number,) = re.findall(r"Then go to step (\d+)\.", answer(folder))
+
+    assert f"  {number}. {goal}" in answer(folder)
+
+
+def test_no_action_only_says_to_skip_the_restore() -> None:
+    actions = [it for advice in system_of("etcd").advice.values() for it in advice]
+
+    assert not [it.text for it in actions if "skip the restore" in it.text + it.reason]
+
+
+@pytest.mark.parametrize(
+    ("folder", "words"),
+    [
+        ("wrong-directory", "can mix both versions"),
+        ("wrong-directory-stuck", "n1 has restarted and found a leader, but its first request still timed out at"),
+        ("downgraded", "3. If all nodes are healthy and have your keys, the repair is done."),
+        ("four-down", "Without n1, n2, n3 and n4, too few nodes are running."),
+        ("new-addresses", "Then n1, n2 and n3 restarted with new peer URLs."),
+        ("new-addresses", "first: If the cluster has no leader, restart n1, n2 and n3 with the addresses that"),
+        ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),
+    ],
+)
+def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
+    assert words in answer(folder)
+
+
+@pytest.mark.parametrize(
+    ("folder", "words"),
+    [
+        ("wrong-directory", "still timed out"),
+        ("wrong-directory-stuck", "Also found"),
+        ("new-addresses-undone", "new peer URL"),
+    ],
+)
+def test_the_answer_leaves_out_what_does_not_help(folder: str, words: str) -> None:
+    assert words not in answer(folder)
+
+
+def test_the_help_explains_exit_code_0_after_lost_data_has_broken_a_rule() -> None:
+    folder = REPAIRS / "wrong-directory"
+
+    assert recorded(folder).broken
+    assert not diagnosed(folder).is_broken
+    assert "`raftlab debug` still shows" in " ".join(CliRunner().invoke(command, ["--help"]).output.split())
