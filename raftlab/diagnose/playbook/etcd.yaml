@@ -1131,7 +1131,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
     - <<: *last-writes
-      text: The restored data can lack the last confirmed writes. So list the writes in each old data directory. Choose the missing writes that you still need. Repeat them, the oldest one first. If possible, do this before you start the clients.
+      text: The restored data can lack the last confirmed writes. So list the writes in each old data directory. For each key, look only at its last write. Choose the missing writes that you still need. Repeat them, the oldest one first. If possible, do this before you start the clients.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."
