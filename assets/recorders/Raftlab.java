@@ -32,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -52,6 +53,13 @@ public final class Raftlab {
         public IntFunction<Object> commandAt;
     }
 
+    /** An entry as the recording has it. */
+    private static final class Entry {
+        long term;
+        Object command;
+        String text;
+    }
+
     private static final FileOutputStream FILE = open(System.getenv("RAFTLAB"));
     private static final AtomicLong BOOTS = new AtomicLong(System.currentTimeMillis() * 1000);
     private static final AtomicLong LINES = new AtomicLong(); // The numbers show that no line is missing.
@@ -61,7 +69,7 @@ public final class Raftlab {
     private final long boot = BOOTS.incrementAndGet();
     private final Consumer<State> state;
     private final State s = new State();
-    private final List<Long> terms = new ArrayList<>(); // the terms of the recorded entries, from `first` on
+    private final List<Entry> entries = new ArrayList<>(); // the recorded entries, from `first` on
     private long first = 1;
     private List<Object> line, saved;
 
@@ -90,22 +98,21 @@ public final class Raftlab {
         List<Object> disk = read();
         boolean unsaved = saved != null && !saved.equals(disk);
         List<Object> now = Arrays.asList(disk, s.role, s.commit, s.first, s.down, unsaved);
-        terms.subList(0, s.first < first ? terms.size() : (int) Math.min(s.first - first, terms.size())).clear();
+        entries.subList(0, s.first < first ? entries.size() : (int) Math.min(s.first - first, entries.size())).clear();
         first = s.first;
         int same = 0;
-        while (same < terms.size() && first + same <= s.last
-                && terms.get(same) == s.termAt.applyAsLong((int) first + same)) same++;
-        if (now.equals(line) && same == terms.size()) return;
+        while (same < entries.size() && first + same <= s.last && isAt(entries.get(same), (int) first + same)) same++;
+        if (now.equals(line) && same == entries.size()) return;
         line = now;
-        terms.subList(same, terms.size()).clear();
+        entries.subList(same, entries.size()).clear();
         StringJoiner log = new StringJoiner(",", "[", "]");
         for (int index = (int) first + same; index <= s.last; index++) {
-            long term = s.termAt.applyAsLong(index);
-            Object[] command = {readable(s.commandAt.apply(index))};
-            String text = ADDRESS.matcher(Arrays.deepToString(command)).replaceAll("");
-            text = quoted(text.substring(1, Math.min(61, text.length() - 1)));
-            terms.add(term);
-            log.add(join("[", index, ",", term, ",", text, "]"));
+            Entry entry = new Entry();
+            entry.term = s.termAt.applyAsLong(index);
+            entry.command = s.commandAt.apply(index);
+            entry.text = text(entry.command);
+            entries.add(entry);
+            log.add(join("[", index, ",", entry.term, ",", quoted(entry.text), "]"));
         }
         String text = join("{\"t\":", System.currentTimeMillis() / 1000.0, ",\"node\":", name(s.node),
                 ",\"boot\":", boot, ",\"term\":", s.term, ",\"role\":\"", s.role, "\",\"vote\":", name(s.vote),
@@ -117,6 +124,19 @@ public final class Raftlab {
         } catch (IOException error) {
             throw new UncheckedIOException(error);
         }
+    }
+
+    /** Return whether the log still has this entry. Comparing the values is much faster than printing them. */
+    private boolean isAt(Entry entry, int index) {
+        if (entry.term != s.termAt.applyAsLong(index)) return false;
+        Object old = entry.command;
+        entry.command = s.commandAt.apply(index);
+        return Objects.deepEquals(old, entry.command) || entry.text.equals(text(entry.command));
+    }
+
+    private static String text(Object command) {
+        String text = ADDRESS.matcher(Arrays.deepToString(new Object[] {readable(command)})).replaceAll("");
+        return text.substring(1, Math.min(61, text.length() - 1));
     }
 
     /** Return bytes as a string if they are plain text. Other commands stay as they are. */

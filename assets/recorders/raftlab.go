@@ -60,8 +60,14 @@ type RaftlabMutex struct {
 	state func() RaftlabState
 	boot  int64
 	line  raftlabLine
-	terms []int // the terms of the recorded entries, from line.first on
+	log   []raftlabEntry // the recorded entries, from line.first on
 	saved *raftlabDisk
+}
+
+type raftlabEntry struct {
+	term    int
+	command interface{}
+	text    string
 }
 
 type raftlabDisk struct {
@@ -101,7 +107,7 @@ func raftlabOpen(name string) *os.File {
 // Record starts the recording. The function `state` must not take the lock.
 func (m *RaftlabMutex) Record(state func() RaftlabState) {
 	if raftlabFile != nil {
-		m.state, m.boot, m.line, m.terms, m.saved = state, time.Now().UnixNano(), raftlabLine{}, nil, nil
+		m.state, m.boot, m.line, m.log, m.saved = state, time.Now().UnixNano(), raftlabLine{}, nil, nil
 		m.write()
 	}
 }
@@ -136,38 +142,46 @@ func (s RaftlabState) disk() raftlabDisk {
 	return disk
 }
 
+func raftlabText(command interface{}) string {
+	if data, ok := command.([]byte); ok && !raftlabBinary.Match(data) {
+		command = string(data)
+	}
+	text := fmt.Sprintf("%.1000s", fmt.Sprint(command))
+	if text == "<nil>" {
+		text = "nil"
+	}
+	return fmt.Sprintf("%.60s", raftlabAddress.ReplaceAllString(text, "_"))
+}
+
 func (m *RaftlabMutex) write() {
 	s := m.state()
 	disk := s.disk()
 	line := raftlabLine{disk, s.Role, s.Commit, s.Down, m.saved != nil && *m.saved != disk}
-	if gone := line.first - m.line.first; gone >= 0 && gone <= len(m.terms) {
-		m.terms = m.terms[gone:]
+	if gone := line.first - m.line.first; gone >= 0 && gone <= len(m.log) {
+		m.log = m.log[gone:]
 	} else {
-		m.terms = nil
+		m.log = nil
 	}
 	same := 0
-	for ; same < len(m.terms) && line.first+same <= s.Last; same++ {
-		if term, _ := s.Entry(line.first + same); term != m.terms[same] {
+	for ; same < len(m.log) && line.first+same <= s.Last; same++ {
+		term, command := s.Entry(line.first + same)
+		old := &m.log[same]
+		// Comparing the values is much faster than printing them.
+		if term != old.term || !reflect.DeepEqual(command, old.command) && raftlabText(command) != old.text {
 			break
 		}
+		old.command = command
 	}
-	if line == m.line && same == len(m.terms) {
+	if line == m.line && same == len(m.log) {
 		return
 	}
-	m.line, m.terms = line, m.terms[:same]
+	m.line, m.log = line, m.log[:same]
 	entries := [][3]interface{}{}
 	for index := line.first + same; index <= s.Last; index++ {
 		term, command := s.Entry(index)
-		if data, ok := command.([]byte); ok && !raftlabBinary.Match(data) {
-			command = string(data)
-		}
-		text := fmt.Sprintf("%.1000s", fmt.Sprint(command))
-		if text == "<nil>" {
-			text = "nil"
-		}
-		text = raftlabAddress.ReplaceAllString(text, "_")
-		m.terms = append(m.terms, term)
-		entries = append(entries, [3]interface{}{index, term, fmt.Sprintf("%.60s", text)})
+		text := raftlabText(command)
+		m.log = append(m.log, raftlabEntry{term, command, text})
+		entries = append(entries, [3]interface{}{index, term, text})
 	}
 	log, _ := json.Marshal(entries)
 	unsaved := "null" // Before the first Saved, the disk is unknown.

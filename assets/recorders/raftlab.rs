@@ -66,7 +66,8 @@ pub struct Recorder(Arc<Mutex<Recorded>>);
 struct Recorded {
     boot: Option<u128>,
     line: (State, bool),
-    terms: Vec<u64>,
+    /// The term and the printed command of each recorded entry, from `first` on.
+    log: Vec<(u64, Vec<u8>)>,
     just_saved: bool,
     disk: Option<(u64, Option<u64>, u64, Option<u64>)>,
 }
@@ -85,24 +86,33 @@ impl Recorder {
         let (mut s, mut old) = (state(), self.0.lock().unwrap());
         s.first = s.first.max(1);
         let disk = Some((s.term, s.vote, s.last, (s.last >= s.first).then(|| entry(s.last).0)));
-        if std::mem::take(&mut old.just_saved) {
+        let just_saved = std::mem::take(&mut old.just_saved);
+        if just_saved {
             old.disk = disk;
         }
         let unsaved = old.disk.is_some() && old.disk != disk;
-        let gone = s.first.checked_sub(old.line.0.first).unwrap_or(u64::MAX).min(old.terms.len() as u64);
-        old.terms.drain(..gone as usize);
-        let same = (s.first..=s.last).zip(&old.terms).take_while(|(i, term)| entry(*i).0 == **term).count();
-        if old.line == (s, unsaved) && same == old.terms.len() {
+        let gone = s.first.checked_sub(old.line.0.first).unwrap_or(u64::MAX).min(old.log.len() as u64);
+        old.log.drain(..gone as usize);
+        // Printing is slow. So compare the commands only after a save, or if something else has changed.
+        let skips_commands = old.line == (s, unsaved) && !just_saved;
+        let mut buffer = [0; 256];
+        let is_same = |(index, (old_term, old_command)): &(u64, &(u64, Vec<u8>))| {
+            let (term, command) = entry(*index);
+            term == *old_term && (skips_commands || print(command, &mut buffer) == &old_command[..])
+        };
+        let same = (s.first..=s.last).zip(&old.log).take_while(is_same).count();
+        if old.line == (s, unsaved) && same == old.log.len() {
             return;
         }
         old.line = (s, unsaved);
-        old.terms.truncate(same);
+        old.log.truncate(same);
         let mut entries = Vec::new();
         for index in s.first + same as u64..=s.last {
             let (term, command) = entry(index);
-            let text: String = format!("{command:?}").trim_matches('"').chars().take(60).collect();
+            let printed = print(command, &mut buffer);
+            let text: String = String::from_utf8_lossy(printed).trim_matches('"').chars().take(60).collect();
             let text = text.replace('\\', "\\\\").replace('"', "\\\"").replace(char::is_control, " ");
-            old.terms.push(term);
+            old.log.push((term, printed.to_vec()));
             entries.push(format!("[{index},{term},\"{text}\"]"));
         }
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
@@ -119,6 +129,14 @@ impl Recorder {
         );
         file.write_all(line.as_bytes()).expect("can't write to the file in RAFTLAB");
     }
+}
+
+/// Return as much of the printed command as fits into the buffer.
+fn print(command: impl Debug, buffer: &mut [u8]) -> &[u8] {
+    let mut rest = &mut *buffer;
+    let _ = write!(rest, "{command:?}");
+    let unused = rest.len();
+    &buffer[..buffer.len() - unused]
 }
 
 fn file() -> Option<&'static File> {

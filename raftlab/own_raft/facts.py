@@ -26,6 +26,7 @@ class Facts:
     """The end of a run that has had a leader. `logs` has the last log of each node."""
 
     def __init__(self, events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> None:
+        self._late_crashes = {it.node for it in _late_crashes(events)}
         events = _without_cleanup(events, logs)
         self.events, self.logs, self.has_clock = events, logs, has_clock
         self.wins = [it for it in events if type(it) is e.BecameLeader]
@@ -80,9 +81,15 @@ class Facts:
             commit = str(commits.get(node, "?"))
             if node in forgot:
                 commit = tr("{index} (after its restart)", index=commit)
-            name = node if node in self.running else tr("{node} (down)", node=node)
-            rows.append((name, commit, str(self.logs[node].last_index)))
+            rows.append((self._label(node), commit, str(self.logs[node].last_index)))
         return tuple(rows)
+
+    def _label(self, node: str) -> str:
+        if node in self.running:
+            return node
+        if node in self._late_crashes:  # A test can kill all nodes, and end before the other crashes are recorded.
+            return tr("{node} (down, perhaps after the test)", node=node)
+        return tr("{node} (down)", node=node)
 
 
 def _running(events: Sequence[e.Event], nodes: Iterable[str]) -> set[str]:
@@ -94,9 +101,14 @@ def _without_cleanup(events: Sequence[e.Event], nodes: Iterable[str]) -> Sequenc
     """Return the events without the last crashes if no node survives them. These crashes only end the test."""
     if _running(events, nodes):
         return events
-    last_crashes = {it.node: it for it in events if type(it) is e.NodeCrashed}.values()
-    cleanup = {id(it) for it in last_crashes if events[-1].at_us - it.at_us <= _CLEANUP_US}
+    cleanup = set(map(id, _late_crashes(events)))
     return [it for it in events if id(it) not in cleanup]
+
+
+def _late_crashes(events: Sequence[e.Event]) -> list[e.Event]:
+    """Return the last crash of each node if this crash is so late that it can belong to the end of the test."""
+    last_crashes = {it.node: it for it in events if type(it) is e.NodeCrashed}.values()
+    return [it for it in last_crashes if events[-1].at_us - it.at_us <= _CLEANUP_US]
 
 
 def _last_terms(first: int, last: int) -> str:

@@ -31,6 +31,8 @@ class RuleTexts(Struct, frozen=True):
 
     def after(self, look_at: str, advice: str) -> RuleTexts:
         """Return texts that name a more likely cause first. The usual advice follows it."""
+        if look_at == self.look_at and self.otherwise:  # These texts already name this cause first.
+            return replace(self, advice=advice)
         otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), self.look_at, self.advice)
         return replace(self, look_at=look_at, advice=advice, otherwise=(otherwise, *self.otherwise))
 
@@ -202,14 +204,14 @@ TEXTS_BY_RULE: Final = {
         tr("A follower deletes entries only if they conflict with the leader's entries."),
         _LOSS,
         _APPEND_ENTRIES,
-        sentences(tr("A request with fewer entries can arrive late."), _COMPARE_TERMS, _OLD_LEADER),
+        checklist=(sentences(tr("A request with fewer entries can arrive late."), _COMPARE_TERMS), _OLD_LEADER),
     ),
     "Commit Is Final": RuleTexts(
         "5.3",
         tr("A node never deletes an entry that it has committed."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        sentences(_OLD_LEADER, tr("Commit only entries that match the leader's log."), _COMPARE_TERMS),
+        checklist=(_OLD_LEADER, tr("Commit only entries that match the leader's log."), _COMPARE_TERMS),
     ),
     "Log Matching": RuleTexts(
         "5.3",
@@ -384,6 +386,8 @@ def texts_for(
     causes = (
         (TEXTS_BY_RULE["Step Down"].look_at, shown(broken.late_step_down)),
         (tr("Look at the code that restarts a node."), shown(broken.commit_at_restart)),
+        (tr("Look at the code that saves and reads the snapshot."), shown(broken.lost_snapshot)),
+        (_SNAPSHOT, shown(broken.moved_entries)),
         (_SENDING, _wrong_copy(broken, events)),
     )
     return next((fitting.after(look_at, advice) for look_at, advice in causes if advice), fitting)
@@ -405,11 +409,10 @@ def _most_exact_texts(
             return _for_log_matching(usual, broken, events)
         case "Needless Truncation" | "Commit Is Final" if is_all_snapshot:
             look_at = tr("Look at the code that handles InstallSnapshot and AppendEntries.")
-            advice = tr(
-                "If a snapshot ends at or before the node's commit index, ignore this snapshot. "
-                "If the log has the snapshot's last entry with the same term, keep all entries after it."
+            return replace(usual, look_at=look_at).checking_first(
+                tr("If a snapshot ends at or before the node's commit index, ignore this snapshot."),
+                tr("If the log has the snapshot's last entry with the same term, keep all entries after it."),
             )
-            return replace(usual, look_at=look_at, advice=sentences(advice, usual.advice))
         case rule if rule in _ABOUT_STORING and broken.has_new_snapshot:
             return usual.after(_SNAPSHOT, _NEW_SNAPSHOT)
         case "Needless Truncation" | "State Machine Safety" if _has_changed_term(log, broken.index, events):
@@ -426,7 +429,7 @@ def _most_exact_texts(
             if _may_keep_conflicts(broken, events):
                 usual = replace(usual, checklist=tuple(it for it in usual.checklist if it != _CONFIRMS_CONFLICT))
                 return usual.after(_APPEND_ENTRIES, sentences(_NO_DELETION, _CONFLICT))
-            return usual.checking_first(_CONFIRMS_CONFLICT)
+            return usual.checking_first(_MAJORITY_SIZE, _CONFIRMS_CONFLICT)
         case "Commit Within Log" if is_leader:
             advice = tr(
                 "raftlab counts entries from 1. Leave out `log[0]` only if it is a placeholder. Add 1 to `commit` only "

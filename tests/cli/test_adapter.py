@@ -36,7 +36,7 @@ def test_a_recorder_writes_only_changes_and_only_when_it_is_on(language, tmp_pat
     subprocess.run(run, check=True, env={**os.environ, "RAFTLAB": "out.jsonl"})
 
     lines = [json.loads(line) for line in Path("out.jsonl").read_bytes().splitlines()]
-    assert [it["n"] for it in lines] == [1, 2, 3, 4]
+    assert [it["n"] for it in lines] == [1, 2, 3, 4, 5, 6]
     text = 'x="é"!'
     assert {(it["node"], it["term"], it["role"], it["boot"]) for it in lines} == {
         ("S1", 2, "follower", lines[0]["boot"])
@@ -46,6 +46,8 @@ def test_a_recorder_writes_only_changes_and_only_when_it_is_on(language, tmp_pat
         ("S2", 1, 3, False, [[2, 2, text], [3, 2, text]]),
         ("S2", 2, 3, False, []),
         (None, 2, 2, True, []),
+        (None, 2, 3, True, [[3, 2, text]]),
+        (None, 3, 4, True, [[3, 2, "moved"], [4, 2, "moved"]]),  # The term of entry 3 stays the same.
     ]
 
 

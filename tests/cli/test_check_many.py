@@ -112,7 +112,7 @@ def test_each_test_of_go_runs_alone() -> None:
     runs = json.loads(raftlab("check --format json -- go test -vet=off -count 3 -run=Steps|Fails").stdout)
 
     assert {it["test"]: (it["result"], it["lines"]) for it in runs} == {
-        "TestSteps": ("passed", 4),
+        "TestSteps": ("passed", 6),
         "TestFails": ("failed", 0),
     }
 
@@ -652,14 +652,14 @@ def test_advice_that_fits_few_failures_of_a_test_gets_only_a_command(others: int
     text = raftlab("check .").stdout
 
     assert ("leaderCommit" in text) == is_explained
-    assert ("To see a possible bug: raftlab check A.0.jsonl" in text) != is_explained
+    assert ("To see a possible bug that is not shown above: raftlab check A.0.jsonl" in text) != is_explained
 
 
 def test_a_possible_bug_that_is_not_explained_gets_a_command() -> None:
     Path("hint").write_text(recording(f"{STORED}; b vote=none"))
     Path("bug").write_text(recording(DOUBLE_VOTE))
 
-    assert "To see a possible bug: raftlab check hint\n" in raftlab("check bug hint").stdout
+    assert "To see a possible bug that is not shown above: raftlab check hint\n" in raftlab("check bug hint").stdout
     assert "To see a possible bug" not in raftlab("check hint").stdout
 
 
@@ -837,7 +837,7 @@ def test_hints_that_differ_only_in_nodes_and_numbers_share_a_command() -> None:
         "one and two show a possible bug. For example: b resets its vote, although it is",
         "still in term 1.",
         "To see it: raftlab check one",
-        "To see a possible bug: raftlab check other",
+        "To see a possible bug that is not shown above: raftlab check other",
     ]
 
 

@@ -954,7 +954,7 @@ _THIRD = "b log=12; b term=3 role=candidate; c term=3; b role=leader; b log=123"
         (f"{ELECTED}; {_ALONE}", "a and b never reach term 2.", "c never"),
         (f"{ELECTED}; {_ALONE}", "look for a deadlock in a and b.", "nextIndex"),
         (f"{ELECTED}; b vote=none; {_ALONE}", "a possible bug", "deadlock"),
-        (STORED, "only up to its commit index", "deadlock"),
+        (STORED, "can miss bugs there", "deadlock"),
         (f"{ELECTED}; {_ALONE}; a log=1; b log=1", "a and b never reach term 2", "deadlock"),
         (f"{ELECTED}; {_ALONE}; a down=true; b down=true", "no winner", "deadlock"),
         (f"{SECOND}; c log=1; {_THIRD}", "b 0 3", "nextIndex"),
@@ -1135,6 +1135,32 @@ def test_a_node_that_restarts_after_a_vote_has_not_asked_for_it(path, end, is_ke
     assert (
         "keeps its vote for" in said(path, f"{ELECTED}; a down=true; c term=2 role=candidate vote=c; {end}")
     ) == is_kept
+
+
+@pytest.mark.parametrize("crash", ["a down=true", "a role=follower; a down=true"])
+@pytest.mark.parametrize("end", ["c role=follower", "a boot=5 down=false role=follower"])
+def test_a_crashed_node_has_not_asked_for_a_vote(path, crash, end):
+    said(path, f"{ELECTED}; {crash}; c term=2 role=candidate vote=c; b term=2; {end}")
+
+    events = run("events", path).stdout
+
+    assert "b moves to term 2, but its vote is still for a." in events
+    assert "votes for a in term 2" not in events
+
+
+def test_a_commit_on_half_of_the_nodes_points_first_to_the_size_of_the_majority(path):
+    second = "b term=2 role=candidate vote=b; c term=2 vote=b; d term=2 vote=b; b role=leader"
+    first = "a term=1 role=candidate vote=a; b term=1 vote=a; c term=1 vote=a; a role=leader; a log=1"
+    path.write_text(recording(f"{first}; {second}; b log=2; c log=2; b commit=1", "abcd"))
+
+    assert check(path).first.rule.checklist[0].startswith("Check the size of the majority")
+
+
+def test_the_limits_of_a_recording_do_not_sound_like_a_diagnosis(path):
+    text = said(path, f"{STORED}; a commit=1; b commit=1")
+
+    assert "So raftlab can miss bugs there." in text
+    assert " must " not in text
 
 
 def test_a_command_that_is_stored_twice_is_shown_at_both_indexes(path):
@@ -1400,7 +1426,9 @@ def test_a_trace_has_the_timer_hint_too(path):
     ("end", "commits"),
     [
         ("c", "a 1 1 b 1 1 c 0 0"),
-        ("b down=true", "a 1 1 b (down) 1 1 c 0 0"),
+        ("b down=true; c term=1 ms=500", "a 1 1 b (down) 1 1 c 0 0"),
+        ("b down=true", "a 1 1 b (down, perhaps after the test) 1 1 c 0 0"),
+        ("b down=true; a down=true ms=500", "a (down, perhaps after the test) 1 1 b (down) 1 1 c 0 0"),
         ("b boot=5 commit=0", "a 1 1 b 0 (after its restart) 1 c 0 0"),
         ("b boot=5 commit=0; b commit=1; c boot=5", "a 1 1 b 1 1 c 0 0"),
         ("c term=1 log=1 commit=1", ""),
@@ -1411,7 +1439,7 @@ def test_the_last_commit_indexes_are_named_if_they_differ(path, end, commits):
     checked = said(path, f"{STORED}; a commit=1; b commit=1; {end}")
 
     diagnosed = " ".join(run("diagnose", path).stdout.split())
-    ends = re.findall(r"(\w(?: \(down\))?) ends with commit index (.*?) and last log index (\d)", diagnosed)
+    ends = re.findall(r"(\w(?: \(down[^)]*\))?) ends with commit index (.*?) and last log index (\d)", diagnosed)
 
     assert "".join(re.findall(r"node last commit index last log index (.*?) A recording", checked)) == commits
     assert " ".join(map(" ".join, ends)) == commits
@@ -1585,7 +1613,7 @@ def test_the_proof_of_a_different_entry_describes_its_own_line(path):
 
     assert "a term 1 leader a doesn't count for the majority: it stores entry 2 from term 1, not from term 2" in text
     assert "a term 2 follower a is now in term 2, but still has its entry 2 from term 1." in text
-    assert "answers AppendEntries" in check(path).first.rule.checklist[0]
+    assert "answers AppendEntries" in check(path).first.rule.checklist[1]
 
 
 @pytest.mark.parametrize(("first", "is_behind"), [(2, True), (3, False)])

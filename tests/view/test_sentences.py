@@ -40,6 +40,8 @@ def test_a_command_that_a_source_cannot_read_is_no_code() -> None:
 def test_a_source_shows_what_it_knows() -> None:
     assert at(e.NodeObserved, term=2, vote=None, leader="n2") == "n1 is now in this state: term 2, no vote, leader n2."
     assert at(e.NodeObserved, last_index=32) == "n1's log ends at entry 32."
+    assert at(e.NodeObserved, last_index=0) == "n1's log is empty."
+    assert at(e.NodeObserved, term=0, last_index=0) == "n1 is now in this state: term 0, empty log."
 
 
 def test_a_source_says_what_it_does_not_know() -> None:

@@ -124,7 +124,9 @@ def _print_similar_hints(examples: dict[str, Run], *, is_explained: bool) -> Non
     assert run.answer
     command = shlex.join(["raftlab", "check", *run.answer.files])
     if len(examples) == 1 and not is_explained:
-        text = tr("To see a possible bug: {command}") if run.has_possible_bug else tr("To see advice: {command}")
+        text = tr("To see advice: {command}")
+        if run.has_possible_bug:
+            text = tr("To see a possible bug that is not shown above: {command}")
         say(text.format(command=command))
         return
     if is_explained:

@@ -64,9 +64,7 @@ def print_answer(answer: Answer, with_facts: bool, offers_page: bool = True, has
     if with_facts and answer.end_table:
         say(*(f"  {it}" for it in end_lines(answer)), "")
     if with_facts and answer.facts and not answer.hints:  # A hint already points to some code.
-        limit = tr("A recording doesn't show how nodes send or apply entries. So raftlab can miss bugs there.")
-        send = tr("The leader must send its entries and its commit index to each follower.")
-        _paragraph(sentences(limit, send, tr("A node must apply entries in order, and only up to its commit index.")))
+        _paragraph(tr("A recording doesn't show how nodes send or apply entries. So raftlab can miss bugs there."))
         say()
     if first:
         command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)

@@ -91,6 +91,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     `has_new_snapshot` means that the node's snapshot index rises in the line that breaks the rule.
     `late_step_down` has advice if the wrong entry can come from an old leader that has stepped down late.
     `commit_at_restart` has advice if a commit index in the proofs has risen at a restart.
+    `lost_snapshot` and `moved_entries` have advice if a node's snapshot has gone wrong in this line or an earlier one.
     If two copies of an entry have different commands, `different_command` is the command in the second copy.
     """
 
@@ -109,6 +110,8 @@ class InvariantBroken(Event, frozen=True, gc=False):
     late_step_down: str = ""
     different_command: str | None = None
     commit_at_restart: str = ""
+    lost_snapshot: str = ""
+    moved_entries: str = ""
 
     @property
     def is_about_kept_entry(self) -> bool:

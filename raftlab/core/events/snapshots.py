@@ -12,6 +12,9 @@ class SnapshotTaken(Event, frozen=True, gc=False):
 
     The node deletes entries only up to `compacted_index`. So a follower that is a little behind needs no snapshot. If
     `compacted_index` is UNKNOWN, the node deletes the entries up to `index`.
+
+    A recording shows that a snapshot changes, but not whether the node takes, installs or loses it. Only there,
+    `old_index` has the index of the previous snapshot, or 0. With `replaces_log`, no old entry stays in the log.
     """
 
     weight = NORMAL
@@ -23,9 +26,21 @@ class SnapshotTaken(Event, frozen=True, gc=False):
     config: Config = UNKNOWN
     compacted_index: int = UNKNOWN
     compacted_term: int = UNKNOWN
+    old_index: int = UNKNOWN
+    replaces_log: bool = False
+
+    def rule_id(self) -> str:
+        """Return "" for a recording, because it doesn't show which rule has changed the snapshot."""
+        return self.rule or (self.default_rule if self.old_index is UNKNOWN else "")
+
+    def goes_back(self) -> bool:
+        """Return whether the previous snapshot had more entries."""
+        return self.old_index is not UNKNOWN and self.index < self.old_index
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
+        if self.replaces_log:
+            node.log.observe_end(self.index, self.term)
         if self.config is not UNKNOWN:
             node.snapshot = Snapshot(self.index, self.term, self.config, node.machine.copy())
         if self.compacted_index is UNKNOWN:

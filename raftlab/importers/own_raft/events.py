@@ -12,7 +12,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import Imported
-from raftlab.importers.own_raft.hints import commit_at_restart, find_hints, late_step_down
+from raftlab.importers.own_raft.hints import commit_at_restart, find_hints, late_step_down, lost_snapshot, moved_entries
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -138,6 +138,8 @@ class _Trace:
                 has_new_snapshot=state.log.snapshot_index > state.previous.log.snapshot_index,
                 late_step_down=late_step_down(state, self._recording), different_command=violation.different_command,
                 commit_at_restart=commit_at_restart(violation, self._recording),
+                lost_snapshot=lost_snapshot(violation, self._recording),
+                moved_entries=moved_entries(violation, self._recording),
             )  # fmt: skip
         self._log_events[id(state)] = next((at for at in range(start, last) if appended_by(self.events[at])), last)
 
@@ -186,6 +188,7 @@ class _Trace:
         old, log, last_kept = state.previous.log, state.log, _last_kept(state)
         is_snapshot_first = last_kept > 0 and log.snapshot_index < old.snapshot_index
         added = tuple(it for it in state.added if it.index > last_kept) if last_kept else state.added
+        replaces_log = False
         if is_snapshot_first:
             commit = self._add_snapshot(state, commit, keeps_entries=True)
         if state.deleted is not None and not state.restarted:
@@ -194,11 +197,13 @@ class _Trace:
                 # With an older snapshot, `deleted` skips the entries that change only their command.
                 changed = next((it.index for it in added if old.entry(it.index)), old.last_index)
                 self.emit(e.LogTruncated, None, min(changed, max(state.deleted.index, last_kept + 1)), old.last_index)
+        elif added and added[0].index - 1 == log.snapshot_index < old.snapshot_index:
+            replaces_log = True  # A separate event would say that the log is empty, but the node never has this state.
         elif state.deleted is not None or log.snapshot_index < old.snapshot_index:
             last = added[0].index - 1 if added else log.last_index
             self.emit(e.NodeObserved, None, last_index=last, last_term=log.term_at(last) or (UNKNOWN if last else 0))
         if state.changes_snapshot and not is_snapshot_first:
-            commit = self._add_snapshot(state, commit, keeps_entries=last_kept > 0)
+            commit = self._add_snapshot(state, commit, keeps_entries=last_kept > 0, replaces_log=replaces_log)
         if added:
             last_added, position = added[-1], len(self.events)
             first = self._entries.setdefault((last_added.index, last_added.term), position)
@@ -219,19 +224,20 @@ class _Trace:
                 cause = self._entries.get((new[-1].index, new[-1].term))
                 self.emit(e.EntriesAppended, cause, new, in_place=not is_missing, fills_gap=is_missing)
 
-    def _add_snapshot(self, state: State, commit: int, *, keeps_entries: bool) -> int:
+    def _add_snapshot(self, state: State, commit: int, *, keeps_entries: bool, replaces_log: bool = False) -> int:
         """Add the events for a new snapshot. Return the commit index that the node has after them."""
         old, log, index = state.previous.log, state.log, state.log.snapshot_index
         keeps_entries |= log.entry(index + 1) is not None and log.entry(index + 1) is old.entry(index + 1)
         term = (old.term_at(index) if keeps_entries else None) or log.snapshot_term
         commits_own_entry = index <= state.commit and old.term_at(index) == log.snapshot_term
-        if index > state.previous.commit and not commits_own_entry:  # The snapshot must come from the leader.
+        # Without a commit of its own, the node must have got a newer snapshot from the leader.
+        if index > max(state.previous.commit, old.snapshot_index) and not commits_own_entry:
             self.emit(e.SnapshotInstalled, None, index, term)
             return index
         if commit < index <= state.commit:  # A snapshot has only committed entries, so the commit comes first.
             commit = min(state.commit, state.added[0].index - 1) if state.added else state.commit
             self._add_commit(state, commit)
-        self.emit(e.SnapshotTaken, None, index, term)
+        self.emit(e.SnapshotTaken, None, index, term, old_index=old.snapshot_index, replaces_log=replaces_log)
         return commit
 
 

@@ -13,7 +13,7 @@ from raftlab.importers.own_raft.timers import timer_not_reset
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
 
     from raftlab.core.invariants.recorded import State, Violation
     from raftlab.importers.imported import Imported
@@ -229,3 +229,44 @@ def commit_at_restart(violation: Violation, recording: Recording) -> str:
             )
             return state.fill_in(text, place=recording.place(state), old=state.previous.commit)
     return ""
+
+
+def lost_snapshot(violation: Violation, recording: Recording) -> str:
+    """Return advice if a node has restarted without its snapshot, and with a shorter log. Or return ""."""
+    for state in _snapshot_changes(violation, recording):
+        old, log = state.previous.log, state.log
+        is_shorter = log.snapshot_index < old.snapshot_index and log.last_index < old.last_index
+        if state.restarted and is_shorter and state.term:  # In term 0, the node has lost everything.
+            text = stored(
+                "At {place}, {node} restarts without its snapshot up to entry {index}. Its last index falls from {old} "
+                "to {new}. Save the snapshot's last index and term together with the log. A restarting node must read "
+                "both values back."
+            )
+            ends = {"old": old.last_index, "new": log.last_index}
+            return state.fill_in(text, place=recording.place(state), index=old.snapshot_index, **ends)
+    return ""
+
+
+def moved_entries(violation: Violation, recording: Recording) -> str:
+    """Return advice if a node's last command has got another index together with a new snapshot. Or return ""."""
+    for state in _snapshot_changes(violation, recording):
+        old, log = state.previous.log, state.log
+        was_last, last = old.entry(old.last_index), log.entry(log.last_index)
+        if state.restarted or not (was_last and last) or log.snapshot_index < old.snapshot_index:
+            continue
+        copies = [it for it in old if (it.term, it.text) == (last.term, last.text)]  # A test can repeat one command.
+        if last.text and copies == [was_last] and log.snapshot_index < was_last.index != last.index:
+            text = stored(
+                "At {place}, {node} records a new snapshot. Its last index changes from {old} to {new}, but its last "
+                "command stays the same. When the node shortens its log, each remaining entry must keep its index. "
+                "Also check the recorded field `first`."
+            )
+            return state.fill_in(text, place=recording.place(state), old=was_last.index, new=last.index)
+    return ""
+
+
+def _snapshot_changes(violation: Violation, recording: Recording) -> Iterator[State]:
+    """Yield the states with another snapshot, up to the state that breaks a rule about entries."""
+    if violation.index:
+        earlier = takewhile(lambda it: it is not violation.state, recording.states)
+        yield from (it for it in (*earlier, violation.state) if not it.dead and it.changes_snapshot)

@@ -81,8 +81,11 @@ class Recording(Struct, kw_only=True):
         # voter's line. If the test ends at this moment, the candidate's line never comes.
         can_ask = {(it.term, it.node) for it in self.states if it.role is not FOLLOWER or it.dead}
         terms = {term for term, _ in can_ask}
-        ends = [*{it.node: it for it in self.states}.values(), *(it.previous for it in self.states if it.restarted)]
-        may_ask_next = {id(it): (it.term + 1, it.node) for it in ends if it.role is not LEADER}
+        running = [it for it in self.states if not it.dead]
+        ends = [*{it.node: it for it in running}.values(), *(it.previous for it in running if it.restarted)]
+        crashed = {id(it.previous) for it in self.states if it.dead}  # The line of a crash would show the new term.
+        ends = [it for it in ends if it.role is not LEADER and id(it) not in crashed]
+        may_ask_next = {id(it): (it.term + 1, it.node) for it in ends}
         if Assumption.ORDER not in self.verdict.assumptions:
             can_ask.update(may_ask_next.values())
         for state in self.states:

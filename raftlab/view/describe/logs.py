@@ -204,6 +204,13 @@ def _confirmed(event: e.LeadConfirmed) -> str:
 
 
 def _snapshot_taken(event: e.SnapshotTaken) -> str:
+    if event.goes_back():
+        text = tr("{node}'s snapshot now ends at entry {index}. Its previous snapshot ended at entry {old}")
+        if not event.index:
+            text = tr("{node} no longer has its snapshot up to entry {old}")
+        return text.format(node=event.node, index=event.index, old=event.old_index)
+    if event.old_index is not UNKNOWN:
+        return tr("{node} now has a snapshot up to entry {index}", node=event.node, index=event.index)
     kept = event.compacted_index
     if kept is UNKNOWN:
         return tr("{node} takes a snapshot up to entry {index}", node=event.node, index=event.index)

@@ -27,9 +27,9 @@ _FIELDS = {
     "leader": (tr("leader {leader}"), tr("no leader")),
     "commit": (tr("commit index {commit}"), ""),
     "applied": (tr("last applied entry {applied}"), ""),
-    "last_index": (tr("log ends at entry {last_index}"), ""),
+    "last_index": (tr("log ends at entry {last_index}"), tr("empty log")),
 }
-"""Each field has two texts. The second text is used if the value is None."""
+"""Each field has two texts. The second text is used if the value is None, or if the log ends at index 0."""
 
 
 def _observed(event: e.NodeObserved) -> str:
@@ -48,7 +48,8 @@ def _observed(event: e.NodeObserved) -> str:
         known.append(state_word(event.role))
     for field, (words, without) in _FIELDS.items():
         if (value := getattr(event, field)) is not UNKNOWN and field not in event.unknown:
-            known.append(without if value is None else words.format_map({field: value}))
+            is_empty = value is None or (field, value) == ("last_index", 0)
+            known.append(without if is_empty else words.format_map({field: value}))
     if event.config is not UNKNOWN:
         known.append(config_text(event.config))
     unknown = ""
@@ -60,6 +61,10 @@ def _observed(event: e.NodeObserved) -> str:
         unknown = text.format(node=event.node, fields=fields)
     if not (values := with_commas(*known)):
         return unknown or tr("The files mention {node}", node=event.node)
+    if len(known) == 1 and event.commit is not UNKNOWN and "commit" not in event.unknown:
+        return followed_by(tr("{node}'s commit index is now {index}", node=event.node, index=event.commit), unknown)
+    if len(known) == 1 and event.last_index == 0:
+        return followed_by(tr("{node}'s log is empty", node=event.node), unknown)
     if len(known) == 1 and event.last_index is not UNKNOWN:
         return followed_by(tr("{node}'s log ends at entry {index}", node=event.node, index=event.last_index), unknown)
     return followed_by(tr("{node} is now in this state: {values}", node=event.node, values=values), unknown)

@@ -139,7 +139,7 @@ _WORDS: Final[dict[type[e.Event], Callable[[Any], str]]] = {
     e.LogTruncated: lambda event: tr("deletes {from_index}…", from_index=event.from_index),
     e.AppendRefused: lambda event: tr_as("mark", "refuses"),
     e.CommitAdvanced: lambda event: tr("commit {index}", index=event.index),
-    e.SnapshotTaken: lambda event: tr("snap {index}", index=event.index),
+    e.SnapshotTaken: lambda event: tr("snap {index}", index=event.index) if event.index else tr("no snapshot"),
     e.SnapshotInstalled: lambda event: tr("installs {index}", index=event.index),
     e.TimerFired: lambda event: _TIMERS.get(event.timer, timer_name(event.timer)),
     e.ClientAsked: lambda event: tr("asked {text}", text=event.text).rstrip(),

@@ -12,4 +12,8 @@ fn main() {
     record(s, [0, 1, 2, 2]);
     (s.last, s.vote) = (2, None);
     record(s, [0, 1, 2, 2]);
+    s.last = 3;
+    record(s, [0, 1, 2, 2]);
+    (s.first, s.last) = (3, 4);
+    recorder.record(|| s, |_| (2, "moved"));
 }

@@ -21,6 +21,11 @@ func TestSteps(t *testing.T) {
 	record()
 	s.Last, s.Vote = 2, -1
 	record()
+	s.Last = 3
+	record()
+	s.First, s.Last = 3, 4
+	s.Entry = func(i int) (int, interface{}) { return 2, "moved" }
+	record()
 }
 
 func TestFails(t *testing.T) { t.Fatal("no leader") }

@@ -30,7 +30,7 @@ class Snapshots:
     def take(self, event: e.SnapshotTaken) -> None:
         """Add a beat for the first snapshot that replaces entries in a log."""
         name, index = str(event.node), event.index if event.compacted_index is UNKNOWN else event.compacted_index
-        if not index:  # The log keeps all its entries.
+        if not index or event.goes_back():  # The snapshot replaces no entry.
             return
         draft = Draft(
             tr("{node} replaces entries 1 to {index} with a snapshot.", node=name, index=index),
