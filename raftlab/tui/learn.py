@@ -191,8 +191,17 @@ class LearnScreen(Acting):
         if self.show.is_playing:
             self.action_do("enter")
             self._pause_at_result()
-        elif not self.pause.swallow_key():
+        elif self.pause.swallow_key():
+            return
+        elif self.has_unread_text:
+            self.action_scroll(max(1, self.query_one(ProsePane).size.height - 2))  # Labels can cover two rows.
+        else:
             self.action_do("enter")
+
+    @property
+    def has_unread_text(self) -> bool:
+        """Whether the step is over, but the end of its text is still hidden."""
+        return not (self.controls.is_open or self.show.is_playing) and self.query_one(ProsePane).has_rows_below
 
     def _pause_at_result(self) -> None:
         if self.play.verdict is not None and not self.show.is_playing:
@@ -292,6 +301,7 @@ class LearnScreen(Acting):
     def action_scroll(self, rows: int) -> None:
         if self.children:
             self.query_one(ProsePane).scroll_lines(rows)
+            self._keys.redraw()
 
     # -- the board ----------------------------------------------------------------------------------------
 

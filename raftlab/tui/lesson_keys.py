@@ -138,6 +138,8 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         return ""
     if screen.pause.is_on:
         return None
+    if screen.has_unread_text:
+        return tr("read on")
     # If the answer needs another number, the step accepts a space after the typed text.
     needs_another = screen.controls.asks and play.step.type_key(screen.controls.typed, " ").endswith(" ")
     return tr("next number") if needs_another else screen.controls.enter_words

@@ -102,3 +102,24 @@ def test_the_explanation_below_an_error_says_that_it_is_about_the_selected_line(
     (board,) = open_lesson("etcd-from-zero")[0].boards["file"].move("start", "")
 
     assert board.sheet().reason.startswith("▸ Selected line: ")
+
+
+async def test_enter_shows_the_rest_of_a_long_explanation_before_it_leaves_the_step() -> None:
+    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "quota")
+    screen = LearnScreen(play)
+
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        for key in "xcfap":
+            await pilot.press(key)
+            if screen.show.is_playing:
+                await pilot.press("n")
+        screen.pause.end()
+        screen.update_views()
+        await pilot.pause()
+        assert "etcdctl alarm disarm" not in words_on(app)
+        assert "read on" in words_on(app)
+        await pilot.press("enter")
+        assert "etcdctl alarm disarm" in words_on(app)
+        await pilot.press("enter")
+
+    assert play.step.id != "quota"
