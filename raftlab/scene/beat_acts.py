@@ -22,7 +22,7 @@ from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.details.commands import repeat_in, with_repeat, with_request_numbers
 from raftlab.scene.details.links import with_network
-from raftlab.scene.details.nodes import with_pre_vote, with_voter_roles
+from raftlab.scene.details.nodes import with_pre_vote, with_removed_nodes, with_voter_roles
 from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture.acts import LectureActs
 from raftlab.scene.lecture.details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
@@ -64,6 +64,7 @@ class BeatActs:
         self.details: list[Detail] = []
         self.hides_terms = False
         self._repeat = repeat_in(story.timeline) if self._order else None
+        self._is_what_if = story.start > 0
         self._acts: dict[int, Act] = {}
 
     def add_detail(self, detail: Detail) -> None:
@@ -138,8 +139,11 @@ class BeatActs:
                 act = act.changed(lambda it: replace(it.with_frames(beat.look.frames), lit=0))
             elif _is_all_joint(act.start) and _is_all_joint(act.end):
                 act = with_voter_roles(act, beat, self._timeline)
+            elif beat.wording.is_written:  # Elsewhere, a new node that copies an old list could count as removed.
+                act = with_removed_nodes(act, beat, self._timeline)
             if self._repeat:
-                act = with_repeat(with_request_numbers(act, beat, self._timeline), self._repeat, self._timeline)
+                act = with_request_numbers(act, beat, self._timeline)
+                act = with_repeat(act, self._repeat, self._timeline, is_what_if=self._is_what_if)
         for detail in self.details:
             act = detail(act, beat, self._timeline)
         if self._lecture and beat.is_about("message"):

@@ -65,6 +65,7 @@ class Memory(Struct, frozen=True):
 
     value: str = ""
     last_request: Request | None = None
+    is_wrong: bool = False  # If true, the node has applied one request more than once.
 
 
 class Cell(Struct, frozen=True):

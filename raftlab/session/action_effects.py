@@ -21,6 +21,7 @@ from raftlab.scene.story.after_action import (
     request_in_words,
     waits_for_new_entry,
     who_caught_up,
+    with_unseen_answer,
 )
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.explanations.buyers import explain_lost_answers
@@ -114,6 +115,8 @@ class ActionEffects(Struct, frozen=True):
         beats = with_late_entries(timeline, beats)
         if request := self._missing_request(beats[0]):
             beats = [request, *beats]
+        if not is_lecture:  # A lecture explains its own buyers.
+            beats = with_unseen_answer(timeline, beats, self.position, self.seen)
         if not is_lecture and any(it.is_about("read.") for it in self.seen):  # A lecture explains its own readers.
             beats = with_failed_read(timeline, beats, self.position)
         return Show(story.with_beats(beats) if len(beats) > len(story.beats) else story, is_lecture=is_lecture)

@@ -117,7 +117,8 @@ def test_nobody_waits_for_a_list_of_voters_that_is_already_committed(config_on: 
 
 
 def test_nobody_waits_for_a_joint_entry_that_is_already_committed() -> None:
-    lane = Lane.begin(replace(open_scenario("joint-consensus"), off=("config-from-commit",)), 2_200_000)
+    scenario = open_scenario("tests/data/stories/joint-fast.yaml")
+    lane = Lane.begin(replace(scenario, off=("config-from-commit",)), 2_200_000)
     kinds = [it.kind for it in tell(lane.timeline, "members").beats]
 
     assert "conf.both" in kinds

@@ -426,7 +426,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
             "n2 crashes.",
             "1 of 2 voters still runs. Without a majority, no leader can commit new entries.",
         ),
-        ("joint-growth", "A second entry lists only the new voters.", "A majority now needs 3 of 5 voters."),
+        ("joint-growth", "Entry 4 lists only the new voters.", "A majority now needs 3 of 5 voters."),
         (
             "joint-votes",
             "n2 asks the others for their votes.",
@@ -593,7 +593,7 @@ def test_nodes_with_an_older_list_of_voters_can_still_be_a_majority() -> None:
 
 @pytest.mark.parametrize(
     ("name", "sentence"),
-    [("removed-leader", "A second entry lists only the new voters."), ("stale-read", "n1 refuses the read.")],
+    [("removed-leader", "Entry 13 lists only the new voters."), ("stale-read", "n1 refuses the read.")],
 )
 def test_a_story_names_the_step_that_ends_a_change_or_a_read(name: str, sentence: str) -> None:
     assert sentence in [beat.sentence for beat in show(name).beats]

@@ -767,7 +767,7 @@ def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_l
     assert "n3 adds an empty entry" in show.beats[5].reason
 
 
-def test_two_candidates_with_two_lists_get_two_bars_each() -> None:
+def test_two_candidates_behind_a_partition_keep_the_bar_that_lacks_votes() -> None:
     it = at_first("members-both", "conf.yes")
     press(it, "3", "c")
     show = it.player.show
@@ -775,12 +775,7 @@ def test_two_candidates_with_two_lists_get_two_bars_each() -> None:
     shapes = Drawing(DARK).painting(show.act([beat.kind for beat in show.beats].index("elect.split")).end).shapes()
 
     labels = [shape.text for shape in shapes if shape.key.startswith("bar") and shape.key.endswith("label")]
-    assert [it[:4] + it[-10:] for it in labels] == [
-        "n4: old voters",
-        "n4: new voters",
-        "n5: old voters",
-        "n5: new voters",
-    ]
+    assert labels == ["0 of 3 old voters"] * 2
 
 
 def test_a_split_vote_names_the_nodes_that_refuse_because_of_their_logs() -> None:

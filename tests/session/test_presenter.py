@@ -26,6 +26,7 @@ from tests.runs import BUSY_CRASH
 from tests.session.talks import lecture, played, player, scene_of
 
 BUSY_BRIDGE = "tests/data/stories/busy-bridge.yaml"
+FAST_JOINT = "tests/data/stories/joint-fast.yaml"
 
 
 def presenter(*names: str) -> Presenter:
@@ -1305,7 +1306,7 @@ def test_the_preview_of_a_cut_counts_with_each_sides_own_lists(sentence: str, ke
 @pytest.mark.parametrize(
     ("name", "sentence", "keys", "words"),
     [
-        ("joint-consensus", "4 of 6 nodes confirm", "5 c 6 c", 'n5 confirmed "old+new" before it stopped.'),
+        (FAST_JOINT, "4 of 6 nodes confirm", "5 c 6 c", 'n5 confirmed "old+new" before it stopped.'),
         ("joint-consensus", "4 of 6 nodes confirm", "2 c", 'n5 confirms "old+new", too.'),
         ("bridge-partition", "so it starts an election", "w", "n2 answers n3 with the higher term 3, so n3 steps down"),
     ],
@@ -1317,7 +1318,7 @@ def test_a_what_if_says_why_an_entry_is_committed_or_a_crown_goes(
 
 
 def test_an_old_voter_counts_until_the_new_list_is_committed() -> None:
-    it, scenes = what_if("joint-consensus", "4 of 6 nodes confirm", "5 c 6 c")
+    it, scenes = what_if(FAST_JOINT, "4 of 6 nodes confirm", "5 c 6 c")
     stored = next(scene for scene in scenes if "stores a new list" in scene.sentence)
     it.player.go(next(at for at, scene in enumerate(scenes) if "n1, n3 and n4 ask" in scene.sentence))
 
@@ -1328,7 +1329,7 @@ def test_an_old_voter_counts_until_the_new_list_is_committed() -> None:
 
 
 def test_the_bars_of_two_candidates_with_different_lists_name_their_nodes() -> None:
-    scenes = what_if("joint-consensus", "4 of 6 nodes confirm", "5 c 6 c")[1]
+    scenes = what_if(FAST_JOINT, "4 of 6 nodes confirm", "5 c 6 c")[1]
     rivals = next(it for it in scenes if len(it.after.bars) == 4)
     rivals = replace(rivals, after=replace(rivals.after, bars=rivals.after.bars[1:]))
 

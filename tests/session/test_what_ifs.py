@@ -1,7 +1,11 @@
 """A teacher interrupts a scenario, and the captions and labels stay true."""
 
+from typing import Any
+
 import pytest
 
+from raftlab.core.log import Entry
+from raftlab.scene.acts.messages import entries_label
 from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
@@ -10,8 +14,10 @@ from raftlab.scene.shapes import Text
 from raftlab.session.parts import scenario_part
 from raftlab.session.presenter import Presenter
 
+FAST_JOINT = "tests/data/stories/joint-fast.yaml"
 
-def scene_after(name: str, caption: str, keys: str) -> Scene:
+
+def presenter_after(name: str, caption: str, keys: str) -> Presenter:
     """Go to the step with this caption, and press the keys. ">" is PageDown."""
     presenter = Presenter([scenario_part(name)])
     presenter.show_title()
@@ -26,7 +32,11 @@ def scene_after(name: str, caption: str, keys: str) -> Scene:
             press(">")
     for key in keys.split():
         press(key)
-    return presenter.player.scene()
+    return presenter
+
+
+def scene_after(name: str, caption: str, keys: str) -> Scene:
+    return presenter_after(name, caption, keys).player.scene()
 
 
 def test_a_terminal_puts_no_cross_beside_a_heartbeat_that_arrives() -> None:
@@ -71,19 +81,19 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
 @pytest.mark.parametrize(
     ("name", "caption", "keys", "words"),
     [
-        ("exactly-once", "adds 5 only once", "2 c > 1 r > > > >", "n3 hasn't applied entry 2 yet."),
+        ("exactly-once", "adds 5 only once", "2 c > > > 1 r > > >", "Entry 2 is committed and safe. n3 applies it"),
         ("exactly-once", "Leader n1 crashes", "2 c > > >", "Alice sends `add x 5` again. n3 knows no leader"),
         ("exactly-once", "leader of term 2", "3 c > >", "n2 sends `add x 5`, but nobody can answer."),
         ("tests/data/stories/ring.yaml", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
         ("tests/data/stories/ring.yaml", "still leads", "4 c > >", "but it doesn't step down"),
         ("exactly-once", "Alice sends", "1 c >", "n2 and n3 get `add x 5`. n1's message was already on its way."),
-        ("joint-consensus", "4 of 6 nodes", "1 c > > >", "n6, n4 and n5 confirm n3's empty entry 4."),
-        ("joint-consensus", "4 of 6 nodes", "1 c > > > >", 'own term. So n3 can also commit "old+new".'),
-        ("joint-consensus", "n5 confirms", "1 c >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
-        ("joint-consensus", "n5 confirms", "1 c > > > >", "n3 never got the entry that removes it. It gets no heart"),
-        ("joint-consensus", "n5 confirms", "1 c > > > > >", "steps down. n3 is removed and can't win. But its"),
-        ("joint-consensus", "n5 confirms", "1 c > > > > > >", "n3 can't win: its log lacks the committed entry"),
-        ("joint-consensus", "So entry 3", "1 c" + " >" * 9, "5 more times. n2 is removed and can't win. But its"),
+        (FAST_JOINT, "4 of 6 nodes", "1 c > > >", "n6, n4 and n5 confirm n3's empty entry 4."),
+        (FAST_JOINT, "4 of 6 nodes", "1 c > > > >", 'own term. So n3 can also commit "old+new".'),
+        (FAST_JOINT, "n5 confirms", "1 c >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
+        (FAST_JOINT, "n5 confirms", "1 c > > > >", "n3 never got the entry that removes it. It gets no heart"),
+        (FAST_JOINT, "n5 confirms", "1 c > > > > >", "steps down. n3 is removed and can't win. But its"),
+        (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "n3 can't win: its log lacks the committed entry"),
+        (FAST_JOINT, "So entry 3", "1 c" + " >" * 9, "5 more times. n2 is removed and can't win. But its"),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),
     ],
 )
@@ -94,7 +104,7 @@ def test_the_caption_explains_the_new_state(name: str, caption: str, keys: str, 
 
 
 def test_the_comparison_of_last_entries_does_not_cover_the_bar_of_the_new_voters() -> None:
-    scene = scene_after("joint-consensus", "n5 confirms", "1 c > > > > > >")
+    scene = scene_after(FAST_JOINT, "n5 confirms", "1 c > > > > > >")
     texts = {it.text: it.y for it in Drawing(DARK).frame(scene).still if isinstance(it, Text)}
 
     assert abs(texts.get("The last entries:", 0) - texts["0 of 3 new voters"]) > 200
@@ -106,3 +116,80 @@ def test_the_label_names_check_quorum_because_it_is_an_extra_rule() -> None:
     presenter.press("o")
 
     assert presenter.view().lacks_only_check_quorum
+
+
+def shapes_after(name: str, caption: str, keys: str) -> dict[str, Any]:
+    return {it.key: it for it in Drawing(DARK).frame(scene_after(name, caption, keys)).still}
+
+
+def test_a_request_that_runs_three_times_is_not_said_to_run_twice() -> None:
+    scene = scene_after("exactly-once", "", "> > > > > > o 2 c > > > 1 r > > > > > > >")
+
+    assert scene.after.rows[2].memory_line == "x = 15"
+    assert scene.sentence == "n3 applies the same request more than once."
+
+
+@pytest.mark.parametrize("keys", ["2 c", "2 c >", "2 c > > > 1 r > > >"])
+def test_alice_stays_with_her_answer_after_a_crash(keys: str) -> None:
+    assert shapes_after("exactly-once", "adds 5 only once", keys)["client Alice words"].text == "has the answer"
+
+
+@pytest.mark.parametrize(
+    ("caption", "count"), [("Now entries 2 and 3", 0), ("adds 5 only once", 1), ("answers Alice", 0)]
+)
+def test_a_what_if_names_an_answer_only_if_the_story_has_not_shown_it(caption: str, count: int) -> None:
+    beats = presenter_after("exactly-once", caption, "2 c").player.show.beats
+
+    assert [it.sentence for it in beats].count("Alice already has the answer.") == count
+
+
+def test_a_leader_that_needs_a_new_entry_gets_the_key_for_it() -> None:
+    presenter = presenter_after("exactly-once", "adds 5 only once", "2 c > > > 1 r > > >")
+
+    assert "w" in dict(presenter.view().keys)
+
+
+@pytest.mark.parametrize(("caption", "keys", "colour"), [("adds 5 only once", "", DARK.ink), ("", "o >", DARK.bad)])
+def test_only_a_wrong_value_is_red(caption: str, keys: str, colour: str) -> None:
+    shapes = shapes_after("exactly-once", caption, keys)
+
+    assert (shapes["n2 memory 0"].colour, shapes["n3 memory 0"].colour) == (colour, DARK.ink)
+
+
+@pytest.mark.parametrize(
+    ("caption", "lacking"), [("Can n1 commit", ["n5", "n6"]), ("No. Only", ["n5", "n6"]), ("Now each old", ["n6"])]
+)
+def test_the_slow_new_voters_lack_the_joint_entry(caption: str, lacking: list[str]) -> None:
+    rows = scene_after("joint-consensus", caption, "").after.rows
+
+    assert [it.name for it in rows if len(it.log) < 3] == lacking
+
+
+def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question() -> None:
+    lane = presenter_after("joint-consensus", "Can n1 commit", "5 c 6 c").player.lane
+
+    assert max(it.commit_index for it in lane.state().nodes.values()) == 2
+
+
+def test_removed_nodes_have_a_label_that_learners_lack() -> None:
+    removed, learners = (scene_after("joint-consensus", it, "").after.rows for it in ("steps down", "get the log"))
+
+    assert [it.group for it in removed[:4]] == ["n1: removed", "removed, unaware", "removed, unaware", ""]
+    assert not any(it.group for it in learners)
+
+
+def test_the_label_of_an_entry_without_a_command_does_not_look_like_a_request_number() -> None:
+    assert entries_label([Entry(index=3, term=1, kind="noop", text="")]) == "entry 3"
+
+
+def test_the_cross_of_a_broken_link_is_not_in_the_row_of_the_bridge() -> None:
+    shapes = shapes_after("bridge-partition", "Summary", "1 c >")
+
+    assert abs(shapes["broken n1 n3 cross"].points[5] - shapes["n2 disc"].y) > 50
+
+
+def test_the_bars_of_rivals_stay_on_their_side_of_a_partition() -> None:
+    shapes = shapes_after(FAST_JOINT, "4 of 6 nodes", "/ enter > > >")
+    slots = [it.y for key, it in shapes.items() if key.startswith("bar n5") and " slot " in key]
+
+    assert min(slots) > shapes["n3 disc"].y

@@ -13,6 +13,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, PRE_CANDIDATE
 from raftlab.core.quorum import configuration, counted_voters
+from raftlab.language import tr
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import HAS_VOTED, LONGEST, NEWER_LOG, NO, Bar, Picture
 from raftlab.scene.reach import config_of, groups, share_of
@@ -182,13 +183,13 @@ class Director:
     def entry_flights(self, cluster: Cluster, node: str, to: Sequence[str], index: int) -> tuple[Flight, ...]:
         """Return the messages in which a leader sends one entry to the nodes `to`."""
         entry = cluster.nodes[node].log.entry(index)
-        text = f"#{index}" if entry is None else short_entry(entry)
+        text = tr("entry {index}", index=index) if entry is None else short_entry(entry)
         return tuple(Flight("entry", node, name, text, cluster.nodes[node].current_term) for name in to)
 
 
 def short_entry(entry: Entry) -> str:
-    """Return the label of an entry in a message: its command, or "#7" if the command is empty or too long."""
-    return entry.text if 0 < len(entry.text) <= LONGEST else f"#{entry.index}"
+    """Return the label of an entry in a message: its command, or "entry 7" if the command is empty or too long."""
+    return entry.text if 0 < len(entry.text) <= LONGEST else tr("entry {index}", index=entry.index)
 
 
 def landed(picture: Picture, flight: Flight) -> Picture:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.core.events import ProgressChanged
 from raftlab.core.quorum import majority
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, majority_bars, with_copied_log
@@ -41,7 +42,11 @@ def show_send_joint(director: Director, beat: ConfigEntry) -> Act:
     start = director.show(position, index, bars=majority_bars(cluster, node, own, term, "confirmed"))
     voters = dict.fromkeys(beat.voters)  # A node can be both an old and a new voter.
     others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
-    soon = director.state(director.timeline.index_at(beat.at_us + SOON_US)).nodes
+    # The next beat can begin with the first confirmation. A slow node that lacks the entry there must not get it here.
+    last = director.timeline.index_at(beat.at_us + SOON_US)
+    events = enumerate(director.timeline.events(position, last), position)
+    confirmed = (at for at, it in events if isinstance(it, ProgressChanged) and (it.match_index or 0) >= index)
+    soon = director.state(next(confirmed, last)).nodes
     have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
     flights = tuple(Flight("entry", node, name, JOINT, term, is_late=name not in have) for name in others)
     return Act(start, with_copied_log(start, node, have), flights)

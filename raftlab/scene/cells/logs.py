@@ -92,7 +92,8 @@ def _memory(painting: Painting, row: Row, y: int) -> None:
     for label in (row.memory_line, row.memory.value) if row.memory else ():
         x = painting.x(row) - 1 - cells(label)
         if x >= 0 and painting.canvas.is_free(x, y, cells(label)):
-            painting.canvas.text(x, y, label, painting.palette.ink)
+            is_wrong = row.memory and row.memory.is_wrong
+            painting.canvas.text(x, y, label, painting.palette.bad if is_wrong else painting.palette.ink)
             return
 
 

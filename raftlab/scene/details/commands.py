@@ -7,15 +7,16 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec.structs import replace
 
-from raftlab.core.events import ClientAsked
+from raftlab.core.events import ClientAnswered, ClientAsked
 from raftlab.core.model import CRASHED
 from raftlab.core.operations import Add, parse
 from raftlab.core.widths import cut
-from raftlab.language import tr_as
+from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Client, Memory, Request
 from raftlab.scene.story.explanations.lessons import outcomes_in
 from raftlab.scene.words import is_person
+from raftlab.trace.looking_back import Past
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -46,28 +47,38 @@ def repeat_in(timeline: Timeline) -> Repeat | None:
     return None
 
 
-def with_repeat(act: Act, repeat: Repeat, timeline: Timeline) -> Act:
-    """Return the animation with each node's value and session, and with the person who waits for an answer."""
-    client, key = repeat
+def with_repeat(act: Act, repeat: Repeat, timeline: Timeline, *, is_what_if: bool) -> Act:
+    """Return the animation with each node's value and session, and with the person who waits for an answer.
+
+    A what-if can begin after an answer that no beat has shown. So there, the person stays after the answer.
+    """
+    (client, key), outcomes = repeat, outcomes_in(timeline)
 
     def memory(node: Node) -> Memory:
         value, last = node.machine.value(key), node.machine.last_result(client)
         if node.status is CRASHED or value is None:
             return Memory()
-        return Memory(f"{key} = {value}", None if last is None else Request(client, last.sequence))
+        applied = (it for it in node.log if it.client == client and it.index <= node.last_applied)
+        numbers = [it.sequence for it in applied if outcomes.get(it.index) != "repeated"]
+        request = None if last is None else Request(client, last.sequence)
+        return Memory(f"{key} = {value}", request, is_wrong=len(set(numbers)) < len(numbers))
 
     def asked_node(picture: Picture) -> str | None:
         person = timeline.state(picture.position).clients.get(client)
         return next((it.asked for it in person.outstanding), None) if person else None
 
+    def shown_client(picture: Picture) -> Client | None:
+        if row := picture.row(asked_node(picture) or asked_node(act.start) or ""):  # The answer gets its own beat.
+            return Client(client, tr_as("client", "waits"), row.name, has_left=not row.has_crown)
+        answers = Past(timeline, picture.position + 1).back(ClientAnswered) if is_what_if else ()
+        name = next((it.node for _, it in answers if it.client == client and it.outcome == "ok"), None)
+        return Client(client, tr("has the answer"), name, has_left=True) if name and picture.row(name) else None
+
     def detailed(picture: Picture) -> Picture:
         nodes = timeline.state(picture.position).nodes
         picture = picture.with_each_row(lambda it: replace(it, memory=memory(nodes[it.name])))
-        row = picture.row(asked_node(picture) or asked_node(act.start) or "")  # The answer gets a beat of its own.
         is_crowded = len(picture.bars) > (1 if len(picture.rows) <= 3 else 0)
-        if picture.client or row is None or is_crowded:
-            return picture
-        return replace(picture, client=Client(client, tr_as("client", "waits"), row.name, has_left=not row.has_crown))
+        return picture if picture.client or is_crowded else replace(picture, client=shown_client(picture))
 
     return act.changed(detailed)
 

@@ -50,10 +50,13 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     middles = [layout.bar_y(bar) for bar in bars]
     if len(bars) > len({bar.node for bar in bars}) > 1:
         step = (layout.places.bottom - layout.places.top) / len(bars)
-        if step >= 150 and not layout.picture.client:  # Not every bar can be beside its node, so name the node.
-            for rank, bar in enumerate(sorted(bars, key=lambda it: layout.y[it.node])):
+        ordered = sorted(bars, key=lambda it: layout.y[it.node])
+        spread = [(layout.places.top + 50 + rank * step, bar) for rank, bar in enumerate(ordered)]
+        lines = [layout.cut_y(it) for it in layout.picture.cuts]
+        crosses_cut = any((y < line) != (layout.y[bar.node] < line) for y, bar in spread for line in lines)
+        if step >= 150 and not (layout.picture.client or crosses_cut):
+            for rank, (y, bar) in enumerate(spread):  # Not every bar can be beside its node, so name the node.
                 named = replace(bar, label=tr("{node}: {quotation}", node=bar.node, quotation=bar.label))
-                y = layout.places.top + 50 + rank * step
                 found += _bar(layout, named, bars.index(bar), y, 56, "" if rank else bar.title)
             return found
         if len(weakest := layout.picture.fitting_bars()) < len(bars):

@@ -107,11 +107,12 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
 def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Draw the node's state machine in a box behind the logs. Without room there, write it below the log."""
     places, theme, key = layout.places, layout.theme, f"{row.name} memory"  # not translated
+    ink = theme.bad if row.memory and row.memory.is_wrong else theme.ink
     if not (layout.has_memory_column and row.memory):
         if not row.memory_line or layout.are_rows_close or has_deleted_below(layout, row):
             return []
         size = size_to_fit(row.memory_line, 34, places.right - places.log_x)
-        return [Text(key, 1, places.log_x, y + layout.cell_height / 2 + 34, row.memory_line, size, theme.ink)]
+        return [Text(key, 1, places.log_x, y + layout.cell_height / 2 + 34, row.memory_line, size, ink)]
     x = places.log_x + max(3, places.columns) * places.column + 12
     width, height = places.right - x, min(172, layout.row_height - 12)
     scale, middle = height / 172, x + width / 2
@@ -121,7 +122,7 @@ def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
         lines += (str(request), 28, 38), (IS_DONE, 68, 38)
     for at, (line, down, most) in enumerate(lines):
         size = size_to_fit(line, most * scale, width - 20, bold=True)
-        found.append(draw_label(f"{key} {at}", middle, y + down * scale, line, size, theme.ink))
+        found.append(draw_label(f"{key} {at}", middle, y + down * scale, line, size, ink))
     return found
 
 

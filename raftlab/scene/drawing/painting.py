@@ -119,6 +119,8 @@ def _links(layout: Layout) -> list[Shape]:
 def _broken_link(layout: Layout, key: str, points: tuple[float, ...]) -> list[Shape]:
     """Draw a dashed line with a cross in its middle. Without the cross, the line would look like a connection."""
     x, y = ((it[len(it) // 2] + it[(len(it) - 1) // 2]) / 2 for it in (points[::2], points[1::2]))
+    if len(points) == 4 and any(abs(y - it) < 32 for it in layout.y.values()):
+        y -= layout.row_height / 3  # A straight link passes a node's empty place. A cross there would mean this node.
     cross = (x - 16, y - 16, x + 16, y + 16, x, y, x - 16, y + 16, x + 16, y - 16)
     return [Path(key, 1, points, layout.theme.bad, 5, DASHED), Path(f"{key} cross", 1, cross, layout.theme.bad, 7)]
 

@@ -5,18 +5,19 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.events import ClientAsked
+from raftlab.core.events import ClientAnswered, ClientAsked
 from raftlab.core.quorum import is_quorum
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
+from raftlab.scene.story.beat import Beat, Look
 from raftlab.scene.story.beat_families import Commit
 from raftlab.scene.words import is_person, off_screen, tight
+from raftlab.trace.looking_back import Past
 
 if TYPE_CHECKING:
     from raftlab.core.commands import Propose
     from raftlab.core.model import Cluster
     from raftlab.scene.picture import Picture
-    from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
 
 
@@ -66,6 +67,18 @@ def request_in_words(request: Propose, node: str) -> str:
     seat = request.text.rpartition("=")[0]
     text = tr("{person} asks {node} for seat {seat}.") if seat else tr("{person} asks {node} for a ticket.")
     return text.format(person=request.client, node=node, seat=seat)
+
+
+def with_unseen_answer(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> list[Beat]:
+    """Add a beat after the user's fault if a person got an answer just before it, and no `seen` beat has shown this."""
+    at, answer = next(Past(timeline, action + 1).back(ClientAnswered), (0, None))
+    first, shown = beats[0], max((it.position for it in seen), default=action)
+    if not (answer and at > shown and answer.outcome == "ok" and is_person(answer.client) and first.is_about("fault")):
+        return beats
+    text = tr("{client} already has the answer.", client=answer.client)
+    because = tr("{node} sent it a moment earlier. So {client} doesn't ask again.")
+    because = because.format(node=answer.node, client=answer.client)
+    return [first, Beat("custom", first.position, first.at_us, text, because, look=Look(picture_of=first)), *beats[1:]]
 
 
 def name_own_entry(beats: list[Beat], command: str) -> None:

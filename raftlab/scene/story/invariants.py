@@ -24,7 +24,7 @@ def broken_words(event: e.InvariantBroken) -> str:
     if event.invariant == "Linearizable Read":
         return tr("{node} answers a read with old data.", node=event.node)
     if event.invariant == "At Most Once":
-        return tr("{node} applies the same request twice.", node=event.node)
+        return tr("{node} applies the same request more than once.", node=event.node)
     return tr("{sentence}.", sentence=shown(event.text))
 
 

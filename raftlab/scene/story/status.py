@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.log import UNKNOWN
-from raftlab.core.quorum import configuration, is_quorum, majority, voters_of
+from raftlab.core.quorum import committed_index, configuration, is_quorum, majority, voters_of
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import (
     config_of,
@@ -192,6 +192,8 @@ def why_request_waits(cluster: Cluster) -> str:
         return ""
     waiting = [it.index for it in leader.log if it.client and it.index > leader.commit_index]
     text = tr("{leader} hasn't applied entry {index} yet. It must first commit a new entry of its own term.")
+    if waiting and any(committed_index(cluster, it) >= waiting[0] for it in cluster.nodes.values()):
+        text = tr("Entry {index} is committed and safe. {leader} applies it when it commits a new entry.")
     return text.format(leader=leader.name, index=waiting[0]) if waiting else ""
 
 

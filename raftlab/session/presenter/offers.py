@@ -12,6 +12,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.lecture.screens import Key
 from raftlab.scene.reach import has_majority, longer_logs, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
+from raftlab.scene.story.status import why_request_waits
 from raftlab.session.presenter.keys import COMMAND_HINTS, CRASH, GO_ON, PAUSE, REPAIR, RESTART, RUN_AGAIN, UNDO, WRITE
 
 if TYPE_CHECKING:
@@ -205,7 +206,8 @@ class Offers:
         repair = (REPAIR,) if self.is_network_cut() else ()
         if self.player.question_waits_for:
             return (self.digits_hint(), CRASH, *repair, leave)
-        keys = (*repair, WRITE, leave) if longer_logs(self.player.state()) else (*repair, leave)
+        cluster = self.player.state()
+        keys = (*repair, WRITE, leave) if longer_logs(cluster) or why_request_waits(cluster) else (*repair, leave)
         if self.part.is_live:
             return (self.digits_hint(), CRASH, RESTART, *keys)
         return keys

@@ -118,7 +118,7 @@ class Members:
             result = tr("A majority now needs {need} of {total} voters.", need=majority(len(new)), total=len(new))
         draft = Draft(change, result)
         if walk.before.config.outgoing:
-            draft = Draft(tr("A second entry lists only the new voters."), sentences(change, result))
+            draft = Draft(tr("Entry {index} lists only the new voters.", index=index), sentences(change, result))
         if walk.cluster.off and commits_lists_first(walk.cluster):
             because = tr("{node} didn't use this list of voters until entry {index} was committed.")
             draft = replace(draft, sure_reason=because.format(node=name, index=index))
