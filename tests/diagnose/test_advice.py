@@ -304,7 +304,7 @@ def test_a_forced_cluster_has_ended_if_its_node_is_back_with_a_new_id() -> None:
 def test_the_advice_does_not_repeat_an_address_update_that_worked() -> None:
     text = as_text(diagnosed(OUTAGES / "addressfixed-35"), 500)
 
-    assert "At 06:50:59, somebody corrected the stored address" in text
+    assert "By 06:50:59, somebody had corrected the stored address" in text
     assert "member update" not in text
     assert "mistake" not in text
 

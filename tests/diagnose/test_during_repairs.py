@@ -1,6 +1,7 @@
 """Answers for real etcd log files that end before, during or just after a repair.
 
 Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
+"foreign-directory" and "own-cluster-repaired" lack most of the repeated lines about different cluster IDs.
 """
 
 from __future__ import annotations
@@ -37,6 +38,14 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("second-stop", "2. Start n2", "From about 14:38:39"),
         ("second-stop", "14:38:39  n2 gets a signal", "n2 restarts"),
         ("wrong-user", "From about 14:38:22 on, nobody could write for at least 13.3 s", "14.5 s"),
+        ("all-moved", "changed their `--listen-peer-urls`", "firewall"),
+        ("all-moved-repaired", "The restarts lasted from 09:23:16", "lasted from 09:21:53"),
+        ("all-moved-repaired", "09:23:16  The cluster stores the new address of n1", "At 09:23:29, somebody"),
+        ("all-moved-repaired", "Also found: All 3 nodes crashed", "first: Look for one cause"),
+        ("foreign-directory", "`--data-dir=/data/staging/n3`. Before, the value was `/data/n3`", "n3 restarts.  ("),
+        ("foreign-directory", "start it with its own newest data", "To copy their old keys"),
+        ("old-copies", "also copy its earlier directory", "only on n1."),
+        ("own-cluster-repaired", "n3 seems to be the leader", "whether the cluster has a leader at the end"),
     ],
 )
 def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:

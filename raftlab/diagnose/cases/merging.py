@@ -61,7 +61,8 @@ def _continues(group: list[Case], case: Case) -> bool:
             return hits_next_leader
         case "rolling-restart":
             is_next = is_new_node and before.is_back and case.is_back and gap_us >= 0
-            return is_next and not any(_can_be_down_during(it.node, case) for it in group)
+            overlaps = (_can_be_down_during(it.node, case) or _can_be_down_during(case.node, it) for it in group)
+            return is_next and not any(overlaps)
     return is_new_node and gap_us < REPORT_DELAY
 
 

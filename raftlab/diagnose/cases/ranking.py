@@ -72,7 +72,9 @@ def _cannot_end_the_outage(case: Case, outage: Case) -> bool:
 def _is_only_a_restart(case: Case, other: Case) -> bool:
     """Return whether `case` only stops or starts nodes, and `other` is the real trouble."""
     if case.kind in ("restored", "all-ended") and other.kind in kinds_with("wrong-address"):
-        return other.start_us > case.start_us and not other.is_back  # The nodes return at wrong addresses.
+        if other.start_us > case.start_us:
+            return not other.is_back  # The nodes return at wrong addresses.
+        return case.kind == "all-ended" and case.is_during(other, REPORT_DELAY)  # The repair needs these restarts.
     if case.kind not in kinds_with("restart"):
         return False
     if not case.is_back:  # The node stays down, but `other` already reports this.

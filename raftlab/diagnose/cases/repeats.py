@@ -27,7 +27,7 @@ def without_repeats(cases: list[Case]) -> list[Case]:
     kept = cases[:1]
     for case in cases[1:]:
         comes_from_load = case.kind == "heartbeat-late" and case.is_small_delay and case.node in overloaded
-        is_effect = comes_from_load or case in losses or _waits_because_of(mains, case)
+        is_effect = comes_from_load or case in losses or _waits_because_of(mains, case) or _all_have_moved(mains, case)
         is_step = _is_told_as_step(case, cases)
         wholes = mains if case.kind == kinds()[cases[0].kind].includes else mains[:1]
         is_part = any(_is_part_of(it, case, stops_once=stops[case.node] == 1) for it in wholes)
@@ -64,6 +64,16 @@ def _waits_because_of(mains: list[Case], case: Case) -> bool:
     near = {node for link in links if case.node in link for node in link}
     reached = {node for link in links if near.intersection(link) for node in link}
     return bool(near) and all(it in reached or history.period("down", it, case.start_us) for it in case.election.silent)
+
+
+def _all_have_moved(mains: list[Case], case: Case) -> bool:
+    """Return whether the nodes get no answers from each other while each of them has a wrong address."""
+    if case.kind != "all-cut-off" or mains[0].kind not in kinds_with("wrong-address"):
+        return False
+    during = (
+        it for it in mains if it.start_us - JUST_BEFORE <= case.start_us and case.end_us <= it.end_us + JUST_BEFORE
+    )
+    return bool(case.voters) and {node for it in during for node in it.nodes}.issuperset(case.voters)
 
 
 def _contacts(main: Case) -> tuple[SignName, ...]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import takewhile
 from typing import Final
 
 from msgspec.structs import replace
@@ -148,7 +149,11 @@ def _working_update(case: Case, url: str) -> Sign | None:
     updates = history.about("address-updated", case.node, case.start_us)
     if not updates or updates[-1].logged.url != url:
         return None
-    return None if history.about("unreachable", case.node, updates[-1].at_us + REPORT_DELAY) else updates[-1]
+    if history.about("unreachable", case.node, updates[-1].at_us + REPORT_DELAY):
+        return None
+    # After a restart, a node logs its old updates again. So look for the first line about the last real update.
+    new = [it for it in updates if not history.last("restarted", it.node, it.at_us - SLACK, it.at_us)]
+    return [updates[-1], *takewhile(lambda it: it.logged.url == url, reversed(new))][-1]
 
 
 def find_proof_that_it_runs(case: Case) -> bool:

@@ -10,7 +10,7 @@ from msgspec.structs import asdict
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending.splits import has_rival, no_longer_leads
 from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
-from raftlab.diagnose.history import ClusterHistory, is_majority
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import comeback, reconnections
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
@@ -83,7 +83,7 @@ class Ending(Struct, frozen=True, kw_only=True):
 
 def state_at_the_end(history: ClusterHistory) -> Ending:
     """Return the state of the cluster at the end of the files."""
-    win = history.last("new-leader")
+    win = _last_win(history)
     voters = set(history.voters(win.node if win else ""))
     nodes = sorted({history.newest_name(it) for it in history.files} - history.gone())
     mix_up = _mix_up(history, nodes)
@@ -126,6 +126,15 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         all_restored=bool(voters) and voters <= restored,
         support=support_of(history, leader, voters, able_to_confirm) if leader and not is_split else Support(),
     )
+
+
+def _last_win(history: ClusterHistory) -> Sign | None:
+    """Return the last win. If the winner has left its own cluster since then, return the win of its new leader."""
+    win = history.last("new-leader")
+    follows = win and history.last("follows", win.node, win.at_us)
+    if not (win and follows and history.first("other-cluster", ANY_NODE, win.at_us, follows.at_us)):
+        return win
+    return next((it for it in history.all("new-leader", follows.peer) if it.term == follows.term), win)
 
 
 class _MixUp(Struct, frozen=True):

@@ -329,16 +329,25 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
         reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that file. For `member/snap/db`, add `--skip-hash-check`. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. For each further file, repeat this step and the next one in a new folder.
-      - &put-keys
-        text: "{?two_versions}If you have saved keys in `keys.json`, make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
+      - &put-keys  # The transaction protects each existing key, even if `get` fails. `hex` protects binary data.
+        text: "{?two_versions}If you have saved keys in `keys.json`, add those that the repaired cluster lacks. This script never overwrites or deletes a key."
         wipes: true
         command: |-
-          jq -r '.kvs | sort_by(.mod_revision)[] |
-            @sh "echo \(.value // "") | base64 -d | " +
-            @sh "etcdctl --endpoints=CLIENT_URL put -- \(.key | @base64d)"
-          ' keys.json > put.sh
-        risk: "Risk: a line can overwrite a value that you need, or bring back a deleted key. The keys lose their leases."
-        reason: CLIENT_URL must belong to the repaired cluster. The newest changes are at the end of the script. A line with an empty value fails, so write that key by hand.
+          pairs() { jq -r '.kvs[]? | .key + " " + .value' | sort; }
+          hex() { echo "$1" | base64 -d | od -An -v -tx1 | tr -dc 0-9a-f | sed 's/../\\x&/g'; }
+          etcdctl --endpoints=CLIENT_URL get "" --prefix -w json | pairs > cluster.txt
+          pairs < keys.json | comm -23 - cluster.txt | while read -r key value; do
+            k=$(hex "$key") v=$(hex "$value")
+            result=$(printf 'create("%s") = "0"\n\nput -- "%s" "%s"\n\n\n' "$k" "$k" "$v" |
+              etcdctl --endpoints=CLIENT_URL txn -w json |
+              jq -r 'if .succeeded then "added" else "skipped" end' | grep . || echo error)
+            printf '%s: %s\n' "$result" "$(echo "$key" | base64 -d)"
+          done | tee -a merge.txt
+        risk: "Risk: the script also brings back keys that clients have deleted. So read each line with `added`, and delete the keys that you don't want. Added keys have no leases."
+        reason: >-
+          CLIENT_URL must belong to the repaired cluster. `merge.txt` keeps the output.
+          A `skipped` key keeps the cluster's value, but its saved value can be newer. To read the saved value, run
+          `jq -r --arg k SKIPPED_KEY '.kvs[] | select(.key == ($k | @base64)) | .value // ""' keys.json | base64 -d`.
       - &last-writes  # These writes can be newer than the copied keys, so they come later.
         text: If you have restored or added nodes, list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order.
         wipes: true
@@ -403,6 +412,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         wipes: true
         purpose: prepare-restore
         command: cp -a DATA_DIR BACKUP_DIR
+      text: "Raft can't merge the versions of the data, so rebuild the cluster. First stop all nodes and clients, and copy each node's data directory. If a node's `--data-dir` or disk has changed, also copy its earlier directory. That directory can have the newest database."
       reason: *find-old-key
     - *restore
   kept-database:
@@ -755,6 +765,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *compare-clusters
       text: "{?!token}Compare the data of the nodes before you delete anything."
       reason: Look at `cluster_id` and `revision`. Perhaps the data that you need is in the cluster with fewer nodes. If a node doesn't answer, copy its file `member/snap/db`. Run `etcdutl snapshot status -w table` on the copy to see its revision. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
+    - text: "{?!token}{?!defaults}Check each node's `--data-dir` and mounts. If a node uses a wrong directory, stop the node, and start it with its own newest data. If all nodes then have the same `cluster_id` and your old keys, the cluster is repaired."
+      skips_through: new-cluster
+      reason: Keep the wrong directory, because clients can have written to it. But it can also belong to another cluster, such as a test cluster. Don't copy that cluster's keys.
     - text: "{?token}{?starts_alone}Check {node}'s `--initial-cluster`. If this flag lists only {node} and the node starts without data, it forms its own cluster. The right token doesn't prevent this."
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
@@ -764,7 +777,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Choose the cluster whose data you need. Stop the clients. Stop each node outside this cluster, and keep a copy of its data.
       risk: &other-keys "Risk: you lose the keys that the chosen cluster doesn't have, even confirmed ones, unless you copy them."
       wipes: true
-    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. To copy their old keys, continue with the steps about `keys.json`. Then also do the step about the old WAL.
+    - text: If the chosen cluster has a leader, remove all stopped nodes that are in its member list. Then add the stopped nodes one by one. If their old keys belong in this cluster, continue with the steps about `keys.json`. Then also do the step about the old WAL.
       wipes: true
       purpose: add-node
       command: *remove-and-add
@@ -818,7 +831,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *add-again
       reason: &join-old-cluster "If etcd answers `unhealthy cluster`, wait 10 s and continue with the command that failed. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - <<: *put-keys
-      text: "{?only_one}{?!old_side}{?!empty}Copy the missing changes from `keys.json` to the repaired cluster. Make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
+      text: "{?only_one}{?!old_side}{?!empty}Copy the missing keys from `keys.json` to the repaired cluster. This script never overwrites or deletes a key."
     - text: "{?only_one}{?!old_side}Don't rebuild the cluster from {node}: it started without data at {empty.time}. If {node} is running, stop it. If the other nodes are down, start them with their data."
       reason: "If {node}'s earlier data still exists, keep a copy of it. Perhaps it has changes that the other nodes don't have."
     - text: "{?only_one}{?!old_side}{?empty}When the other nodes have a leader, remove {node} from their cluster. Then add {node} again. Don't use `--force-new-cluster` when you start {node}."
@@ -838,7 +851,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?!only_one}Save one snapshot of the chosen cluster with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot."
       risk: *other-keys
     - <<: *put-keys
-      text: "{?!only_one}Copy the missing changes from each `keys.json` to the repaired cluster. Make a script with one `etcdctl put` for each key. Keep only the lines that you need, and run `sh put.sh`."
+      text: "{?!only_one}Copy the missing keys from each `keys.json` to the repaired cluster. This script never overwrites or deletes a key."
     - <<: *last-writes
       text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. So list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
@@ -976,6 +989,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *address-flags
     - text: "Look for one cause that affects all machines: a power failure, a shared host, or a script."
       command: last -x reboot; journalctl -t kernel
+      reason: If you have stopped the nodes yourself, skip this step. Until etcd is ready for clients, a signal can stop it without a log line.
   other-addresses:
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down

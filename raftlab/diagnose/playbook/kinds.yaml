@@ -148,7 +148,7 @@ lost-commits:
   headline:
     - "{first} became the leader without the committed entries {first_lost} to {last_lost}."
     - "{first} became the leader without the committed entry {first_lost}."
-  effect: "Perhaps the missing data is now only on {other_voters}. Other voters probably restarted without their data or with older copies, or their disks lost writes."
+  effect: "Perhaps the missing data is now only on {other_voters}, or in an earlier data directory. Other voters probably restarted without their data or with older copies, or their disks lost writes."
   steps:
     first: "{first} becomes the leader of term {term}."
     vote_request: "{vote_request} asks for votes. Its log ends at entry {vote_request.log_end}."
@@ -635,7 +635,7 @@ other-address:
   unless: [node]
   headline: "{node} started with the address {address}, but {first} tried to connect to it at {tried_address}."
   effect:
-    - "At {corrected.time}, somebody corrected the stored address."
+    - "By {corrected.time}, somebody had corrected the stored address."
     - "{?snapshot}{?!works_again}{node} needed a snapshot, but the snapshot didn't arrive. Until {node} gets one, writes through {node} time out. Don't stop or defragment another node in this time."
     - "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."
   steps:
@@ -1080,7 +1080,7 @@ updated-address:
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
-    - "At {corrected.time}, somebody corrected the stored address."
+    - "By {corrected.time}, somebody had corrected the stored address."
     - "{?is_last_update}The address changes at {update.time}. At {snapshot.time}, {node} is behind and needs a snapshot, but the snapshot doesn't reach it. Without this snapshot, {node} can't catch up."
     - "{?is_last_update}{?!also_wrong}The address changes at {update.time}. The files show no later change of this address. A node with a wrong address often keeps working, because it opens its own connections. But if it falls behind, no snapshot can reach it."
     - "The address changes at {update.time}."
@@ -1101,7 +1101,7 @@ not-listening:
   headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{?!other_port}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
-    - "At {corrected.time}, somebody corrected the stored address."
+    - "By {corrected.time}, somebody had corrected the stored address."
     - "{?connects_itself}{others} could not connect to {node}, but {node} opened a connection itself. Such a node can often still get entries. But if it falls behind, it can't get a snapshot."
     - "{others} could not connect to {node}."
   steps: {first: *no-connection, listens: "{node} starts with the listen address {new_address}.", corrected: "The cluster stores the new address of {node}.", still_logs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}

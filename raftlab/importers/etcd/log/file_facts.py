@@ -52,6 +52,7 @@ class FileFacts:
         self.lines: list[FactLine] = []
         self.exact_stamps: dict[Key, bytes] = {}
         self.dated_us: list[tuple[int, int]] = []
+        self.meets_other_cluster = False
 
     def add(
         self, line: int, wrapping: Wrapping, stamp: str, form: str, args: tuple[str, ...], node: str = "",
@@ -74,6 +75,7 @@ class FileFacts:
         if form == "note" and "cluster ID mismatch" in args[0]:
             # This warning means that nodes of two clusters talk to each other. So accept the files of both clusters.
             self.names.set_cluster(self.report.file, "another")
+            self.meets_other_cluster = True
         fact = Fact(self.number, line, at_us, stamp, node, form, args, cluster_token=cluster_token)
         exact_stamps = dict(self.exact_stamps) if is_coarse else None
         self.lines.append(FactLine(fact, wrapping.key, yearless, exact_stamps, channel))
@@ -97,10 +99,20 @@ class FileFacts:
         # If the file has only one node, writers without lines about Raft can also give us exact times.
         silent = set(self.exact_stamps) - {each.key for each in lines} if len(by_node) == 1 else set()
         streams = [self._stream(node, own, silent) for node, own in by_node.items()]
+        if self.meets_other_cluster:
+            self._share_directories(streams)
         if len(streams) == 1:  # A line without a fact also shows that the process still runs.
             last_lines_us = (micros(it.decode()) or 0 for it in self.exact_stamps.values())
             streams[0].end_us = max([streams[0].end_us, *last_lines_us])
         return streams
+
+    def _share_directories(self, streams: list[Stream]) -> None:
+        """Compare `--data-dir` among all IDs with the same `--name`. Another cluster's directory has another ID."""
+        by_name: dict[str, set[str]] = {}
+        for start in (it for stream in streams for it in stream.facts if it.form == "process_started" and it.args):
+            directories = by_name.setdefault(start.args[0], set())
+            directories |= self.names.settings.get(("data-dir", start.node), set())
+            self.names.settings["data-dir", start.node] = directories
 
     def _of_one_group(self) -> list[FactLine]:
         """Return the lines of one Raft group. In Hyperledger Fabric, choose the largest channel of the first file."""
