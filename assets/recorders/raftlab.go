@@ -142,9 +142,36 @@ func (s RaftlabState) disk() raftlabDisk {
 	return disk
 }
 
+// Printing a map or a slice that contains itself would overflow the stack.
+func raftlabIsEndless(v reflect.Value, depth int) bool {
+	found := depth > 100
+	switch v.Kind() {
+	case reflect.Ptr: // fmt follows only the outermost pointer.
+		return depth == 0 && raftlabIsEndless(v.Elem(), 1)
+	case reflect.Interface:
+		return found || raftlabIsEndless(v.Elem(), depth+1)
+	case reflect.Struct:
+		for i := 0; !found && i < v.NumField(); i++ {
+			found = raftlabIsEndless(v.Field(i), depth+1)
+		}
+	case reflect.Slice, reflect.Array:
+		for i := 0; !found && i < v.Len(); i++ {
+			found = raftlabIsEndless(v.Index(i), depth+1)
+		}
+	case reflect.Map:
+		for items := v.MapRange(); !found && items.Next(); {
+			found = raftlabIsEndless(items.Value(), depth+1)
+		}
+	}
+	return found
+}
+
 func raftlabText(command interface{}) string {
 	if data, ok := command.([]byte); ok && !raftlabBinary.Match(data) {
 		command = string(data)
+	}
+	if raftlabIsEndless(reflect.ValueOf(command), 0) {
+		return "_"
 	}
 	text := fmt.Sprintf("%.1000s", fmt.Sprint(command))
 	if text == "<nil>" {

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.events import BecameLeader, InvariantBroken
 from raftlab.core.invariants.recorded import Assumption, State, Violation
@@ -51,6 +52,7 @@ class Finding(Struct, frozen=True):
     votes: dict[str, tuple[str, ...]] = {}
     is_harmless: bool = False
     has_earlier_cause: bool = False  # The advice begins with an earlier line, which breaks no rule by itself.
+    may_be_unfinished: bool = False  # Only the node's last line is unsaved, so a panic can have prevented the save.
 
 
 class Answer(Struct, frozen=True):
@@ -88,6 +90,13 @@ class Answer(Struct, frozen=True):
     def first(self) -> Finding | None:
         """The first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
+
+    def after_panic(self) -> Answer:
+        """Return the answer for a test that has panicked.
+
+        During a panic, `defer Unlock()` records a change before its save. But the node never answers.
+        """
+        return replace(self, broken=()) if [it.may_be_unfinished for it in self.broken] == [True] else self
 
     def paragraphs(self, *, with_facts: bool, has_failed: bool | None = False) -> tuple[list[str], list[str]]:
         """Return the main paragraphs, and the remarks that follow them. After a broken rule, all are remarks.
@@ -189,7 +198,11 @@ def _findings(recording: Recording, trace: Imported) -> Iterator[Finding]:
         text, state = shown(violation.text), violation.state
         rule = texts_for(event, state.term, is_leader=state.role is LEADER, log=state.log, events=trace.events)
         has_cause = bool(event.late_step_down)
-        yield Finding(event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, has_cause)
+        is_unsaved = violation.proofs[-1].field == "unsaved"
+        yield Finding(
+            event.invariant, position, state.line, text, rule, steps, votes, violation.is_harmless, has_cause,
+            may_be_unfinished=is_unsaved and not any(it.previous is state for it in recording.states),
+        )  # fmt: skip
 
 
 def _voters_by_candidate(violation: Violation, states: Sequence[State]) -> dict[str, tuple[str, ...]]:

@@ -30,7 +30,8 @@ class Facts:
         events = _without_cleanup(events, logs)
         self.events, self.logs, self.has_clock = events, logs, has_clock
         self.wins = [it for it in events if type(it) is e.BecameLeader]
-        self.win, self.leader = self.wins[-1], str(self.wins[-1].node)
+        self.win = max(reversed(self.wins), key=lambda it: it.term)  # A late vote can still decide an older term.
+        self.leader = str(self.win.node)
         self.since_win = events[events.index(self.win) :]
         self.starts = [it for it in events if type(it) is e.BecameCandidate]
         self.commits = [it for it in events if isinstance(it, COMMITS)]
@@ -38,7 +39,7 @@ class Facts:
         advances = [it for it in events if type(it) is e.TermAdvanced]
         self.highest_term = max((it.term for it in advances), default=0)
         self.is_replaced = self.highest_term > self.win.term
-        self.next_term = max(it.term for it in self.wins) + 1  # No term from here on has a winner.
+        self.next_term = self.win.term + 1  # No term from here on has a winner.
         self.running = running = _running(events, logs)
         terms = {it.node: it.term for it in advances}
         self.in_leaders_term = sorted(it for it in running if terms.get(it) == self.win.term)  # only running nodes
@@ -64,7 +65,20 @@ class Facts:
             else tr("raftlab sees no committed entry."),
             _log_ends(self.logs),
             conflict({it: self.logs[it] for it in self.running}, self.leader) or conflict(self.logs, self.leader),
+            self._needs_snapshot(),
         )
+
+    def _needs_snapshot(self) -> str:
+        """Return sentences about a running node whose next entry is in the last winner's snapshot. Or return ""."""
+        index = self.logs[self.leader].snapshot_index
+        for node in sorted(self.running):
+            if (last := self.logs[node].last_index) < index:
+                text = tr(
+                    "The log of {node} ends at index {last}, but {leader} has a snapshot up to entry {index}. "
+                    "So {node} needs InstallSnapshot to catch up with {leader}."
+                )
+                return text.format(node=node, last=last, leader=self.leader, index=index)
+        return ""
 
     def end_table(self, commits: Mapping[str, int]) -> Table:
         """Return a row for each node, with the columns of `END_HEADING`. If all nodes agree, return no rows."""

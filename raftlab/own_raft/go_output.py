@@ -24,6 +24,10 @@ _STACK: Final = re.compile(r"(?m)^goroutine .*?\[([^],\n]+).*\n((?:.+\n?)+)")
 """Matches "goroutine 6 [chan send]:" and the calls below it."""
 _CALL: Final = re.compile(r"(?m)^(?:\S*/)?[^.\s]+\.(\S+)\(.*\n +([^\0\n]+):(\d+)")
 """Matches "6.5840/raft.(*Raft).Start(0x0)" and its next line, "    /src/raft/raft.go:12"."""
+_PANIC: Final = re.compile(
+    r"(?m)^((?:panic|fatal error): .*\n)(?:(?!panic: |fatal error: ).*\n){1,10000}?goroutine .*\n((?:.+\n?)+)"
+)
+"""Matches the first line of a panic or a fatal error, and the calls of the first goroutine below it."""
 
 
 class Goroutine(NamedTuple):
@@ -38,13 +42,17 @@ class Goroutine(NamedTuple):
 
 def go_timeout(output: Path) -> tuple[str, list[Goroutine]]:
     """Return what to show of a test's output after its timeout, and the goroutines in the user's code."""
-    text = last_lines(output, count=1_000_000, most_bytes=32 * _MEGABYTE)
-    printed, found, stacks = text.partition("SIGQUIT: quit\n")  # not translated
+    printed, found, stacks = _with_all_stacks(output).partition("SIGQUIT: quit\n")  # not translated
     if not found:
         return last_lines(output), []
     goroutines = parse_goroutines(stacks, folder=os.getcwd() + "/", trimmed=_trimmed_folder())
     rows = _rows(goroutines) or _raw_rows(stacks)
     return "\n".join([*printed[-SHOWN_BYTES:].splitlines()[-SHOWN_LINES:], "...", *rows]), goroutines
+
+
+def _with_all_stacks(output: Path) -> str:
+    """Return so much of the end of a test's output that the stacks of thousands of goroutines fit."""
+    return last_lines(output, count=1_000_000, most_bytes=32 * _MEGABYTE)
 
 
 def parse_goroutines(stacks: str, *, folder: str, trimmed: str) -> list[Goroutine]:
@@ -99,20 +107,24 @@ def _without_go_calls(stack: str) -> str:
 
 
 class Panic(NamedTuple):
-    """The facts about a panic of a Go test."""
+    """The facts about a panic or a fatal error of a Go test."""
 
     place: str  # the innermost call in the user's code, such as "raft.go:12", or ""
     is_in_recorder: bool  # whether the recorder has asked for an index that doesn't exist
+    is_fatal: bool = False  # whether Go prints "fatal error", for example after a second `Unlock`
 
     def sentence(self) -> str:
         """Return a sentence that says where the user's code panics, or ""."""
-        return self.place and tr("The test panics at {place}.", place=self.place)
+        text = (
+            tr("The test stops with a fatal error at {place}.") if self.is_fatal else tr("The test panics at {place}.")
+        )
+        return self.place and text.format(place=self.place)
 
 
 def go_panic(output: Path) -> tuple[str, Panic | None]:
     """Return the first lines of a Go panic or "", and its facts. Go's own timeout has no facts."""
-    text = last_lines(output, count=10_000, most_bytes=_MEGABYTE)
-    found = re.search(r"(?m)^(panic: .*\n)(?:(?!panic: ).*\n)+?goroutine .*\n((?:.+\n?)+)", text)
+    text = _with_all_stacks(output)  # After a fatal error, Go prints the stack of each goroutine.
+    found = _PANIC.search(text)
     if not found:
         return "", None
     own = parse_goroutines(found[0], folder=os.getcwd() + "/", trimmed=_trimmed_folder())
@@ -123,5 +135,7 @@ def go_panic(output: Path) -> tuple[str, Panic | None]:
 
 def panic_facts(start: str, place: str) -> Panic | None:
     """Return the facts about the panic that begins with `start`. Return None for other output."""
+    if start.startswith("fatal error: "):  # not translated
+        return Panic(place, is_in_recorder=False, is_fatal=True)
     is_in_recorder = bool(re.match(r"(?s)panic: runtime error: index out of range.*/raftlab\.go:", start))
     return Panic(place, is_in_recorder) if re.match(r"panic: (?!test timed out)", start) else None

@@ -72,7 +72,8 @@ class SavedResults:
         if not saved.failed:  # In an unfinished check, a later run of this test could have failed.
             errors = (it.result_error for it in self._runs_in(Path(saved.stem).parent) if it.is_placeholder)
             saved = replace(saved, result_error=next(errors, ""))
-        return replace(saved, answer=recorded.answer, recording_error=recorded.recording_error)
+        answer = recorded.answer.after_panic() if recorded.answer and saved.panic else recorded.answer
+        return replace(saved, answer=answer, recording_error=recorded.recording_error)
 
     def all_runs(self, place: Path, recorded: list[Run]) -> list[Run]:
         """Return the runs from all result files below `place`. Then add the other runs in `recorded`."""

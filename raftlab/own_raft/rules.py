@@ -86,9 +86,13 @@ _CREATOR: Final = tr("Also check that only the leader creates entries.")
 _KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it must keep each entry's own term.")
 _CAPITALS: Final = tr("In Go, the name of each field in an RPC must start with a capital letter.")
 _COMMAND_ARRIVES: Final = sentences(tr("Check that the whole command arrives."), _CAPITALS)
+_SAME_COMMAND: Final = tr(
+    "Perhaps both nodes have the same command, but print it differently. Then your Raft breaks no rule here. "
+    "Give the recorder a text that is the same on all nodes."
+)
 _NO_DELETION: Final = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
 _NEW_SNAPSHOT: Final = tr(
-    "The node breaks the rule at the moment when it records a new snapshot. When the node shortens its log, each "
+    "In the line that breaks the rule, {node} also records a new snapshot. When the node shortens its log, each "
     "remaining entry must keep its index. Also check the recorded field `first`."
 )
 _CONFIRMS_CONFLICT: Final = tr(
@@ -96,8 +100,8 @@ _CONFIRMS_CONFLICT: Final = tr(
     "request."
 )
 _COMMAND_WIDTH: Final = 40
-_NO_COMMAND: Final = ("nil", "None", "null", "_")
-"""The recorders write a missing command like this. Older Go recorders write `_`."""
+_NO_COMMAND: Final = ("nil", "None", "null")
+"""The recorders write a missing command like this."""
 
 TEXTS_BY_RULE: Final = {
     "Vote Once": RuleTexts(
@@ -227,7 +231,8 @@ TEXTS_BY_RULE: Final = {
         _REQUEST_VOTE,
         tr(
             "A node must refuse to vote for a candidate whose log is behind the node's own log. If your code "
-            "already does this, check whether a leader or a follower committed the entry too early."
+            "already does this, check whether a leader or a follower committed the entry too early. "
+            "Also check that a node refuses AppendEntries from a lower term."
         ),
     ),
     "Own Term": RuleTexts(
@@ -414,7 +419,7 @@ def _most_exact_texts(
                 tr("If the log has the snapshot's last entry with the same term, keep all entries after it."),
             )
         case rule if rule in _ABOUT_STORING and broken.has_new_snapshot:
-            return usual.after(_SNAPSHOT, _NEW_SNAPSHOT)
+            return usual.after(_SNAPSHOT, _NEW_SNAPSHOT.format(node=broken.node))
         case "Needless Truncation" | "State Machine Safety" if _has_changed_term(log, broken.index, events):
             return replace(usual, advice=sentences(_KEEP_TERM, _CREATOR), checklist=())
         case "State Machine Safety" if not is_leader and _may_keep_conflicts(broken, events):
@@ -444,7 +449,7 @@ def _most_exact_texts(
         case "Saved Before Seen" if type(vote := events[_last_proof(broken)]) is VoteGranted:
             return replace(usual, look_at=_ELECTION if vote.candidate == vote.node else _REQUEST_VOTE)
         case "Leader Creates Entries" if is_leader:
-            return replace(usual, advice=tr("A new entry must get the leader's current term."))
+            return replace(usual, advice=sentences(tr("A new entry must get the leader's current term."), _OLD_LEADER))
     return usual
 
 
@@ -475,7 +480,7 @@ def _for_log_matching(usual: RuleTexts, broken: InvariantBroken, events: Sequenc
         )
         return usual.instead(tr("Look at the code that answers InstallSnapshot."), advice)
     if broken.has_new_snapshot:
-        return usual.after(_SNAPSHOT, _NEW_SNAPSHOT)
+        return usual.after(_SNAPSHOT, _NEW_SNAPSHOT.format(node=broken.node))
     if broken.is_about_kept_entry:
         return usual.checking_first(_CONFLICT)
     if any(type(it) is InvariantBroken and it.invariant == "Same Index" for it in events):
@@ -483,5 +488,5 @@ def _for_log_matching(usual: RuleTexts, broken: InvariantBroken, events: Sequenc
     if broken.different_command in _NO_COMMAND:
         return usual.checking_first(_COMMAND_ARRIVES)
     if broken.different_command is not None:
-        return replace(usual, checklist=(*usual.checklist, _COMMAND_ARRIVES))
+        return replace(usual, checklist=(*usual.checklist, _SAME_COMMAND, _COMMAND_ARRIVES))
     return usual

@@ -52,14 +52,22 @@ def test_a_recorder_writes_only_changes_and_only_when_it_is_on(language, tmp_pat
 
 
 @pytest.mark.skipif(not shutil.which("go"), reason="go is not installed")
-def test_go_records_a_missing_command_as_nil(tmp_path, monkeypatch) -> None:
+@pytest.mark.parametrize(
+    ("command", "text"),
+    [
+        (b"nil", b"nil"),
+        (b"func() interface{} { m := map[int]interface{}{}; m[0], m[1] = m, m; return m }()", b"_"),
+        (b"func() interface{} { s := []interface{}{0}; s[0] = s; return &struct{ s interface{} }{s} }()", b"_"),
+    ],
+)
+def test_go_records_a_missing_or_endless_command(tmp_path, monkeypatch, command, text) -> None:
     monkeypatch.chdir(shutil.copytree(PROGRAMS, tmp_path / "code"))
     Path("raftlab.go").write_text(CliRunner().invoke(main, ["adapter", "go"]).stdout)
-    Path("node_test.go").write_bytes(Path("node_test.go").read_bytes().replace('`x="é"!`'.encode(), b"nil", 1))
+    Path("node_test.go").write_bytes(Path("node_test.go").read_bytes().replace('`x="é"!`'.encode(), command, 1))
 
     subprocess.run(["go", "test", "-vet=off", "-run=Steps"], check=True, env={**os.environ, "RAFTLAB": "out.jsonl"})
 
-    assert b'[1,1,"nil"]' in Path("out.jsonl").read_bytes()
+    assert b'[1,1,"%s"]' % text in Path("out.jsonl").read_bytes()
 
 
 @pytest.mark.parametrize(("command", "choice"), [("adapter", "rust"), ("etcd bench", "article")])

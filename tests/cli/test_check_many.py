@@ -789,6 +789,25 @@ def test_a_panic_replaces_the_hints_about_the_end_of_the_run(message: str, is_bu
         assert ("nextIndex" in report) == ("a possible bug" in report) != is_bug
 
 
+@pytest.mark.parametrize(
+    ("changes", "is_broken"),
+    [
+        (f"{STORED}; c term=1; c log=1 unsaved=true; a commit=1", False),  # The panic has interrupted c.
+        (f"{STORED}; c term=1; c log=1 unsaved=true; a commit=1; c commit=1", True),
+        (DOUBLE_VOTE, True),
+    ],
+)
+def test_no_rule_hides_a_panic(changes: str, is_broken: bool) -> None:
+    Path("run").write_text(recording(changes))
+    Path("in").write_text(f"panic: oops\n\ngoroutine 6 [running]:\nraft.AE()\n\t{Path.cwd()}/raft.go:164 +0x7\n")
+
+    text = raftlab("check -o out --test A -- sh -c", 'cp run "$RAFTLAB"; cat in; false {}').stdout
+
+    for report in (text, raftlab("check out/A.1.jsonl").stdout):
+        assert all(it in report for it in ("The test panics at raft.go:164.", "A.1.txt", "panic: oops"))
+        assert ("The rule " in report) == is_broken
+
+
 def test_the_command_for_a_possible_bug_knows_that_the_test_has_failed() -> None:
     Path("behind").write_text(recording(f"{STORED}; a commit=1; c term=1"))
 

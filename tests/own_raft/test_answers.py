@@ -1495,7 +1495,7 @@ def test_the_answer_has_the_fact_that_explains_its_headline(path, changes, words
     assert words in said(path, changes)
 
 
-@pytest.mark.parametrize(("command", "place"), [("nil", 0), ("_", 0), ("None", 0), ("y", -1), ("say`nil`", -1)])
+@pytest.mark.parametrize(("command", "place"), [("nil", 0), ("None", 0), ("y", -1), ("say`nil`", -1)])
 def test_a_different_command_may_not_have_arrived(path, command, place):
     path.write_text(recording(f"{ELECTED}; a log=1; b log=1 command={command}"))
 
@@ -1889,3 +1889,82 @@ def test_a_follower_that_changes_an_entrys_term_is_blamed_for_that_and_not_for_t
 
     assert "b creates entry 1, but it is not the leader." in text
     assert "Current Leader" not in text
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "differ"),
+    [
+        ("{0 2027-01-04 09:24:03.7 +0000 UTC m=+0.236422872}", "{0 2027-01-04 09:24:03.7 +0000 UTC}", False),
+        ("{0 2027-01-04 09:24:03.7 +0000 UTC m=+0.236422872}", "{1 2027-01-04 09:24:03.7 +0000 UTC}", True),
+        ("1000000", "1e+06", False),
+        ("1000001", "1e+06", True),
+        ("[-1234567890123456789]", "[-1.2345678901234568e+18]", False),
+        ("_", "0", False),
+        ("{put 7}", "{put _}", False),
+        ("{put _}", "{get 7}", True),
+        ("{put _}", "nil", True),
+    ],
+)
+def test_the_network_can_change_how_a_command_prints(path, one, other, differ):
+    lines = recording(f"{ELECTED}; a log=1 command=ONE; b log=1 command=OTHER")
+    path.write_text(lines.replace("ONE", one).replace("OTHER", other))
+
+    assert bool(check(path).broken) == differ
+
+
+def test_two_texts_can_be_the_same_command(path):
+    assert "print it differently" in said(path, f"{ELECTED}; a log=1 command={{k}}; b log=1 command=map[Key:k]")
+
+
+def test_a_late_win_in_an_older_term_does_not_hide_the_leader(path):
+    second = "b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader"
+    late = "a role=leader; a term=2 role=follower vote=none"
+
+    text = said(path, f"a term=1 role=candidate vote=a; b term=1 vote=a; {second}; {late}; b log=222")
+
+    assert "The last winner is b, in term 2." in text
+    assert "a and c don't catch up with b" in text
+
+
+@pytest.mark.parametrize("vote", ["none", "a"])
+def test_a_line_with_several_changes_does_not_show_which_one_is_unsaved(path, vote):
+    path.write_text(recording(f"{STORED}; c term=1 vote={vote} log=1 unsaved=true"))
+
+    assert check(path).first.text == "c makes several changes, but doesn't save all of them."
+
+
+def test_the_advice_names_the_node_that_records_a_snapshot(path):
+    text = said(path, f"{ELECTED}; a log=11; b log=1; a commit=1; b commit=1 first=2 before=1 log=11 command=y")
+
+    assert "In the line that breaks the rule, b also records a new snapshot." in text
+
+
+@pytest.mark.parametrize(("end", "is_named"), [("c term=1", True), ("c term=1 log=1", False), ("c down=true", False)])
+def test_the_facts_name_a_running_node_that_needs_a_snapshot(path, end, is_named):
+    text = said(path, f"{STORED}; a commit=1; a first=2 before=1; {end}")
+
+    assert ("So c needs InstallSnapshot" in text) == is_named
+
+
+def test_a_leader_must_not_accept_entries_from_an_older_leader(path):
+    path.write_text(recording(f"{SECOND}; a log=11; b log=11"))
+
+    first = check(path).first
+
+    assert first.text == "b leads term 2, but adds entry 2 from an older term to its log."
+    assert "An old leader can still send requests." in first.rule.advice
+
+
+@pytest.mark.parametrize("has_snapshot", [True, False])
+def test_the_timer_hint_begins_with_a_snapshot_that_the_candidate_needs(path, has_snapshot):
+    changes = [STORED, "a commit=1", "a first=2 before=1" if has_snapshot else "a"]
+    for term in range(2, 10, 2):
+        changes += [
+            f"c term={term} role=candidate vote=c ms=300; a term={term} role=follower vote=none ms=1",
+            f"a term={term + 1} role=candidate vote=a; b term={term + 1} vote=a; a role=leader",
+        ]
+    path.write_text(recording("; ".join(changes)))
+
+    (hint,) = check(path).hints
+
+    assert ("InstallSnapshot" in hint.advice[0]) == has_snapshot

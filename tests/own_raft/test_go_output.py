@@ -38,3 +38,15 @@ def test_the_message_of_a_panic_can_have_many_lines(tmp_path: Path, more_lines: 
     text, found = go_panic(tmp_path / "out")
 
     assert (text.splitlines()[0].removesuffix(" [recovered]"), found.place) == ("panic: log mismatch", "raft.go:4")
+
+
+@pytest.mark.parametrize("others", [1, 20_000])
+def test_a_fatal_error_is_shown_instead_of_the_last_goroutine(tmp_path: Path, others: int) -> None:
+    error = "fatal error: sync: Unlock of unlocked RWMutex"
+    stack = "goroutine 6 [running]:\nraft.Start(0x0)\n\t{}/raft.go:{}\n\n"
+    (tmp_path / "out").write_text(f"{error}\n\n{stack.format(Path.cwd(), 4)}{stack.format(Path.cwd(), 9) * others}")
+
+    text, found = go_panic(tmp_path / "out")
+
+    assert text.startswith(error)
+    assert found.sentence() == "The test stops with a fatal error at raft.go:4."

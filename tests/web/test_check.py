@@ -155,6 +155,16 @@ def test_the_page_shows_the_saved_result_of_a_test(tmp_path, changes, result, pa
     assert re.search(pattern, dropped(tmp_path), re.DOTALL)
 
 
+@pytest.mark.parametrize("changes", [DOUBLE_VOTE, f"{STORED}; c term=1; c log=1 unsaved=true"])
+def test_no_rule_hides_a_panic(tmp_path, changes):
+    save(tmp_path, changes, result="failed", panic=Panic("raft.go:12", False))
+
+    text = dropped(tmp_path)
+
+    assert "no agreement" in text  # This is the output of the test.
+    assert "Saved Before Seen" not in text
+
+
 def test_a_panic_opens_first_and_gets_no_advice_about_missing_progress(tmp_path):
     save(tmp_path, BEHIND, result="failed", panic=Panic("raft.go:12", False))
     (tmp_path / "other.jsonl").write_text(recording(BEHIND))

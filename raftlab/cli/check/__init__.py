@@ -301,8 +301,11 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     if len(groups) > 1 and (shown.first or shown.failed or shown.needs_facts or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
-    if shown.panic and shown.panic.place and not shown.first:
+    if shown.panic and shown.panic.place:
         say(shown.panic.sentence(), "")
+    if shown.panic and shown.first:
+        print_failure(shown)
+        say(*wrapped(tr("This run also breaks a rule. One bug can cause both problems.")), "")
     if shown.waits_for_lock and not shown.first:  # A deadlock also stops elections and commits, so it comes first.
         print_failure(shown)
     if shown.answer:

@@ -239,8 +239,8 @@ def lost_snapshot(violation: Violation, recording: Recording) -> str:
         if state.restarted and is_shorter and state.term:  # In term 0, the node has lost everything.
             text = stored(
                 "At {place}, {node} restarts without its snapshot up to entry {index}. Its last index falls from {old} "
-                "to {new}. Save the snapshot's last index and term together with the log. A restarting node must read "
-                "both values back."
+                "to {new}. Save the snapshot's last index and term together with the log. Do this after "
+                "InstallSnapshot, too. A restarting node must read both values back."
             )
             ends = {"old": old.last_index, "new": log.last_index}
             return state.fill_in(text, place=recording.place(state), index=old.snapshot_index, **ends)

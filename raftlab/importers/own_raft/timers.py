@@ -83,7 +83,20 @@ def timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None
         (case.new_term, stored("{node} moves to term {term}.", node=leader, term=case.term + 1)),
     )
     text = stored("Again and again, a node starts an election although the cluster has a leader.")
-    return PossibleBug(text, _ADVICE, place(case.election), case.election, "timer-not-reset", effect, example, proofs)
+    advice = (*_about_snapshot(recording, events[case.election], str(leader)), *_ADVICE)
+    return PossibleBug(text, advice, place(case.election), case.election, "timer-not-reset", effect, example, proofs)
+
+
+def _about_snapshot(recording: Recording, election: e.Event, leader: str) -> list[str]:
+    """Return advice if the candidate's next entry is in the leader's snapshot. Otherwise return []."""
+    logs = {it.node: it.log for it in recording.states if it.at_us <= election.at_us}
+    own, leaders = logs.get(str(election.node)), logs.get(leader)
+    if own is None or leaders is None or own.last_index >= leaders.snapshot_index:
+        return []
+    text = stored(
+        "At this moment, {node} needs the snapshot of {leader}. So first check that a leader sends InstallSnapshot."
+    )
+    return [text.format(node=election.node, leader=leader)]
 
 
 def _longest_series(events: Sequence[e.Event]) -> list[_Disturbance]:

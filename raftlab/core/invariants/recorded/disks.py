@@ -179,6 +179,8 @@ def _has_voted(state: State) -> Proof:
 
 def _unsaved_change(state: State) -> str:
     """Return a sentence that says what has changed."""
+    if state.log is not state.previous.log and (state.has_new_vote or state.term != state.previous.term):
+        return state.fill_in(stored("{node} makes several changes, but doesn't save all of them."))
     if state.has_new_vote and state.vote == state.node:
         return state.fill_in(stored("{node} votes for itself, but doesn't save its vote."))
     if state.has_new_vote:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -188,6 +188,12 @@ class Logs:
         """Check a new entry from an older term. The leader of the node's term must have had it since its election."""
         node, index, term = state.node, entry.index, state.term
         leader = self._elections.leaders.get(term)
+        only_appends = state.deleted is None and not state.changes_snapshot and state.previous.lacks(entry)
+        if state.stays_leader and creator.term < term and only_appends:
+            # The entry can come from an old leader, or this leader has created it with a wrong term.
+            text = stored("{node} leads term {term}, but adds entry {index} from an older term to its log.")
+            before, now = in_term(state.previous), stores(state, entry)
+            self._found.add("Leader Creates Entries", state.fill_in(text, index=index), before, now, index=index)
         if leader is None or not leader.lacks(entry) or self._copies[index, entry.term][node] is not state:
             return
         needs = (Assumption.EVERY_CHANGE,)
@@ -313,13 +319,21 @@ class Logs:
 def commands_differ(one: str, other: str) -> bool:
     """Return whether two texts are certainly different commands.
 
-    Two nodes may print the same command in different ways. So the comparison ignores memory addresses, brackets and the
-    order of words.
+    Two nodes may print the same command in different ways. So the comparison ignores brackets and the order of words.
+    The Go recorder writes `_` for a pointer. Another node can print the value there, so `_` matches any words.
     """
     if not one or not other or max(len(one), len(other)) == LONGEST_COMMAND:
         return False  # A command is missing, or the recorder has cut it.
-    words = [sorted(re.findall(r"-?\w+", re.sub(r"(0x|@)[0-9a-fA-F]{5,}", "", it))) for it in (one, other)]
-    return words[0] != words[1]
+    first, second = _words(one), _words(other)
+    return first != second and not (set(first - second) == {"_"} or set(second - first) == {"_"})
+
+
+def _words(command: str) -> Counter[str]:
+    """Return the words of a command, without the details that can change on the way to another node."""
+    command = re.sub(r"(0x|@)[0-9a-fA-F]{5,}| m=[-+]\d+\.\d{9}", "", command)  # addresses, and Go's monotonic clock
+    # After JSON, each number can be a float. Then Go prints 1000000 as 1e+06, and a long number loses digits.
+    command = re.sub(r"\b(\d(\.\d+)?e\+\d+|\d{16,})\b", lambda it: f"{float(it[0]):.0f}", command)
+    return Counter(re.findall(r"-?\w+", command))
 
 
 def _has(state: State, entry: Entry) -> Proof:
