@@ -162,7 +162,7 @@ def test_no_rule_hides_a_panic(tmp_path, changes):
     text = dropped(tmp_path)
 
     assert "no agreement" in text  # This is the output of the test.
-    assert "Saved Before Seen" not in text
+    assert "Save each change at once" not in text
 
 
 def test_a_panic_opens_first_and_gets_no_advice_about_missing_progress(tmp_path):
