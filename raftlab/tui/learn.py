@@ -141,6 +141,7 @@ class LearnScreen(Acting):
         self._show_title()
         self._keys.is_tight, self._keys.is_shaded = is_crowded(self), self.beside
         self._keys.redraw()
+        self.call_after_refresh(self._keys.redraw)  # The label of `enter` depends on the text's new height.
         self._clock.follow()
 
     def _show_title(self) -> None:
@@ -201,7 +202,8 @@ class LearnScreen(Acting):
     @property
     def has_unread_text(self) -> bool:
         """Whether the step is over, but the end of its text is still hidden."""
-        return not (self.controls.is_open or self.show.is_playing) and self.query_one(ProsePane).has_rows_below
+        is_over = not (self.controls.is_open or self.show.is_playing)
+        return is_over and any(pane.has_rows_below for pane in self.query(ProsePane))  # A closing screen has no pane.
 
     def _pause_at_result(self) -> None:
         if self.play.verdict is not None and not self.show.is_playing:

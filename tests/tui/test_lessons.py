@@ -17,7 +17,7 @@ from raftlab.tui.scene_view import SceneView
 from raftlab.tui.starting import learn_screen
 from raftlab.tutor.lesson import Action, Answer, Give, Move
 from raftlab.tutor.library import lesson_names
-from tests.tui.screens import SMALL, WIDE, showing
+from tests.tui.screens import SMALL, WIDE, showing, words_on
 
 
 def keys_for(command: AnyCommand, play: LessonPlay) -> list[str]:
@@ -98,9 +98,24 @@ async def test_a_lesson_can_be_played_to_its_end(name: str, size: tuple[int, int
             screen.show.finish()
             assert play.passed, f"{name}: {step.id}"
             if step is not play.lesson.steps[-1]:
-                await pilot.press("enter")
+                for _ in range(4):  # In a small window, `enter` first shows the rest of a long text.
+                    if play.step is step:
+                        await pilot.press("enter")
 
         assert play.done
+
+
+async def test_enter_says_read_on_only_if_text_is_hidden() -> None:
+    async with showing(lambda: learn_screen("why-logs"), (80, 24)) as (app, pilot):
+        screen = app.screen
+        while screen.play.index < 2:  # In these steps, the text gets more room when its explanation appears.
+            screen.show.solve()
+            screen.show.finish()
+            screen.update_views()
+            await pilot.pause()
+            assert not screen.has_unread_text
+            assert "read on" not in words_on(app)
+            await pilot.press("enter")
 
 
 async def test_a_late_redraw_leaves_a_lesson_alone_that_is_half_closed() -> None:

@@ -19,6 +19,8 @@ def with_jumps(finding: Finding) -> Finding:
         if last is None:
             continue
         goal = numbers[last + 1 :]
-        jump = tr("Then go to step {number}.", number=goal[0]) if goal else tr("Then skip the remaining steps.")
+        jump = tr("If this step has worked, skip the remaining steps.")
+        if goal:
+            jump = tr("If this step has worked, go to step {number}.", number=goal[0])
         actions[place] = replace(action, text=sentences(action.text, jump))
     return replace(finding, do_first=tuple(actions))

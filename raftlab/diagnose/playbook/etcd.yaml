@@ -384,7 +384,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: this data can contain entries of the new cluster. If you start a node with it, these entries can overwrite or delete old keys on all nodes."
     - text: "{?!high_revision}If each empty node still has its old data directory, start only {nodes} with these directories. Don't use a directory that the new cluster has used."
       wipes: true
-    - text: "{?!high_revision}If the cluster now has a leader and your old keys, remove {other_voters}. After that, add each removed node again."
+    - text: "{?!high_revision}If the cluster now has a leader and your old keys, remove {other_voters}. After that, add {other_voters} again."
       wipes: true
       purpose: add-node
       skips_through: new-cluster
@@ -989,7 +989,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *address-flags
     - text: "Look for one cause that affects all machines: a power failure, a shared host, or a script."
       command: last -x reboot; journalctl -t kernel
-      reason: If you have stopped the nodes yourself, skip this step. Until etcd is ready for clients, a signal can stop it without a log line.
+      reason: If you have stopped the nodes yourself, skip this step. If you stop etcd before it is ready for clients, its log file can lack this stop. Then your stop looks like a crash.
   other-addresses:
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down

@@ -193,7 +193,7 @@ def why_request_waits(cluster: Cluster) -> str:
     waiting = [it.index for it in leader.log if it.client and it.index > leader.commit_index]
     text = tr("{leader} hasn't applied entry {index} yet. It must first commit a new entry of its own term.")
     if waiting and any(committed_index(cluster, it) >= waiting[0] for it in cluster.nodes.values()):
-        text = tr("Entry {index} is committed and safe. {leader} applies it when it commits a new entry.")
+        text = tr("Entry {index} is committed and safe. {leader} will apply it after the next commit.")
     return text.format(leader=leader.name, index=waiting[0]) if waiting else ""
 
 
