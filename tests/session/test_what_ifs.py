@@ -81,7 +81,7 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
 @pytest.mark.parametrize(
     ("name", "caption", "keys", "words"),
     [
-        ("exactly-once", "adds 5 only once", "2 c > > > 1 r > > >", "Entry 2 is committed and safe. n3 applies it"),
+        ("exactly-once", "adds 5 only once", "2 c > > > 1 r > > >", "Entry 2 is committed and safe. n3 will apply"),
         ("exactly-once", "Leader n1 crashes", "2 c > > >", "Alice sends `add x 5` again. n3 knows no leader"),
         ("exactly-once", "leader of term 2", "3 c > >", "n2 sends `add x 5`, but nobody can answer."),
         ("tests/data/stories/ring.yaml", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
@@ -90,6 +90,8 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         (FAST_JOINT, "4 of 6 nodes", "1 c > > >", "n6, n4 and n5 confirm n3's empty entry 4."),
         (FAST_JOINT, "4 of 6 nodes", "1 c > > > >", 'own term. So n3 can also commit "old+new".'),
         (FAST_JOINT, "n5 confirms", "1 c >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
+        ("joint-consensus", "4 of 6 nodes", "1 c >", "Entry 3 lists both the old voters and the new voters."),
+        ("joint-consensus", "n5 confirms", "1 c > >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
         (FAST_JOINT, "n5 confirms", "1 c > > > >", "n3 never got the entry that removes it. It gets no heart"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > >", "steps down. n3 is removed and can't win. But its"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "n3 can't win: its log lacks the committed entry"),

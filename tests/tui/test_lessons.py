@@ -108,14 +108,11 @@ async def test_a_lesson_can_be_played_to_its_end(name: str, size: tuple[int, int
 async def test_enter_says_read_on_only_if_text_is_hidden() -> None:
     async with showing(lambda: learn_screen("why-logs"), (80, 24)) as (app, pilot):
         screen = app.screen
-        while screen.play.index < 2:  # In these steps, the text gets more room when its explanation appears.
-            screen.show.solve()
-            screen.show.finish()
-            screen.update_views()
+        while screen.play.index < 4:  # In these steps, the text gets more room when its explanation appears.
+            await pilot.press("s" if screen.controls.is_open else "enter")
             await pilot.pause()
-            assert not screen.has_unread_text
             assert "read on" not in words_on(app)
-            await pilot.press("enter")
+            screen.pause.end()
 
 
 async def test_a_late_redraw_leaves_a_lesson_alone_that_is_half_closed() -> None:

@@ -767,7 +767,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Look at `cluster_id` and `revision`. Perhaps the data that you need is in the cluster with fewer nodes. If a node doesn't answer, copy its file `member/snap/db`. Run `etcdutl snapshot status -w table` on the copy to see its revision. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. A different token or different URLs give a different cluster ID.
     - text: "{?!token}{?!defaults}Check each node's `--data-dir` and mounts. If a node uses a wrong directory, stop the node, and start it with its own newest data. If all nodes then have the same `cluster_id` and your old keys, the cluster is repaired."
       skips_through: new-cluster
-      reason: Keep the wrong directory, because clients can have written to it. But it can also belong to another cluster, such as a test cluster. Don't copy that cluster's keys.
+      reason: Don't delete the wrong directory, because clients can have written to it. But it can also belong to another cluster, such as a test cluster. Don't copy that cluster's keys.
     - text: "{?token}{?starts_alone}Check {node}'s `--initial-cluster`. If this flag lists only {node} and the node starts without data, it forms its own cluster. The right token doesn't prevent this."
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
@@ -1145,7 +1145,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
     - <<: *last-writes
-      text: The restored data can lack the last confirmed writes. So list the writes in each old data directory. For each key, look only at its last write. Choose the missing writes that you still need. Repeat them, the oldest one first. If possible, do this before you start the clients.
+      text: The restored data can lack the last confirmed writes. So list the writes in each old data directory. Use the list that reaches the highest entry number. Find the first write that the cluster lacks. From there, repeat the writes in their order. If possible, do this before you start the clients.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."

@@ -52,13 +52,19 @@ def _late_entries(timeline: Timeline, start: int, stop: int) -> Iterator[Beat]:
                 what = entry_name(entries[0]) if len(entries) == 1 else tr("{count} entries", count=len(entries))
                 late.setdefault((arrival.sender, what), {})[str(event.node)] = at
                 if len(entries) == 1 and entries[0].kind == "config":
-                    voters = listed(voters_of(Config.parse(entries[0].text)))
-                    contents[what] = tr("Entry {index} lists the voters {nodes}.", index=entries[0].index, nodes=voters)
-    for (sender, what), who in late.items():
+                    contents[what] = _listed_voters(entries[0].index, Config.parse(entries[0].text))
+    for (sender, what), who in sorted(late.items(), key=lambda it: max(it[1].values())):
         at, nodes = max(who.values()), list_or_count(sorted(who), _NAMED_NODES)
         sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)
         reason = sentences(contents.get(what, ""), tr("{node}'s message was already on its way.", node=sender))
         yield Beat("custom", at, timeline.time_of(at), sentence, reason)
+
+
+def _listed_voters(index: int, config: Config) -> str:
+    """Say which voters the entry at `index` lists."""
+    if config.outgoing:
+        return tr("Entry {index} lists both the old voters and the new voters.", index=index)
+    return tr("Entry {index} lists the voters {nodes}.", index=index, nodes=listed(voters_of(config)))
 
 
 def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> None:
