@@ -3,32 +3,50 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import TYPE_CHECKING, Final
 
 import click
 
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number
 from raftlab.cli.output import say, say_note
+from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 
+if TYPE_CHECKING:
+    from raftlab.importers.etcd.wal.writes import Write
 
-@click.command("writes", epilog=examples("raftlab etcd writes /var/lib/etcd --last 100"))
-@click.argument("directory", type=click.Path(path_type=Path), metavar="DIR")
-@click.option("--last", type=Number(1), default=20, metavar="N", help=tr("Print the last N writes. The default is 20."))
-def command(directory: Path, last: int) -> None:
+_LAST: Final = 20
+
+
+@click.command(
+    "writes",
+    epilog=examples("raftlab etcd writes old1 old2 old3 --after backup.db", "raftlab etcd writes old1 --last 100"),
+)
+@click.argument("directories", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="DIR...")
+@click.option(
+    "--after",
+    type=click.Path(path_type=Path),
+    metavar="FILE",
+    help=tr("Print all writes that are newer than FILE. FILE is the backup or database that you have restored."),
+)
+@click.option(
+    "--last", type=Number(1), metavar="N", help=tr("Print the last N writes. Without --after, the default is 20.")
+)
+def command(directories: tuple[Path, ...], after: Path | None, last: int | None) -> None:
     """Print the last writes in a WAL as etcdctl commands.
 
     DIR is a node's data directory, or its folder with the .wal files. raftlab skips records with a wrong checksum. A
     WAL can also have writes that etcd never confirmed, or that it refused. So read the commands before you run them.
 
+    If you give the directories of several nodes, raftlab makes one list from their WALs. The list has only changes of
+    keys, and no changes of users or roles.
+
     raftlab prints some commands as comments, and says why. For example, it does this for transactions, for keys with a
     lease, and for a damaged WAL.
     """
-    from raftlab.importers.etcd.wal.writes import read_writes, wal_files
-
-    segments, file_notes = wal_files(directory)
-    writes, notes = read_writes(segments)
-    notes += file_notes
+    writes, notes = _read(directories, after)
+    last = last or (len(writes) if after else _LAST)
     if len(writes) > last:
         notes.append(
             tr("raftlab shows the last {last} of {all} writes. For more, use --last", last=last, all=len(writes))
@@ -53,5 +71,36 @@ def command(directory: Path, last: int) -> None:
         )
     for lines in printed:
         say(*lines)
-    for note in notes if writes else (*notes, tr("raftlab found no writes in this WAL")):
+    if not writes:
+        notes.append(tr("raftlab found no newer writes") if after else tr("raftlab found no writes in this WAL"))
+    for note in notes:
         say_note(note)
+
+
+def _read(directories: tuple[Path, ...], after: Path | None) -> tuple[list[Write], list[str]]:
+    """Return the writes in these directories that are newer than the file `after`, and the notes about them."""
+    from raftlab.importers.etcd.database import read_database
+    from raftlab.importers.etcd.wal.merging import merged_writes
+    from raftlab.importers.etcd.wal.writes import Wal, wal_files
+
+    database = read_database(after) if after else None
+    wals: list[Wal] = []
+    notes: list[str] = []
+    for directory in dict.fromkeys(directories):
+        segments, file_notes = wal_files(directory)
+        wals.append(Wal(segments))
+        notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
+    if database and database.nodes.isdisjoint(it.node for it in wals):
+        raise RaftlabError(
+            tr(
+                "{file} knows none of these nodes, so it can be from another cluster. "
+                "Name the old directories, and the file that you have restored. Or use --last instead of --after",
+                file=after,
+            )
+        )
+    writes, gaps = merged_writes(wals, database.last_entry if database else None)
+    if database:
+        notes.insert(0, tr("{file} has all entries up to entry {index}", file=after, index=database.last_entry))
+        if all(it.end[1] < database.last_entry for it in wals):
+            gaps.append(tr("these WALs end before that entry. Add another node's DIR"))
+    return writes, notes + gaps

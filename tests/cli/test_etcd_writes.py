@@ -7,7 +7,8 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
-from raftlab.importers.etcd.wal.writes import read_writes
+from raftlab.importers.etcd.wal.merging import merged_writes
+from raftlab.importers.etcd.wal.writes import Wal
 from tests.importers.wals import Writer, number, octets
 
 PUT = octets(1, b"k") + octets(2, b"v")
@@ -121,7 +122,7 @@ def test_the_writes_around_a_damaged_record_are_comments(is_checksum_right: bool
     assert _commands(wal, tmp_path)[:-1] == [
         *(DAMAGE, "# etcdctl put -- first v", DAMAGE, "# etcdctl put -- last v"),
         "note: raftlab skips a damaged record after entry 1",
-        "note: raftlab finds no entry between 1 and 3",
+        "note: raftlab finds no entry between 1 and 3. So writes can be missing. Add another node's DIR",
     ]
 
 
@@ -253,7 +254,9 @@ def test_no_flipped_bit_changes_the_commands_without_a_note(tmp_path: Path) -> N
 
     for bit in range(8 * len(whole)):
         path.write_bytes((int.from_bytes(whole) ^ 1 << bit).to_bytes(len(whole)))
-        writes, notes = read_writes([path])
+        read = Wal([path])
+        writes, gaps = merged_writes([read])
+        notes = read.notes + gaps
         keys = [line.split()[3] for it in writes for line in it.lines() if not line.startswith("#")]
         has_warning = bool(notes) or any(it.is_above_commit for it in writes)  # The command counts its comments.
 
@@ -354,7 +357,8 @@ def test_a_cut_packed_file_still_shows_its_writes(tmp_path: Path) -> None:
     [path] = wal.write(tmp_path)
     path.write_bytes(gzip.compress(path.read_bytes())[:-4])
 
-    [write], [note] = read_writes([path])
+    read = Wal([path])
+    [write], [note] = read.writes, read.notes
 
     assert write.lines()[1:] == [DAMAGE, "# etcdctl put -- k v"]
     assert "can't be read to its end" in note
@@ -381,3 +385,50 @@ def test_a_write_above_the_commit_index_is_a_comment(tmp_path: Path) -> None:
         "# This WAL doesn't show whether the cluster has committed this write.",
         "# etcdctl put -- waiting v",
     ]
+
+
+def _wal(entries: str, commit: int, cluster: int = 0xC) -> Writer:
+    """Return a WAL with entries such as "1a2": the index, the key and the term. The key "S" is a snapshot."""
+    wal = Writer(cluster=cluster)
+    for index, key, term in entries.split():
+        if key == "S":
+            wal.snapshot(int(index), int(term))
+        else:
+            wal.put(int(index), int(term), key.encode())
+    wal.state(9, 0, commit)
+    return wal
+
+
+@pytest.mark.parametrize(
+    ("wals", "after", "keys", "gaps"),
+    [
+        pytest.param([_wal("1a1 2x1 3y1 4z1", 1), _wal("1a1 2b2 3c2", 2)], 0, "a b #c", 0, id="old leader"),
+        pytest.param([_wal("1a1 2b1", 1), _wal("1a1 2b1", 2)], 1, "b", 0, id="one node knows the commit"),
+        pytest.param([_wal("1a1 3S2 4d2", 4), _wal("1a1 2b1 3c2", 3)], 0, "a b c d", 0, id="another node fills a gap"),
+        pytest.param([_wal("1x1 2S2 3c2", 3), _wal("1a2 2b2", 2)], 0, "a b c", 0, id="replaced by a snapshot"),
+        pytest.param([_wal("1x1 2y1 3z1 1a2", 1)], 0, "a", 0, id="replaced by a leader"),
+        pytest.param([_wal("3c1 4d1", 4)], 1, "c d", 1, id="the WAL begins too late"),
+        pytest.param([_wal("3c1 4d1", 4)], 2, "c d", 0, id="the WAL begins in time"),
+        pytest.param([_wal("1a1 5S1", 5)], 1, "", 1, id="the WAL ends with a snapshot"),
+    ],
+)
+def test_several_wals_give_one_list(wals: list[Writer], after: int, keys: str, gaps: int, tmp_path: Path) -> None:
+    read = [Wal(it.write(tmp_path / str(at))) for at, it in enumerate(wals)]
+
+    for order in (read, read[::-1]):
+        writes, notes = merged_writes(order, after)
+        commands = [it.lines()[-1] for it in writes]
+
+        assert ["#" * it.startswith("#") + it.split()[-2] for it in commands] == keys.split()
+        assert len(notes) == gaps
+
+
+@pytest.mark.parametrize("other", [_wal("1b1", 1), _wal("2b1", 2, cluster=0xD)])
+def test_wals_of_different_logs_are_not_mixed(other: Writer, tmp_path: Path) -> None:
+    _wal("1a1", 1).write(tmp_path / "one")
+    other.write(tmp_path / "other")
+
+    result = CliRunner().invoke(main, ["etcd", "writes", str(tmp_path / "one"), str(tmp_path / "other")])
+
+    assert result.exit_code
+    assert "Give only one DIR" in result.output

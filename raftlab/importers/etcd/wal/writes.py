@@ -116,39 +116,49 @@ def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
     )
 
 
-def read_writes(segments: Sequence[Path]) -> tuple[list[Write], list[str]]:
-    """Return the writes in a WAL, without those that a leader has replaced. Also return a note for each damage."""
-    log = _Log()
-    for record in Frames(segments, skips_damage=True).records():
-        log.read(record)
-        if log.damaged == _MOST_DAMAGED:
-            log.notes.append(tr("raftlab stops after {count} damaged records", count=log.damaged))
-            break
-    writes = [it._replace(has_damaged_wal=log.damaged > 0 and it.entry > log.certain_up_to) for it in log.writes]
-    writes = [it._replace(is_above_commit=0 < log.commit_index < it.entry) for it in writes]
-    # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
-    if log.has_users:
-        writes = [it._replace(needs_rights=_user(message(it.data)) != b"root") for it in writes]
-    return writes, list(dict.fromkeys(log.notes))
+class Wal:
+    """The writes in a WAL, without those that a leader has replaced.
 
-
-class _Log:
-    """Collects the writes from a WAL's records. `damaged` is the number of damaged records.
-
-    A crash often damages only the last record. Then the writes up to the index `certain_up_to` are still certain.
+    Attributes:
+        notes: A note for each damage.
+        entries: For each index in the log, a checksum of its entry.
+        end: The term and the index of the log's last entry, which can be inside a snapshot.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, segments: Sequence[Path]) -> None:
         self.writes: list[Write] = []
         self.notes: list[str] = []
-        self.has_users = False
-        self.damaged = self.certain_up_to = self._last_index = self.commit_index = 0
+        self.entries: dict[int, int] = {}
+        self.end = (0, 0)
+        self.node = self.cluster = self._last_index = self._commit_index = 0
+        self._damaged = 0  # the number of damaged records
+        self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
+        self._has_users = False
         self._terms: dict[int, int] = {}
+        for record in Frames(segments, skips_damage=True).records():
+            self._read(record)
+            if self._damaged == _MOST_DAMAGED:
+                self.notes.append(tr("raftlab stops after {count} damaged records", count=self._damaged))
+                break
+        self.writes = [self._with_doubts(it) for it in self.writes]
+        self.notes = list(dict.fromkeys(self.notes))
 
-    def read(self, record: Record | Trouble) -> None:
+    def is_committed(self, index: int) -> bool:
+        """Return whether this WAL proves that its entry at `index` is committed."""
+        return index <= (self._certain_up_to if self._damaged else self._commit_index)
+
+    def _with_doubts(self, write: Write) -> Write:
+        return write._replace(
+            has_damaged_wal=self._damaged > 0 and write.entry > self._certain_up_to,
+            is_above_commit=0 < self._commit_index < write.entry,
+            # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
+            needs_rights=self._has_users and _user(message(write.data)) != b"root",
+        )
+
+    def _read(self, record: Record | Trouble) -> None:
         """Take the next record of the WAL."""
         if isinstance(record, Trouble):
-            self.damaged, self.certain_up_to = self.damaged + 1, 0
+            self._damaged, self._certain_up_to = self._damaged + 1, 0
             self.notes.append(shown(record.text))
             return
         try:
@@ -157,28 +167,29 @@ class _Log:
             elif record.kind == ENTRY:
                 self._entry(message(record.data))
             elif record.kind == HARD_STATE:
-                self.commit_index = integer(message(record.data), 3)
+                self._commit_index = integer(message(record.data), 3)
+            elif record.kind == METADATA:
+                self.node, self.cluster = (integer(message(record.data), it) for it in (1, 2))
             elif record.kind == SNAPSHOT:
                 self._snapshot(message(record.data))
         except ValueError:
             self._skip()
 
     def _skip(self) -> None:
-        if not self.damaged:
-            self.certain_up_to = self.commit_index
-        self.damaged += 1
+        if not self._damaged:
+            self._certain_up_to = self._commit_index
+        self._damaged += 1
         self.notes.append(tr("raftlab skips a damaged record after entry {index}", index=self._last_index))
 
     def _entry(self, entry: Fields) -> None:
         term, index, data, request = integer(entry, 2), integer(entry, 3), octets(entry, 4), _readable_request(entry)
-        before, self._last_index, self._terms[index] = self._last_index, index, term
-        if before and index > before + 1:
-            self.notes.append(tr("raftlab finds no entry between {before} and {after}", before=before, after=index))
-        self.certain_up_to = 0  # If an entry follows the damage, a crash is not the only possible cause.
-        self.has_users = self.has_users or bool(_user(request)) or _AUTH_ENABLE in request
+        self._last_index, self._terms[index], self.end = index, term, (term, index)
+        self._certain_up_to = 0  # If an entry follows the damage, a crash is not the only possible cause.
+        self._has_users = self._has_users or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
-        if not self.damaged:
+        if not self._damaged:
             self._replace_from(index, by_membership_entry=bool(integer(entry, 1)))
+        self.entries[index] = hash((term, data))
         if octets(request, _ALARM).startswith(_ACTIVATE):
             self.notes.append(
                 tr("this WAL has a request that turns an alarm on. During an alarm, etcd can refuse writes")
@@ -192,18 +203,25 @@ class _Log:
         A leader's first conflicting entry is an empty one, except after a snapshot. The flag writes membership entries.
         In a cluster of one node, the flag writes no entry. So raftlab can't see what it has dropped there.
         """
+        self._forget_from(index)
         old = []
         while self.writes and self.writes[-1].entry >= index and not self.writes[-1].is_dropped:
             old.append(self.writes.pop())
         if by_membership_entry:
             self.writes += (it._replace(is_dropped=True) for it in reversed(old) if not it.is_replaced)
 
+    def _forget_from(self, index: int) -> None:
+        while self.entries and next(reversed(self.entries)) >= index:
+            self.entries.popitem()
+
     def _snapshot(self, snapshot: Fields) -> None:
         """Mark the uncommitted writes, unless the snapshot's term proves that it continues this log."""
         index, term = integer(snapshot, 1), integer(snapshot, 2)
-        if index <= self.commit_index or self._terms.get(min(index, self._last_index)) == term:
+        self.end = max(self.end, (term, index))
+        if index <= self._commit_index or self._terms.get(min(index, self._last_index)) == term:
             return
-        self.writes = [it._replace(is_replaced=True) if it.entry > self.commit_index else it for it in self.writes]
+        self._forget_from(self._commit_index + 1)
+        self.writes = [it._replace(is_replaced=True) if it.entry > self._commit_index else it for it in self.writes]
 
 
 def _fits_its_kind(record: Record) -> bool:

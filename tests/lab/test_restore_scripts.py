@@ -1,4 +1,4 @@
-"""Run the diagnosis's script for `keys.json` unedited on a real etcd."""
+"""Run the scripts that bring keys back after a restore, unedited and on a real etcd."""
 
 from __future__ import annotations
 
@@ -8,13 +8,21 @@ import shutil
 import socket
 import subprocess
 from base64 import b64decode, b64encode
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
+from raftlab.cli import main
+from raftlab.core.errors import RaftlabError
+from raftlab.importers.etcd.database import read_database
 from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.importers.wals import Writer
 from tests.lab.conftest import etcd_of
+
+Shell = Callable[[str], bytes]
 
 
 @pytest.fixture
@@ -27,14 +35,19 @@ def client_url(etcd: Path, tmp_path: Path) -> Iterator[str]:
         process.kill()
 
 
-@pytest.mark.parametrize("change", ["", "false"], ids=["unedited", "first-read-fails"])
-def test_the_script_adds_only_missing_keys(client_url: str, tmp_path: Path, change: str) -> None:
-    def run(script: str) -> bytes:
+@pytest.fixture
+def run(client_url: str, tmp_path: Path) -> Shell:
+    def in_shell(script: str) -> bytes:
         path = f"{etcd_of('3.5').parent}{os.pathsep}{os.environ['PATH']}"
         command = ["sh", "-c", script.replace("CLIENT_URL", client_url)]
         env = {"PATH": path, "ETCDCTL_COMMAND_TIMEOUT": "60s", "ETCDCTL_DIAL_TIMEOUT": "60s"}
         return subprocess.run(command, cwd=tmp_path, env=env, check=True, stdout=subprocess.PIPE).stdout
 
+    return in_shell
+
+
+@pytest.mark.parametrize("change", ["", "false"], ids=["unedited", "first-read-fails"])
+def test_the_script_adds_only_missing_keys(run: Shell, tmp_path: Path, change: str) -> None:
     if not shutil.which("jq"):
         pytest.skip("jq is not installed")
     actions = diagnosed(OUTAGES.parent / "during-repairs" / "old-copies").findings[0].do_first
@@ -52,3 +65,31 @@ def test_the_script_adds_only_missing_keys(client_url: str, tmp_path: Path, chan
     assert b"skipped: changed\n" in output
     assert b"added: empty\n" in output
     assert (b"skipped: same\n" in output) == bool(change)
+
+
+def test_only_the_writes_after_a_backup_are_printed(run: Shell, tmp_path: Path) -> None:
+    def writes(directory: str) -> str:
+        arguments = ["etcd", "writes", str(tmp_path / directory), "--after", str(tmp_path / "backup.db")]
+        return CliRunner().invoke(main, arguments).output
+
+    puts = (f"etcdctl put new{it} 1" for it in range(21))
+    steps = "export ETCDCTL_ENDPOINTS=CLIENT_URL", "etcdctl put old 1", "etcdctl snapshot save backup.db", *puts
+    run(" && ".join(steps))
+    Writer().write(tmp_path / "foreign")
+
+    printed = [it.split()[-2] for it in writes("default.etcd").splitlines() if "etcdctl put" in it]
+
+    assert printed == [f"new{it}" for it in range(21)]
+    assert "knows none of these nodes" in writes("foreign")
+
+
+def test_a_damaged_backup_gives_no_traceback(run: Shell, tmp_path: Path) -> None:
+    run("export ETCDCTL_ENDPOINTS=CLIENT_URL && etcdctl put k v && etcdctl snapshot save backup.db")
+    path = tmp_path / "backup.db"
+    whole = path.read_bytes()
+
+    for at in (page + it for page in range(0, len(whole), 4096) for it in range(0, 200, 3)):
+        for damaged in (whole[:at], whole[:at] + b"\xff" + whole[at + 1 :]):
+            path.write_bytes(damaged)
+            with suppress(RaftlabError):
+                read_database(path)

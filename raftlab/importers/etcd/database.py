@@ -1,0 +1,93 @@
+"""Read from an etcd database or backup which entries it already has.
+
+The file is a bbolt database: a tree of pages. Its top level has buckets, and each bucket is another tree.
+"""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Iterator
+from pathlib import Path
+from typing import BinaryIO, Final, NamedTuple
+
+from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
+
+_META: Final = struct.Struct("<16xI4xI4xQ24xQQ")
+"""A meta page has a magic number, the page size, the root page, the number of its transaction, and a checksum."""
+_MAGIC: Final = 0xED0CDAED
+_PAGE_SIZES: Final = (4096, 8192, 16384, 65536)
+_HEADER: Final = struct.Struct("<8xHHI")
+"""A page has flags, the number of its elements, and the number of pages that continue it."""
+_BRANCH: Final = 1
+_ELEMENT_BYTES: Final = 16
+_MOST_BYTES: Final = 1 << 20
+"""The pages that we need are small. With this limit, a damaged length can't fill the memory."""
+
+
+class Database(NamedTuple):
+    """The database has applied all entries up to `last_entry`. `nodes` are the IDs of its cluster's nodes."""
+
+    last_entry: int
+    nodes: set[int]
+
+
+def read_database(path: Path) -> Database:
+    """Read a backup, or a node's `member/snap/db`."""
+    with path.open("rb") as file:
+        try:
+            pages = _Pages(file)
+            buckets = dict(pages.items(pages.root))
+            index = dict(pages.bucket(buckets[b"meta"]))[b"consistent_index"]
+            nodes = {int(key, 16) for key, _ in pages.bucket(buckets[b"members"])}
+            return Database(struct.unpack(">Q", index)[0], nodes)
+        except (KeyError, ValueError, OverflowError, RecursionError, struct.error):
+            message = tr("{file} doesn't show its last entry. Name a backup, or a node's `member/snap/db`")
+            raise RaftlabError(message.format(file=path)) from None
+
+
+class _Pages:
+    """The pages of a file. `root` is the page with the buckets."""
+
+    def __init__(self, file: BinaryIO) -> None:
+        self._file = file
+        # The first two pages are meta pages. The one with the higher transaction is valid, unless a crash has torn it.
+        metas = [it for offset in (0, *_PAGE_SIZES) if (it := self._meta(offset))]
+        _, self._size, root = max(metas)
+        self.root = self._page(root)
+
+    def _meta(self, offset: int) -> tuple[int, int, int] | None:
+        self._file.seek(offset)
+        data = self._file.read(_META.size).ljust(_META.size, b"\0")
+        magic, size, root, transaction, checksum = _META.unpack(data)
+        is_valid = magic == _MAGIC and offset in (0, size) and checksum == _fnv(data[_HEADER.size : -8])
+        return (transaction, size, root) if is_valid else None
+
+    def _page(self, number: int) -> bytes:
+        self._file.seek(number * self._size)
+        page = self._file.read(self._size)
+        return page + self._file.read(min(_HEADER.unpack_from(page)[2] * self._size, _MOST_BYTES))
+
+    def bucket(self, value: bytes) -> Iterator[tuple[bytes, bytes]]:
+        """Yield a bucket's keys and values. A small bucket has its page inside `value`."""
+        root = struct.unpack_from("<Q", value)[0]
+        return self.items(self._page(root) if root else value[16:])
+
+    def items(self, page: bytes) -> Iterator[tuple[bytes, bytes]]:
+        """Yield the keys and values in the tree that begins at this page."""
+        flags, count, _ = _HEADER.unpack_from(page)
+        for at in range(_HEADER.size, _HEADER.size + count * _ELEMENT_BYTES, _ELEMENT_BYTES):
+            if flags & _BRANCH:
+                yield from self.items(self._page(struct.unpack_from("<8xQ", page, at)[0]))
+            else:
+                distance, key_bytes, value_bytes = struct.unpack_from("<4xIII", page, at)
+                middle = at + distance + key_bytes
+                yield page[at + distance : middle], page[middle : middle + value_bytes]
+
+
+def _fnv(data: bytes) -> int:
+    """Return the 64-bit checksum FNV-1a."""
+    checksum = 0xCBF29CE484222325
+    for byte in data:
+        checksum = (checksum ^ byte) * 0x100000001B3 % (1 << 64)
+    return checksum

@@ -1,0 +1,45 @@
+"""Make one list of writes from the WALs of several nodes, with the rules of Raft."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import pairwise
+
+from raftlab.core.errors import RaftlabError
+from raftlab.importers.etcd.wal.writes import Wal, Write
+from raftlab.language import tr
+
+
+def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:
+    """Return the writes that follow the entry `after`. Also return a note for each gap between the entries.
+
+    A committed entry can come from any WAL. Other entries come only from the most up-to-date log (section 5.4.1).
+    """
+    newest = max(wals, key=lambda it: it.end)
+    sources = dict.fromkeys(newest.entries, newest) | _committed(wals)
+    writes = [it for wal in wals for it in wal.writes if it.is_dropped or sources.get(it.entry, newest) is wal]
+    if len(wals) > 1:  # A single WAL keeps its order: dropped writes are older than the entries that replace them.
+        writes.sort(key=lambda it: it.entry)
+    start = min(sources, default=newest.end[1]) if after is None else after
+    indexes = sorted({start, *(it for it in (*sources, newest.end[1] + 1) if it > start)})
+    gap = tr("raftlab finds no entry between {before} and {after}. So writes can be missing. Add another node's DIR")
+    notes = [gap.format(before=low, after=high) for low, high in pairwise(indexes) if high > low + 1]
+    return [it for it in writes if it.is_dropped or it.entry > (after or 0)], notes
+
+
+def _committed(wals: Sequence[Wal]) -> dict[int, Wal]:
+    """Return a WAL for each committed entry. Raise an error if two WALs don't belong to the same log."""
+    sources: dict[int, Wal] = {}
+    agree = len({it.cluster for it in wals if it.cluster}) <= 1
+    for wal in wals:
+        for index, content in wal.entries.items():
+            if wal.is_committed(index):
+                agree = agree and sources.setdefault(index, wal).entries[index] == content
+    if not agree:
+        raise RaftlabError(
+            tr(
+                "these WALs are from different clusters, or their committed entries differ. "
+                "Give only one DIR at a time, and don't use --after"
+            )
+        )
+    return sources
