@@ -28,7 +28,7 @@ _LAST: Final = 20
     "--after",
     type=click.Path(path_type=Path),
     metavar="FILE",
-    help=tr("Print all writes that are newer than FILE. FILE is the backup or database that you have restored."),
+    help=tr("Print all writes that FILE can lack. FILE is the backup or database that you have restored."),
 )
 @click.option(
     "--last", type=Number(1), metavar="N", help=tr("Print the last N writes. Without --after, the default is 20.")
@@ -80,7 +80,7 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
 def _read(directories: tuple[Path, ...], after: Path | None) -> tuple[list[Write], list[str]]:
     """Return the writes in these directories that are newer than the file `after`, and the notes about them."""
     from raftlab.importers.etcd.database import read_database
-    from raftlab.importers.etcd.wal.merging import merged_writes
+    from raftlab.importers.etcd.wal.merging import can_be_from, merged_writes
     from raftlab.importers.etcd.wal.writes import Wal, wal_files
 
     database = read_database(after) if after else None
@@ -98,9 +98,15 @@ def _read(directories: tuple[Path, ...], after: Path | None) -> tuple[list[Write
                 file=after,
             )
         )
-    writes, gaps = merged_writes(wals, database.last_entry if database else None)
+    writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
     if database:
-        notes.insert(0, tr("{file} has all entries up to entry {index}", file=after, index=database.last_entry))
+        start = tr("{file} has all entries before entry {index}. Perhaps it has entry {index}, too")
+        if not can_be_from(database, wals):
+            start = tr(
+                "the newest put in {file} is not in these WALs. Perhaps this file is older than an earlier restore. "
+                "In that case, the list lacks writes, so use --last instead of --after"
+            )
+        notes.insert(0, start.format(file=after, index=database.last_entry))
         if all(it.end[1] < database.last_entry for it in wals):
-            gaps.append(tr("these WALs end before that entry. Add another node's DIR"))
+            gaps.append(tr("these WALs end before entry {index}. Add another node's DIR", index=database.last_entry))
     return writes, notes + gaps

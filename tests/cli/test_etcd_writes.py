@@ -12,6 +12,7 @@ from raftlab.importers.etcd.wal.writes import Wal
 from tests.importers.wals import Writer, number, octets
 
 PUT = octets(1, b"k") + octets(2, b"v")
+IF = octets(1, octets(3, b"k"))
 NO_COMMAND = "# raftlab has no command for this write."
 
 LEASE = "# This key had a lease. With this command, the key would never expire."
@@ -47,18 +48,29 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
         (octets(4, octets(1, b"\0") + octets(2, b"v")), NO_COMMAND),
         (octets(5, octets(2, b"zz")), NO_COMMAND),
         (octets(3, octets(1, b"a")) + octets(5, octets(1, b"b")), NO_COMMAND),
-        (octets(6, octets(2, octets(1, PUT)) + octets(2, octets(2, PUT))), f"{BRANCH}\n# then: etcdctl put -- k v"),
+        (
+            octets(6, IF + octets(2, octets(1, PUT)) + octets(2, octets(2, PUT))),
+            f"{BRANCH}\n# then: etcdctl put -- k v",
+        ),
         (octets(4, PUT + number(6, 1)), f"{LEASE}\n# etcdctl put -- k v"),
         (octets(4, PUT) + octets(100, octets(2, b"root")), "etcdctl put -- k v"),
-        (octets(6, octets(2, octets(2, PUT))), f"{BRANCH}\n# then: etcdctl put -- k v"),
-        (octets(6, octets(3, octets(2, PUT + number(3, 7)))), f"{BRANCH}\n# else: etcdctl put -- k v  # with a lease"),
+        (octets(6, IF + octets(2, octets(2, PUT))), f"{BRANCH}\n# then: etcdctl put -- k v"),
         (
-            octets(6, octets(2, octets(2, PUT + number(5, 1)))),
+            octets(6, IF + octets(3, octets(2, PUT + number(3, 7)))),
+            f"{BRANCH}\n# else: etcdctl put -- k v  # with a lease",
+        ),
+        (
+            octets(6, IF + octets(2, octets(2, PUT + number(5, 1)))),
             f"{BRANCH}\n# then: raftlab has no command for this write.",
         ),
         (
             octets(9, number(1, 5)),
-            "# This lease has ended, so etcd has deleted its keys. This entry doesn't name them.",
+            "# This lease has ended, so etcd has deleted its keys. This entry doesn't name them.\n"
+            "# etcdctl lease revoke 0000000000000005",
+        ),
+        (
+            octets(6, octets(2, octets(2, PUT))),
+            "# This transaction has no condition, so etcd has run the lines with `then`.\n# then: etcdctl put -- k v",
         ),
     ],
 )
@@ -122,7 +134,8 @@ def test_the_writes_around_a_damaged_record_are_comments(is_checksum_right: bool
     assert _commands(wal, tmp_path)[:-1] == [
         *(DAMAGE, "# etcdctl put -- first v", DAMAGE, "# etcdctl put -- last v"),
         "note: raftlab skips a damaged record after entry 1",
-        "note: raftlab finds no entry between 1 and 3. So writes can be missing. Add another node's DIR",
+        "note: raftlab finds no entry between 1 and 3, so the list can lack writes. "
+        "Perhaps another node still has these entries. If so, add its DIR",
     ]
 
 
@@ -407,6 +420,7 @@ def _wal(entries: str, commit: int, cluster: int = 0xC) -> Writer:
         pytest.param([_wal("1a1 3S2 4d2", 4), _wal("1a1 2b1 3c2", 3)], 0, "a b c d", 0, id="another node fills a gap"),
         pytest.param([_wal("1x1 2S2 3c2", 3), _wal("1a2 2b2", 2)], 0, "a b c", 0, id="replaced by a snapshot"),
         pytest.param([_wal("1x1 2y1 3z1 1a2", 1)], 0, "a", 0, id="replaced by a leader"),
+        pytest.param([_wal("1x1 2y1 3z1 1a2 3c2", 1)], 0, "a #c", 1, id="a replaced entry fills no gap"),
         pytest.param([_wal("3c1 4d1", 4)], 1, "c d", 1, id="the WAL begins too late"),
         pytest.param([_wal("3c1 4d1", 4)], 2, "c d", 0, id="the WAL begins in time"),
         pytest.param([_wal("1a1 5S1", 5)], 1, "", 1, id="the WAL ends with a snapshot"),

@@ -67,19 +67,24 @@ def test_the_script_adds_only_missing_keys(run: Shell, tmp_path: Path, change: s
     assert (b"skipped: same\n" in output) == bool(change)
 
 
-def test_only_the_writes_after_a_backup_are_printed(run: Shell, tmp_path: Path) -> None:
+def test_the_writes_begin_at_the_last_entry_of_a_backup(run: Shell, tmp_path: Path) -> None:
     def writes(directory: str) -> str:
         arguments = ["etcd", "writes", str(tmp_path / directory), "--after", str(tmp_path / "backup.db")]
         return CliRunner().invoke(main, arguments).output
 
     puts = (f"etcdctl put new{it} 1" for it in range(21))
-    steps = "export ETCDCTL_ENDPOINTS=CLIENT_URL", "etcdctl put old 1", "etcdctl snapshot save backup.db", *puts
-    run(" && ".join(steps))
+    steps = "export ETCDCTL_ENDPOINTS=CLIENT_URL", *(f"etcdctl put {it} 1" for it in ("older", "old"))
+    run(" && ".join((*steps, "etcdctl snapshot save backup.db", *puts)))
+    restored = Writer(read_database(tmp_path / "backup.db").nodes.pop())  # An old token gives the same IDs again.
+    restored.put(1, 1, b"other")
+    restored.write(tmp_path / "restored")
     Writer().write(tmp_path / "foreign")
 
     printed = [it.split()[-2] for it in writes("default.etcd").splitlines() if "etcdctl put" in it]
 
-    assert printed == [f"new{it}" for it in range(21)]
+    assert printed == ["old", *(f"new{it}" for it in range(21))]  # A backup can lack the data of its last entry.
+    assert "has all entries before" in writes("default.etcd")
+    assert "older than an earlier restore" in writes("restored")
     assert "knows none of these nodes" in writes("foreign")
 
 

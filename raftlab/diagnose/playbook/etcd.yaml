@@ -354,7 +354,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         purpose: repeat-writes
         command: raftlab etcd writes OLD_DIR
         risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-        reason: Each WAL can have confirmed writes that no database has. Skip a write if its key already has a newer value. raftlab prints only the last 20 writes, so add `--last 100000`. If you have restored a file, give all old directories instead, and add `--after` with this file. Then raftlab prints only the writes that are newer than the file. Before you run the printed commands, export a client URL as `ETCDCTL_ENDPOINTS`. A command that begins with `#` doesn't run, and a comment says why. For example, a damaged WAL can show a write that no client has sent. So check each such command. If it is right and you need it, remove its `#`.
+        reason: Each WAL can have confirmed writes that no database has. Skip a write if its key already has a newer value. raftlab prints only the last 20 writes, so add `--last 100000`. If you have restored a file, give all old directories instead, and add `--after` with this file. Then raftlab prints only the writes that the file can lack. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. For example, a damaged WAL can show a write that no client has sent. So check each such command. If it is right and you need it, remove its `#`.
       - &same-hashes
         text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
         purpose: compare-hashes
@@ -561,9 +561,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: If the database is damaged too, restore your newest backup instead, without `--skip-hash-check`.
       - &newer-writes
         <<: *last-writes
-        text: "{?is_damaged_alone}If you have restored {node}, list the writes that are newer than the restored file. Read the commands, and run them in their order. Then start the clients."
+        text: "{?is_damaged_alone}If you have restored {node}, list the writes that the restored file can lack. Read the commands, and run them in their order. Then start the clients."
         command: raftlab etcd writes OLD_DIR --after DB
-        reason: If the cluster has several nodes, give the old directories of all nodes. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Before you run the commands, export a client URL as `ETCDCTL_ENDPOINTS`. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`.
+        reason: If the cluster has several nodes, give the old directories of all nodes. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`.
       - <<: *watchers
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
@@ -1148,7 +1148,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored:
     - <<: *newer-writes
-      text: The restored data can lack the last confirmed writes. So list the writes that are newer than the restored file. Read the commands, and run them in their order. If possible, do this before you start the clients.
+      text: The restored data can lack the last confirmed writes. So list the writes that the restored file can lack. Read the commands, and run them in their order. If possible, do this before you start the clients.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."

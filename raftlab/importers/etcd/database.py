@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import BinaryIO, Final, NamedTuple
 
 from raftlab.core.errors import RaftlabError
+from raftlab.importers.etcd.wal.proto import message, octets
 from raftlab.language import tr
 
 _META: Final = struct.Struct("<16xI4xI4xQ24xQQ")
@@ -21,15 +22,24 @@ _HEADER: Final = struct.Struct("<8xHHI")
 """A page has flags, the number of its elements, and the number of pages that continue it."""
 _BRANCH: Final = 1
 _ELEMENT_BYTES: Final = 16
-_MOST_BYTES: Final = 1 << 20
-"""The pages that we need are small. With this limit, a damaged length can't fill the memory."""
+_PUT_KEY_BYTES: Final = 17
+"""In the bucket `key`, a revision names each change. The name of a deletion is longer."""
+_MOST_BYTES: Final = 64 << 20
+"""With this limit, a damaged length can't fill the memory."""
 
 
 class Database(NamedTuple):
-    """The database has applied all entries up to `last_entry`. `nodes` are the IDs of its cluster's nodes."""
+    """What a database says about itself.
+
+    Attributes:
+        last_entry: The database has all older entries. etcd 3.5.0 to 3.5.2 can save this index before the entry's data.
+        nodes: The IDs of the cluster's nodes.
+        last_put: The key and the value of the newest put, if there is one.
+    """
 
     last_entry: int
     nodes: set[int]
+    last_put: tuple[bytes, bytes] | None
 
 
 def read_database(path: Path) -> Database:
@@ -40,10 +50,12 @@ def read_database(path: Path) -> Database:
             buckets = dict(pages.items(pages.root))
             index = dict(pages.bucket(buckets[b"meta"]))[b"consistent_index"]
             nodes = {int(key, 16) for key, _ in pages.bucket(buckets[b"members"])}
-            return Database(struct.unpack(">Q", index)[0], nodes)
+            puts = (message(it) for key, it in pages.bucket(buckets[b"key"]) if len(key) == _PUT_KEY_BYTES)
+            last_put = next(((octets(it, 1), octets(it, 5)) for it in puts), None)
+            return Database(struct.unpack(">Q", index)[0], nodes, last_put)
         except (KeyError, ValueError, OverflowError, RecursionError, struct.error):
-            message = tr("{file} doesn't show its last entry. Name a backup, or a node's `member/snap/db`")
-            raise RaftlabError(message.format(file=path)) from None
+            text = tr("{file} doesn't show its last entry. Name a backup, or a node's `member/snap/db`")
+            raise RaftlabError(text.format(file=path)) from None
 
 
 class _Pages:
@@ -74,9 +86,9 @@ class _Pages:
         return self.items(self._page(root) if root else value[16:])
 
     def items(self, page: bytes) -> Iterator[tuple[bytes, bytes]]:
-        """Yield the keys and values in the tree that begins at this page."""
+        """Yield the keys and values in the tree that begins at this page, the highest key first."""
         flags, count, _ = _HEADER.unpack_from(page)
-        for at in range(_HEADER.size, _HEADER.size + count * _ELEMENT_BYTES, _ELEMENT_BYTES):
+        for at in reversed(range(_HEADER.size, _HEADER.size + count * _ELEMENT_BYTES, _ELEMENT_BYTES)):
             if flags & _BRANCH:
                 yield from self.items(self._page(struct.unpack_from("<8xQ", page, at)[0]))
             else:

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from itertools import pairwise
 
 from raftlab.core.errors import RaftlabError
+from raftlab.importers.etcd.database import Database
 from raftlab.importers.etcd.wal.writes import Wal, Write
 from raftlab.language import tr
 
@@ -22,9 +23,24 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
         writes.sort(key=lambda it: it.entry)
     start = min(sources, default=newest.end[1]) if after is None else after
     indexes = sorted({start, *(it for it in (*sources, newest.end[1] + 1) if it > start)})
-    gap = tr("raftlab finds no entry between {before} and {after}. So writes can be missing. Add another node's DIR")
+    gap = tr(
+        "raftlab finds no entry between {before} and {after}, so the list can lack writes. "
+        "Perhaps another node still has these entries. If so, add its DIR"
+    )
     notes = [gap.format(before=low, after=high) for low, high in pairwise(indexes) if high > low + 1]
     return [it for it in writes if it.is_dropped or it.entry > (after or 0)], notes
+
+
+def can_be_from(database: Database, wals: Sequence[Wal]) -> bool:
+    """Return whether the database's newest put is in the WALs, or the WALs begin after the database's last entry.
+
+    A restore begins the indexes again, and with an old token it keeps the IDs. So only the data shows an older file.
+    """
+    older = [it for wal in wals for it in wal.writes if it.entry <= database.last_entry]
+    if not (database.last_put and any(it.entry < database.last_entry for it in older)):
+        return True
+    key, value = database.last_put
+    return any(key in it.data and value in it.data for it in older)
 
 
 def _committed(wals: Sequence[Wal]) -> dict[int, Wal]:

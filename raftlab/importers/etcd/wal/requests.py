@@ -62,7 +62,8 @@ def describe(entry_type: int, data: bytes) -> Described:
 
 def shown(data: bytes) -> str:
     """Return bytes as printable text. A long text is shortened."""
-    text = data.replace(b"\\", b"\\\\").decode("utf-8", "backslashreplace")
+    start = data[: 4 * (VALUE_SHOWN + 1)]  # A character has at most 4 bytes.
+    text = start.replace(b"\\", b"\\\\").decode("utf-8", "backslashreplace")
     if not text.isprintable():
         text = "".join(char if char.isprintable() else char.encode("unicode_escape").decode() for char in text)
     if len(text) <= VALUE_SHOWN:

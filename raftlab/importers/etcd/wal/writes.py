@@ -22,6 +22,8 @@ _ID, _HEADER, _AUTH_ENABLE = 1, 100, 1000
 """The header names the request's user. The request `auth enable` makes etcd check the users' rights."""
 _LEASE, _KEEPS_VALUE, _KEEPS_LEASE = 3, 5, 6
 """These are field numbers in a PutRequest."""
+_CONDITION: Final = 1
+"""This is a field number in a TxnRequest."""
 _ACTIVATE: Final = b"\x08\x01"
 """An AlarmRequest begins with these bytes if it turns an alarm on. A health check only asks for the alarms."""
 _LONGEST_ARGUMENT: Final = 4096
@@ -76,7 +78,9 @@ class Write(NamedTuple):
             )
         elif self.needs_rights:
             yield tr("Perhaps etcd has refused this write, because it has no user.")
-        if _TRANSACTION in request:
+        if any(_CONDITION not in it for it in messages(request, _TRANSACTION)):
+            yield tr("This transaction has no condition, so etcd has run the lines with `then`.")
+        elif _TRANSACTION in request:
             yield tr("etcd has run either the lines with `then` or those with `else`. The WAL doesn't say which.")
         elif _REVOKE in request:
             yield tr("This lease has ended, so etcd has deleted its keys. This entry doesn't name them.")
@@ -268,6 +272,8 @@ def _commands(request: Fields) -> Iterator[str]:
             yield f"etcdctl del -- {_word(first)}"  # not translated
         elif first and all(keys):
             yield f"etcdctl del -- {' '.join(keys)}"  # not translated
+    for revoke in messages(request, _REVOKE):
+        yield f"etcdctl lease revoke {integer(revoke, 1):016x}"  # not translated
     for transaction in messages(request, _TRANSACTION):
         for branch, field in (("then", 2), ("else", 3)):
             for operation in messages(transaction, field):
