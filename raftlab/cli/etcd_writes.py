@@ -28,7 +28,7 @@ _LAST: Final = 20
     "--after",
     type=click.Path(path_type=Path),
     metavar="FILE",
-    help=tr("Print all writes that FILE can lack. FILE is the backup or database that you have restored."),
+    help=tr("Print all writes that FILE can lack. FILE is the file that you gave to `snapshot restore`."),
 )
 @click.option(
     "--last", type=Number(1), metavar="N", help=tr("Print the last N writes. Without --after, the default is 20.")
@@ -80,7 +80,7 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
 def _read(directories: tuple[Path, ...], after: Path | None) -> tuple[list[Write], list[str]]:
     """Return the writes in these directories that are newer than the file `after`, and the notes about them."""
     from raftlab.importers.etcd.database import read_database
-    from raftlab.importers.etcd.wal.merging import can_be_from, merged_writes
+    from raftlab.importers.etcd.wal.merging import WITHOUT_AFTER, can_be_from, merged_writes
     from raftlab.importers.etcd.wal.writes import Wal, wal_files
 
     database = read_database(after) if after else None
@@ -93,9 +93,10 @@ def _read(directories: tuple[Path, ...], after: Path | None) -> tuple[list[Write
     if database and database.nodes.isdisjoint(it.node for it in wals):
         raise RaftlabError(
             tr(
-                "{file} knows none of these nodes, so it can be from another cluster. "
-                "Name the old directories, and the file that you have restored. Or use --last instead of --after",
+                "{file} knows none of these nodes. Perhaps it is from another cluster, or older than an earlier "
+                "restore. Check that you gave this file to `snapshot restore`. If so: {advice}",
                 file=after,
+                advice=WITHOUT_AFTER,
             )
         )
     writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
@@ -103,10 +104,10 @@ def _read(directories: tuple[Path, ...], after: Path | None) -> tuple[list[Write
         start = tr("{file} has all entries before entry {index}. Perhaps it has entry {index}, too")
         if not can_be_from(database, wals):
             start = tr(
-                "the newest put in {file} is not in these WALs. Perhaps this file is older than an earlier restore. "
-                "In that case, the list lacks writes, so use --last instead of --after"
+                "this list can be wrong, because {file} and these WALs have different last puts. "
+                "Check that you gave this file to `snapshot restore`. If it is older than an earlier restore: {advice}"
             )
-        notes.insert(0, start.format(file=after, index=database.last_entry))
+        notes.insert(0, start.format(file=after, index=database.last_entry, advice=WITHOUT_AFTER))
         if all(it.end[1] < database.last_entry for it in wals):
             gaps.append(tr("these WALs end before entry {index}. Add another node's DIR", index=database.last_entry))
     return writes, notes + gaps

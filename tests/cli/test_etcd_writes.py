@@ -66,7 +66,7 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
         (
             octets(9, number(1, 5)),
             "# This lease has ended, so etcd has deleted its keys. This entry doesn't name them.\n"
-            "# etcdctl lease revoke 0000000000000005",
+            "# etcdctl lease revoke 0000000000000005 || true",
         ),
         (
             octets(6, octets(2, octets(2, PUT))),

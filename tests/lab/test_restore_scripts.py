@@ -76,7 +76,9 @@ def test_the_writes_begin_at_the_last_entry_of_a_backup(run: Shell, tmp_path: Pa
     steps = "export ETCDCTL_ENDPOINTS=CLIENT_URL", *(f"etcdctl put {it} 1" for it in ("older", "old"))
     run(" && ".join((*steps, "etcdctl snapshot save backup.db", *puts)))
     restored = Writer(read_database(tmp_path / "backup.db").nodes.pop())  # An old token gives the same IDs again.
-    restored.put(1, 1, b"other")
+    restored.put(1, 1, b"old", b"1")  # After the restore, the user has repeated the backup's last put.
+    restored.put(2, 1, b"other")
+    restored.state(1, 0, 2)
     restored.write(tmp_path / "restored")
     Writer().write(tmp_path / "foreign")
 
@@ -84,7 +86,7 @@ def test_the_writes_begin_at_the_last_entry_of_a_backup(run: Shell, tmp_path: Pa
 
     assert printed == ["old", *(f"new{it}" for it in range(21))]  # A backup can lack the data of its last entry.
     assert "has all entries before" in writes("default.etcd")
-    assert "older than an earlier restore" in writes("restored")
+    assert "this list can be wrong" in writes("restored")
     assert "knows none of these nodes" in writes("foreign")
 
 

@@ -48,7 +48,8 @@ def read_database(path: Path) -> Database:
         try:
             pages = _Pages(file)
             buckets = dict(pages.items(pages.root))
-            index = dict(pages.bucket(buckets[b"meta"]))[b"consistent_index"]
+            # etcd 3.4 saves no index before the first put.
+            index = dict(pages.bucket(buckets[b"meta"])).get(b"consistent_index", struct.pack(">Q", 1))
             nodes = {int(key, 16) for key, _ in pages.bucket(buckets[b"members"])}
             puts = (message(it) for key, it in pages.bucket(buckets[b"key"]) if len(key) == _PUT_KEY_BYTES)
             last_put = next(((octets(it, 1), octets(it, 5)) for it in puts), None)

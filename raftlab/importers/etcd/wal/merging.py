@@ -4,11 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import pairwise
+from typing import Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.importers.etcd.database import Database
 from raftlab.importers.etcd.wal.writes import Wal, Write
 from raftlab.language import tr
+
+WITHOUT_AFTER: Final = tr(
+    "Use `--last 100000` instead of --after. "
+    "Then delete the writes that the cluster already has, because they can overwrite newer values"
+)
 
 
 def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:
@@ -32,15 +38,19 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
 
 
 def can_be_from(database: Database, wals: Sequence[Wal]) -> bool:
-    """Return whether the database's newest put is in the WALs, or the WALs begin after the database's last entry.
+    """Return whether the database and the WALs have the same last put, up to the database's last entry.
 
     A restore begins the indexes again, and with an old token it keeps the IDs. So only the data shows an older file.
     """
-    older = [it for wal in wals for it in wal.writes if it.entry <= database.last_entry]
-    if not (database.last_put and any(it.entry < database.last_entry for it in older)):
+    if not database.last_put:
         return True
     key, value = database.last_put
-    return any(key in it.data and value in it.data for it in older)
+    committed = (it for wal in wals for it in wal.writes if wal.is_committed(it.entry) and not it.is_replaced)
+    puts = [it.entry for it in committed if it.is_put and it.entry < database.last_entry]
+    writes = (it for wal in wals for it in wal.writes if max(puts, default=0) <= it.entry <= database.last_entry)
+    if any(key in it.data and value in it.data for it in writes):
+        return True
+    return not puts and not any(1 in it.entries for it in wals)  # etcd has deleted the WAL file with this put.
 
 
 def _committed(wals: Sequence[Wal]) -> dict[int, Wal]:
@@ -55,7 +65,8 @@ def _committed(wals: Sequence[Wal]) -> dict[int, Wal]:
         raise RaftlabError(
             tr(
                 "these WALs are from different clusters, or their committed entries differ. "
-                "Give only one DIR at a time, and don't use --after"
+                "Give only one DIR at a time. {advice}",
+                advice=WITHOUT_AFTER,
             )
         )
     return sources

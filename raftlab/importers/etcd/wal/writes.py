@@ -49,6 +49,10 @@ class Write(NamedTuple):
     is_dropped: bool = False
     is_above_commit: bool = False
 
+    @property
+    def is_put(self) -> bool:
+        return _PUT in message(self.data)
+
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
         request = message(self.data)
@@ -273,7 +277,7 @@ def _commands(request: Fields) -> Iterator[str]:
         elif first and all(keys):
             yield f"etcdctl del -- {' '.join(keys)}"  # not translated
     for revoke in messages(request, _REVOKE):
-        yield f"etcdctl lease revoke {integer(revoke, 1):016x}"  # not translated
+        yield f"etcdctl lease revoke {integer(revoke, 1):016x} || true"  # not translated
     for transaction in messages(request, _TRANSACTION):
         for branch, field in (("then", 2), ("else", 3)):
             for operation in messages(transaction, field):
