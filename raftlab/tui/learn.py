@@ -141,7 +141,6 @@ class LearnScreen(Acting):
         self._show_title()
         self._keys.is_tight, self._keys.is_shaded = is_crowded(self), self.beside
         self._keys.redraw()
-        self.call_after_refresh(self._keys.redraw)  # The label of `enter` depends on the text's new height.
         self._clock.follow()
 
     def _show_title(self) -> None:

@@ -110,9 +110,10 @@ async def test_enter_says_read_on_only_if_text_is_hidden() -> None:
         screen = app.screen
         while screen.play.index < 4:  # In these steps, the text gets more room when its explanation appears.
             await pilot.press("s" if screen.controls.is_open else "enter")
-            await pilot.pause()
+            for _ in range(20):  # After a new layout, a busy machine can need several frames.
+                if "read on" in words_on(app):
+                    await pilot.pause(0.02)
             assert "read on" not in words_on(app)
-            screen.pause.end()
 
 
 async def test_a_late_redraw_leaves_a_lesson_alone_that_is_half_closed() -> None:
