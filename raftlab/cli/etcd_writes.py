@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import click
 
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number
 from raftlab.cli.output import say, say_note
-from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from raftlab.importers.etcd.wal.writes import Write
 
 _LAST: Final = 20
 
@@ -45,7 +41,9 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
     raftlab prints some commands as comments, and says why. For example, it does this for transactions, for keys with a
     lease, and for a damaged WAL.
     """
-    writes, notes = _read(directories, after)
+    from raftlab.importers.etcd.wal.merging import read_writes
+
+    writes, notes = read_writes(directories, after)
     last = last or (len(writes) if after else _LAST)
     if len(writes) > last:
         notes.append(
@@ -75,39 +73,3 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
         notes.append(tr("raftlab found no newer writes") if after else tr("raftlab found no writes in this WAL"))
     for note in notes:
         say_note(note)
-
-
-def _read(directories: tuple[Path, ...], after: Path | None) -> tuple[list[Write], list[str]]:
-    """Return the writes in these directories that are newer than the file `after`, and the notes about them."""
-    from raftlab.importers.etcd.database import read_database
-    from raftlab.importers.etcd.wal.merging import WITHOUT_AFTER, can_be_from, merged_writes
-    from raftlab.importers.etcd.wal.writes import Wal, wal_files
-
-    database = read_database(after) if after else None
-    wals: list[Wal] = []
-    notes: list[str] = []
-    for directory in dict.fromkeys(directories):
-        segments, file_notes = wal_files(directory)
-        wals.append(Wal(segments))
-        notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
-    if database and database.nodes.isdisjoint(it.node for it in wals):
-        raise RaftlabError(
-            tr(
-                "{file} knows none of these nodes. Perhaps it is from another cluster, or older than an earlier "
-                "restore. Check that you gave this file to `snapshot restore`. If so: {advice}",
-                file=after,
-                advice=WITHOUT_AFTER,
-            )
-        )
-    writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
-    if database:
-        start = tr("{file} has all entries before entry {index}. Perhaps it has entry {index}, too")
-        if not can_be_from(database, wals):
-            start = tr(
-                "this list can be wrong, because {file} and these WALs have different last puts. "
-                "Check that you gave this file to `snapshot restore`. If it is older than an earlier restore: {advice}"
-            )
-        notes.insert(0, start.format(file=after, index=database.last_entry, advice=WITHOUT_AFTER))
-        if all(it.end[1] < database.last_entry for it in wals):
-            gaps.append(tr("these WALs end before entry {index}. Add another node's DIR", index=database.last_entry))
-    return writes, notes + gaps

@@ -112,7 +112,8 @@ class Run(Struct):
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""
         try:
-            self.answer = check(*files).after_panic() if self.panic else check(*files)
+            answer = check(*files)
+            self.answer = answer.after_panic() if self.panic else answer
         except TraceError as error:
             self.recording_error, self.mistake = str(error), error.message if error.line else ""
         return self

@@ -2,19 +2,54 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import pairwise
+from pathlib import Path
 from typing import Final
 
 from raftlab.core.errors import RaftlabError
-from raftlab.importers.etcd.database import Database
-from raftlab.importers.etcd.wal.writes import Wal, Write
+from raftlab.importers.etcd.database import Database, read_database
+from raftlab.importers.etcd.wal.writes import Wal, Write, wal_files
 from raftlab.language import tr
 
-WITHOUT_AFTER: Final = tr(
+_WITHOUT_AFTER: Final = tr(
     "Use `--last 100000` instead of --after. "
     "Then delete the writes that the cluster already has, because they can overwrite newer values"
 )
+
+
+def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[Write], list[str]]:
+    """Return the writes in these directories, and notes. With a file `after`, begin at this file's last entry."""
+    wals: list[Wal] = []
+    notes: list[str] = []
+    for directory in dict.fromkeys(directories):
+        segments, file_notes = wal_files(directory)
+        wals.append(Wal(segments))
+        notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
+    database = read_database(after) if after else None
+    writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
+    return writes, [*(_file_notes(after, database, wals) if after and database else ()), *notes, *gaps]
+
+
+def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> Iterator[str]:
+    """Say which entries the file has. Raise an error if the file is from a cluster with other nodes."""
+    facts = {"file": file, "index": database.last_entry, "advice": _WITHOUT_AFTER}
+    if database.nodes.isdisjoint(it.node for it in wals):
+        text = tr(
+            "{file} knows none of these nodes. Perhaps it is from another cluster, or older than an earlier "
+            "restore. Check that you gave this file to `snapshot restore`. If so: {advice}"
+        )
+        raise RaftlabError(text.format(**facts))
+    if _have_same_last_put(database, wals):
+        yield tr("{file} has all entries before entry {index}. Perhaps it has entry {index}, too", **facts)
+    else:
+        yield tr(
+            "this list can be wrong, because {file} and these WALs have different last puts. "
+            "Check that you gave this file to `snapshot restore`. If it is older than an earlier restore: {advice}",
+            **facts,
+        )
+    if all(it.end[1] < database.last_entry for it in wals):
+        yield tr("these WALs end before entry {index}. Add another node's DIR", **facts)
 
 
 def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:
@@ -37,7 +72,7 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
     return [it for it in writes if it.is_dropped or it.entry > (after or 0)], notes
 
 
-def can_be_from(database: Database, wals: Sequence[Wal]) -> bool:
+def _have_same_last_put(database: Database, wals: Sequence[Wal]) -> bool:
     """Return whether the database and the WALs have the same last put, up to the database's last entry.
 
     A restore begins the indexes again, and with an old token it keeps the IDs. So only the data shows an older file.
@@ -66,7 +101,7 @@ def _committed(wals: Sequence[Wal]) -> dict[int, Wal]:
             tr(
                 "these WALs are from different clusters, or their committed entries differ. "
                 "Give only one DIR at a time. {advice}",
-                advice=WITHOUT_AFTER,
+                advice=_WITHOUT_AFTER,
             )
         )
     return sources
