@@ -87,7 +87,7 @@ def test_the_writes_begin_at_the_last_entry_of_a_backup(run: Shell, tmp_path: Pa
     assert printed == ["old", *(f"new{it}" for it in range(21))]  # A backup can lack the data of its last entry.
     assert "has all entries before" in writes("default.etcd")
     assert "this list can be wrong" in writes("restored")
-    assert "knows none of these nodes" in writes("foreign")
+    assert "lists none of these nodes" in writes("foreign")
 
 
 def test_a_damaged_backup_gives_no_traceback(run: Shell, tmp_path: Path) -> None:

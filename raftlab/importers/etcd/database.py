@@ -1,4 +1,4 @@
-"""Read from an etcd database or backup which entries it already has.
+"""Find out which entries an etcd database or a backup already has.
 
 The file is a bbolt database: a tree of pages. Its top level has buckets, and each bucket is another tree.
 """
@@ -29,7 +29,7 @@ _MOST_BYTES: Final = 64 << 20
 
 
 class Database(NamedTuple):
-    """What a database says about itself.
+    """The facts that raftlab needs from a database.
 
     Attributes:
         last_entry: The database has all older entries. etcd 3.5.0 to 3.5.2 can save this index before the entry's data.
@@ -55,7 +55,7 @@ def read_database(path: Path) -> Database:
             last_put = next(((octets(it, 1), octets(it, 5)) for it in puts), None)
             return Database(struct.unpack(">Q", index)[0], nodes, last_put)
         except (KeyError, ValueError, OverflowError, RecursionError, struct.error):
-            text = tr("{file} doesn't show its last entry. Name a backup, or a node's `member/snap/db`")
+            text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None
 
 

@@ -13,8 +13,8 @@ from raftlab.importers.etcd.wal.writes import Wal, Write, wal_files
 from raftlab.language import tr
 
 _WITHOUT_AFTER: Final = tr(
-    "Use `--last 100000` instead of --after. "
-    "Then delete the writes that the cluster already has, because they can overwrite newer values"
+    "With `--last 100000` and without `--after`, raftlab also prints older writes. "
+    "Don't repeat the writes that the cluster already has, because they can overwrite newer values"
 )
 
 
@@ -36,8 +36,8 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> Iterator
     facts = {"file": file, "index": database.last_entry, "advice": _WITHOUT_AFTER}
     if database.nodes.isdisjoint(it.node for it in wals):
         text = tr(
-            "{file} knows none of these nodes. Perhaps it is from another cluster, or older than an earlier "
-            "restore. Check that you gave this file to `snapshot restore`. If so: {advice}"
+            "{file} lists none of these nodes. Name the file that you gave to `snapshot restore`. "
+            "If this is the right file, `--after` can't use it. {advice}"
         )
         raise RaftlabError(text.format(**facts))
     if _have_same_last_put(database, wals):
@@ -45,7 +45,8 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> Iterator
     else:
         yield tr(
             "this list can be wrong, because {file} and these WALs have different last puts. "
-            "Check that you gave this file to `snapshot restore`. If it is older than an earlier restore: {advice}",
+            "Name the file that you gave to `snapshot restore`. "
+            "If the old cluster was restored after you saved this file, `--after` can't use it. {advice}",
             **facts,
         )
     if all(it.end[1] < database.last_entry for it in wals):

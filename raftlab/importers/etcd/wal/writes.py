@@ -223,7 +223,7 @@ class Wal:
             self.entries.popitem()
 
     def _snapshot(self, snapshot: Fields) -> None:
-        """Mark the uncommitted writes, unless the snapshot's term proves that it continues this log."""
+        """Mark the uncommitted entries as replaced, unless the snapshot's term proves that it continues this log."""
         index, term = integer(snapshot, 1), integer(snapshot, 2)
         self.end = max(self.end, (term, index))
         if index <= self._commit_index or self._terms.get(min(index, self._last_index)) == term:
