@@ -24,7 +24,7 @@ _LAST: Final = 20
     "--after",
     type=click.Path(path_type=Path),
     metavar="FILE",
-    help=tr("Print the writes from FILE's last entry on. FILE is the file that you gave to `snapshot restore`."),
+    help=tr("Print the writes that FILE can lack. FILE is the file that you gave to `snapshot restore`."),
 )
 @click.option(
     "--last", type=Number(1), metavar="N", help=tr("Print the last N writes. Without --after, the default is 20.")

@@ -15,8 +15,8 @@ PUT = octets(1, b"k") + octets(2, b"v")
 IF = octets(1, octets(3, b"k"))
 NO_COMMAND = "# raftlab has no command for this write."
 
-LEASE = "# This key had a lease. With this command, the key would never expire."
-BRANCH = "# etcd has run either the lines with `then` or those with `else`. The WAL doesn't say which."
+LEASE = "# This put needs a lease, or etcd refuses it. With this command, the key would never expire."
+BRANCH = "# The WAL doesn't say whether etcd ran the lines below `then` or those below `else`."
 DAMAGE = "# This WAL is damaged. So perhaps etcd has never applied this write."
 
 
@@ -50,27 +50,28 @@ def _commands(wal: Writer, folder: Path, *options: str) -> list[str]:
         (octets(3, octets(1, b"a")) + octets(5, octets(1, b"b")), NO_COMMAND),
         (
             octets(6, IF + octets(2, octets(1, PUT)) + octets(2, octets(2, PUT))),
-            f"{BRANCH}\n# then: etcdctl put -- k v",
+            f"{BRANCH}\n# then:\n# etcdctl put -- k v",
         ),
         (octets(4, PUT + number(6, 1)), f"{LEASE}\n# etcdctl put -- k v"),
         (octets(4, PUT) + octets(100, octets(2, b"root")), "etcdctl put -- k v"),
-        (octets(6, IF + octets(2, octets(2, PUT))), f"{BRANCH}\n# then: etcdctl put -- k v"),
+        (octets(6, IF + octets(2, octets(2, PUT))), f"{BRANCH}\n# then:\n# etcdctl put -- k v"),
         (
             octets(6, IF + octets(3, octets(2, PUT + number(3, 7)))),
-            f"{BRANCH}\n# else: etcdctl put -- k v  # with a lease",
+            f"{BRANCH}\n# else:\n# etcdctl put -- k v  # with a lease",
         ),
         (
             octets(6, IF + octets(2, octets(2, PUT + number(5, 1)))),
-            f"{BRANCH}\n# then: raftlab has no command for this write.",
+            f"{BRANCH}\n# then:\n# raftlab has no command for this write.",
         ),
         (
             octets(9, number(1, 5)),
-            "# This lease has ended, so etcd has deleted its keys. This entry doesn't name them.\n"
+            "# If this lease existed, etcd has deleted its keys. This entry doesn't name them.\n"
             "# etcdctl lease revoke 0000000000000005 || true",
         ),
         (
             octets(6, octets(2, octets(2, PUT))),
-            "# This transaction has no condition, so etcd has run the lines with `then`.\n# then: etcdctl put -- k v",
+            "# This transaction has no condition. If etcd accepted it, etcd ran the lines below `then`.\n"
+            "# then:\n# etcdctl put -- k v",
         ),
     ],
 )
@@ -134,8 +135,8 @@ def test_the_writes_around_a_damaged_record_are_comments(is_checksum_right: bool
     assert _commands(wal, tmp_path)[:-1] == [
         *(DAMAGE, "# etcdctl put -- first v", DAMAGE, "# etcdctl put -- last v"),
         "note: raftlab skips a damaged record after entry 1",
-        "note: raftlab finds no entry between 1 and 3, so the list can lack writes. "
-        "Perhaps another node still has these entries. If so, add its DIR",
+        "note: the entries between 1 and 3 are missing or uncertain, so the list can lack writes. "
+        "If you have another node's DIR, add it",
     ]
 
 
@@ -195,15 +196,17 @@ def test_a_request_of_the_v2_store_or_with_a_bad_header_hides_no_later_write(tmp
     assert _commands(wal, tmp_path) == ["etcdctl put -- k v"]
 
 
-def test_an_alarm_gets_a_note_and_a_new_user_changes_nothing(tmp_path: Path) -> None:
+def test_a_write_during_an_alarm_is_a_comment_and_a_new_user_changes_nothing(tmp_path: Path) -> None:
     wal = Writer()
-    for index, data in enumerate((octets(1100, b""), octets(10, number(1, 1) + number(3, 1)), octets(4, PUT)), 1):
+    on, off = (octets(10, number(1, it) + number(3, 1)) for it in (1, 2))
+    for index, data in enumerate((octets(1100, b""), on, octets(4, PUT), off, octets(4, PUT)), 1):
         wal.entry(index, 1, data)
 
-    command, note = _commands(wal, tmp_path)
-
-    assert command == "etcdctl put -- k v"
-    assert "During an alarm" in note
+    assert _commands(wal, tmp_path)[:-1] == [
+        "# An alarm was on. So perhaps etcd has refused this write.",
+        "# etcdctl put -- k v",
+        "etcdctl put -- k v",
+    ]
 
 
 def test_a_question_about_alarms_gets_no_note(tmp_path: Path) -> None:
@@ -421,6 +424,7 @@ def _wal(entries: str, commit: int, cluster: int = 0xC) -> Writer:
         pytest.param([_wal("1x1 2S2 3c2", 3), _wal("1a2 2b2", 2)], 0, "a b c", 0, id="replaced by a snapshot"),
         pytest.param([_wal("1x1 2y1 3z1 1a2", 1)], 0, "a", 0, id="replaced by a leader"),
         pytest.param([_wal("1x1 2y1 3z1 1a2 3c2", 1)], 0, "a #c", 1, id="a replaced entry fills no gap"),
+        pytest.param([_wal("1a1 3S2 4d2", 4), _wal("1a1 2b1 3c2", 1)], 0, "a #b #c d", 1, id="uncertain entries"),
         pytest.param([_wal("3c1 4d1", 4)], 1, "c d", 1, id="the WAL begins too late"),
         pytest.param([_wal("3c1 4d1", 4)], 2, "c d", 0, id="the WAL begins in time"),
         pytest.param([_wal("1a1 5S1", 5)], 1, "", 1, id="the WAL ends with a snapshot"),

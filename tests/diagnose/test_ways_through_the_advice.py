@@ -46,7 +46,7 @@ def test_a_database_that_the_new_cluster_has_used_never_gets_its_old_wal_back() 
     ],
 )
 def test_a_repair_without_a_restore_names_the_next_step(folder: str, goal: str) -> None:
-    (number,) = re.findall(r"If this step has worked, go to step (\d+)\.", answer(folder))
+    (number,) = re.findall(r"If this step has repaired the cluster, go to step (\d+)\.", answer(folder))
 
     assert f"  {number}. {goal}" in answer(folder)
 

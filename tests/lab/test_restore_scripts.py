@@ -75,25 +75,22 @@ def test_the_writes_begin_at_the_last_entry_of_a_backup(run: Shell, tmp_path: Pa
     puts = (f"etcdctl put new{it} 1" for it in range(21))
     steps = "export ETCDCTL_ENDPOINTS=CLIENT_URL", *(f"etcdctl put {it} 1" for it in ("older", "old"))
     run(" && ".join((*steps, "etcdctl snapshot save backup.db", *puts)))
-    restored = Writer(read_database(tmp_path / "backup.db").nodes.pop())  # An old token gives the same IDs again.
-    restored.put(1, 1, b"old", b"1")  # After the restore, the user has repeated the backup's last put.
-    restored.put(2, 1, b"other")
-    restored.state(1, 0, 2)
-    restored.write(tmp_path / "restored")
     Writer().write(tmp_path / "foreign")
 
     printed = [it.split()[-2] for it in writes("default.etcd").splitlines() if "etcdctl put" in it]
 
     assert printed == ["old", *(f"new{it}" for it in range(21))]  # A backup can lack the data of its last entry.
-    assert "has all entries before" in writes("default.etcd")
-    assert "this list can be wrong" in writes("restored")
-    assert "lists none of these nodes" in writes("foreign")
+    assert "no node in common" in writes("foreign")
 
 
 def test_a_damaged_backup_gives_no_traceback(run: Shell, tmp_path: Path) -> None:
     run("export ETCDCTL_ENDPOINTS=CLIENT_URL && etcdctl put k v && etcdctl snapshot save backup.db")
     path = tmp_path / "backup.db"
-    whole = path.read_bytes()
+    backup = path.read_bytes()
+    path.write_bytes(backup.replace(b"consistent_index\0", b"consistent_index\1"))
+    with pytest.raises(RaftlabError, match="damaged"):
+        read_database(path)
+    whole = backup[:-32]  # Without the checksum, the file is like a node's database.
 
     for at in (page + it for page in range(0, len(whole), 4096) for it in range(0, 200, 3)):
         for damaged in (whole[:at], whole[:at] + b"\xff" + whole[at + 1 :]):

@@ -19,8 +19,8 @@ def with_jumps(finding: Finding) -> Finding:
         if last is None:
             continue
         goal = numbers[last + 1 :]
-        jump = tr("If this step has worked, skip the remaining steps.")
+        jump = tr("If this step has repaired the cluster, skip the remaining steps.")
         if goal:
-            jump = tr("If this step has worked, go to step {number}.", number=goal[0])
+            jump = tr("If this step has repaired the cluster, go to step {number}.", number=goal[0])
         actions[place] = replace(action, text=sentences(action.text, jump))
     return replace(finding, do_first=tuple(actions))

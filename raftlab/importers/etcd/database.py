@@ -5,13 +5,13 @@ The file is a bbolt database: a tree of pages. Its top level has buckets, and ea
 
 from __future__ import annotations
 
+import hashlib
 import struct
 from collections.abc import Iterator
 from pathlib import Path
 from typing import BinaryIO, Final, NamedTuple
 
 from raftlab.core.errors import RaftlabError
-from raftlab.importers.etcd.wal.proto import message, octets
 from raftlab.language import tr
 
 _META: Final = struct.Struct("<16xI4xI4xQ24xQQ")
@@ -22,8 +22,7 @@ _HEADER: Final = struct.Struct("<8xHHI")
 """A page has flags, the number of its elements, and the number of pages that continue it."""
 _BRANCH: Final = 1
 _ELEMENT_BYTES: Final = 16
-_PUT_KEY_BYTES: Final = 17
-"""In the bucket `key`, a revision names each change. The name of a deletion is longer."""
+_HASH_BYTES: Final = 32
 _MOST_BYTES: Final = 64 << 20
 """With this limit, a damaged length can't fill the memory."""
 
@@ -34,29 +33,38 @@ class Database(NamedTuple):
     Attributes:
         last_entry: The database has all older entries. etcd 3.5.0 to 3.5.2 can save this index before the entry's data.
         nodes: The IDs of the cluster's nodes.
-        last_put: The key and the value of the newest put, if there is one.
     """
 
     last_entry: int
     nodes: set[int]
-    last_put: tuple[bytes, bytes] | None
 
 
 def read_database(path: Path) -> Database:
     """Read a backup, or a node's `member/snap/db`."""
+    if path.exists() and not path.is_file():
+        raise RaftlabError(tr("{file} is not a normal file. Name a backup, or a node's `member/snap/db`", file=path))
     with path.open("rb") as file:
         try:
+            _check_hash(file, path.stat().st_size)
             pages = _Pages(file)
             buckets = dict(pages.items(pages.root))
             # etcd 3.4 saves no index before the first put.
             index = dict(pages.bucket(buckets[b"meta"])).get(b"consistent_index", struct.pack(">Q", 1))
             nodes = {int(key, 16) for key, _ in pages.bucket(buckets[b"members"])}
-            puts = (message(it) for key, it in pages.bucket(buckets[b"key"]) if len(key) == _PUT_KEY_BYTES)
-            last_put = next(((octets(it, 1), octets(it, 5)) for it in puts), None)
-            return Database(struct.unpack(">Q", index)[0], nodes, last_put)
-        except (KeyError, ValueError, OverflowError, RecursionError, struct.error):
+            return Database(struct.unpack(">Q", index)[0], nodes)
+        except (KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error):
             text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None
+
+
+def _check_hash(file: BinaryIO, size: int) -> None:
+    """Raise a ValueError if a backup is damaged. A backup ends with its SHA-256, but a node's database doesn't."""
+    if size % _PAGE_SIZES[0] == _HASH_BYTES:
+        digest = hashlib.sha256()
+        for left in range(size - _HASH_BYTES, 0, -_MOST_BYTES):
+            digest.update(file.read(min(left, _MOST_BYTES)))
+        if digest.digest() != file.read():
+            raise ValueError
 
 
 class _Pages:
@@ -87,9 +95,9 @@ class _Pages:
         return self.items(self._page(root) if root else value[16:])
 
     def items(self, page: bytes) -> Iterator[tuple[bytes, bytes]]:
-        """Yield the keys and values in the tree that begins at this page, the highest key first."""
+        """Yield the keys and values in the tree that begins at this page."""
         flags, count, _ = _HEADER.unpack_from(page)
-        for at in reversed(range(_HEADER.size, _HEADER.size + count * _ELEMENT_BYTES, _ELEMENT_BYTES)):
+        for at in range(_HEADER.size, _HEADER.size + count * _ELEMENT_BYTES, _ELEMENT_BYTES):
             if flags & _BRANCH:
                 yield from self.items(self._page(struct.unpack_from("<8xQ", page, at)[0]))
             else:

@@ -13,8 +13,8 @@ from raftlab.importers.etcd.wal.writes import Wal, Write, wal_files
 from raftlab.language import tr
 
 _WITHOUT_AFTER: Final = tr(
-    "With `--last 100000` and without `--after`, raftlab also prints older writes. "
-    "Don't repeat the writes that the cluster already has, because they can overwrite newer values"
+    "In that case, use `--last 100000` instead of `--after`. "
+    "Then delete the writes that the cluster already has, because they can overwrite newer values"
 )
 
 
@@ -36,19 +36,16 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> Iterator
     facts = {"file": file, "index": database.last_entry, "advice": _WITHOUT_AFTER}
     if database.nodes.isdisjoint(it.node for it in wals):
         text = tr(
-            "{file} lists none of these nodes. Name the file that you gave to `snapshot restore`. "
-            "If this is the right file, `--after` can't use it. {advice}"
+            "{file} and these WALs have no node in common. Perhaps you gave another file to `snapshot restore`. "
+            "Or the old cluster was restored after you saved this file. {advice}"
         )
         raise RaftlabError(text.format(**facts))
-    if _have_same_last_put(database, wals):
-        yield tr("{file} has all entries before entry {index}. Perhaps it has entry {index}, too", **facts)
-    else:
-        yield tr(
-            "this list can be wrong, because {file} and these WALs have different last puts. "
-            "Name the file that you gave to `snapshot restore`. "
-            "If the old cluster was restored after you saved this file, `--after` can't use it. {advice}",
-            **facts,
-        )
+    # A restore with an old token keeps the IDs, but begins the indexes again. No file proves that this has happened.
+    yield tr(
+        "the last entry of {file} is entry {index}, so the list begins there. "
+        "If the old cluster was restored after you saved this file, the list can lack writes. {advice}",
+        **facts,
+    )
     if all(it.end[1] < database.last_entry for it in wals):
         yield tr("these WALs end before entry {index}. Add another node's DIR", **facts)
 
@@ -56,37 +53,29 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> Iterator
 def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:
     """Return the writes that follow the entry `after`. Also return a note for each gap between the entries.
 
-    A committed entry can come from any WAL. Other entries come only from the most up-to-date log (section 5.4.1).
+    A committed entry can come from any WAL. For other entries, the most up-to-date log comes first (section 5.4.1).
     """
     newest = max(wals, key=lambda it: it.end)
-    sources = dict.fromkeys(newest.entries, newest) | _committed(wals)
+    last_index = newest.end[1]
+    certain = dict.fromkeys(newest.entries, newest) | _committed(wals)
+    # An entry of another WAL can fill a gap. That WAL doesn't prove the commit, so the write becomes a comment.
+    others = {it: wal for wal in sorted(wals, key=lambda it: it.end) for it in wal.entries if it <= last_index}
+    sources = others | certain
     writes = [it for wal in wals for it in wal.writes if it.is_dropped or sources.get(it.entry, newest) is wal]
     if len(wals) > 1:  # A single WAL keeps its order: dropped writes are older than the entries that replace them.
         writes.sort(key=lambda it: it.entry)
-    start = min(sources, default=newest.end[1]) if after is None else after
-    indexes = sorted({start, *(it for it in (*sources, newest.end[1] + 1) if it > start)})
-    gap = tr(
-        "raftlab finds no entry between {before} and {after}, so the list can lack writes. "
-        "Perhaps another node still has these entries. If so, add its DIR"
+    start = min(certain, default=last_index) if after is None else after
+    return [it for it in writes if it.is_dropped or it.entry > (after or 0)], _gaps(start, [*certain, last_index + 1])
+
+
+def _gaps(start: int, indexes: list[int]) -> list[str]:
+    """Return a note for each gap in the indexes that follow `start`."""
+    text = tr(
+        "the entries between {before} and {after} are missing or uncertain, so the list can lack writes. "
+        "If you have another node's DIR, add it"
     )
-    notes = [gap.format(before=low, after=high) for low, high in pairwise(indexes) if high > low + 1]
-    return [it for it in writes if it.is_dropped or it.entry > (after or 0)], notes
-
-
-def _have_same_last_put(database: Database, wals: Sequence[Wal]) -> bool:
-    """Return whether the database and the WALs have the same last put, up to the database's last entry.
-
-    A restore begins the indexes again, and with an old token it keeps the IDs. So only the data shows an older file.
-    """
-    if not database.last_put:
-        return True
-    key, value = database.last_put
-    committed = (it for wal in wals for it in wal.writes if wal.is_committed(it.entry) and not it.is_replaced)
-    puts = [it.entry for it in committed if it.is_put and it.entry < database.last_entry]
-    writes = (it for wal in wals for it in wal.writes if max(puts, default=0) <= it.entry <= database.last_entry)
-    if any(key in it.data and value in it.data for it in writes):
-        return True
-    return not puts and not any(1 in it.entries for it in wals)  # etcd has deleted the WAL file with this put.
+    ordered = sorted({start, *(it for it in indexes if it > start)})
+    return [text.format(before=low, after=high) for low, high in pairwise(ordered) if high > low + 1]
 
 
 def _committed(wals: Sequence[Wal]) -> dict[int, Wal]:
@@ -101,8 +90,7 @@ def _committed(wals: Sequence[Wal]) -> dict[int, Wal]:
         raise RaftlabError(
             tr(
                 "these WALs are from different clusters, or their committed entries differ. "
-                "Give only one DIR at a time. {advice}",
-                advice=_WITHOUT_AFTER,
+                "Give only one DIR at a time, and don't use `--after`. Check each write before you repeat it"
             )
         )
     return sources

@@ -24,8 +24,8 @@ _LEASE, _KEEPS_VALUE, _KEEPS_LEASE = 3, 5, 6
 """These are field numbers in a PutRequest."""
 _CONDITION: Final = 1
 """This is a field number in a TxnRequest."""
-_ACTIVATE: Final = b"\x08\x01"
-"""An AlarmRequest begins with these bytes if it turns an alarm on. A health check only asks for the alarms."""
+_ACTIVATE, _DEACTIVATE = b"\x08\x01", b"\x08\x02"
+"""An AlarmRequest begins with these bytes to turn an alarm on or off. A health check only asks for the alarms."""
 _LONGEST_ARGUMENT: Final = 4096
 _MOST_DAMAGED: Final = 100
 """Each damaged record can make raftlab read the rest of its file again."""
@@ -48,10 +48,7 @@ class Write(NamedTuple):
     is_replaced: bool = False
     is_dropped: bool = False
     is_above_commit: bool = False
-
-    @property
-    def is_put(self) -> bool:
-        return _PUT in message(self.data)
+    is_during_alarm: bool = False
 
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
@@ -75,6 +72,8 @@ class Write(NamedTuple):
             yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
         elif self.is_above_commit and not self.has_damaged_wal:
             yield tr("This WAL doesn't show whether the cluster has committed this write.")
+        if self.is_during_alarm:
+            yield tr("An alarm was on. So perhaps etcd has refused this write.")
         if self.needs_rights and (user := _user(request)):
             yield tr(
                 "The user {user} sent this write. If this user had no permission, etcd refused it.",
@@ -83,15 +82,15 @@ class Write(NamedTuple):
         elif self.needs_rights:
             yield tr("Perhaps etcd has refused this write, because it has no user.")
         if any(_CONDITION not in it for it in messages(request, _TRANSACTION)):
-            yield tr("This transaction has no condition, so etcd has run the lines with `then`.")
+            yield tr("This transaction has no condition. If etcd accepted it, etcd ran the lines below `then`.")
         elif _TRANSACTION in request:
-            yield tr("etcd has run either the lines with `then` or those with `else`. The WAL doesn't say which.")
+            yield tr("The WAL doesn't say whether etcd ran the lines below `then` or those below `else`.")
         elif _REVOKE in request:
-            yield tr("This lease has ended, so etcd has deleted its keys. This entry doesn't name them.")
+            yield tr("If this lease existed, etcd has deleted its keys. This entry doesn't name them.")
         elif not has_commands:
             yield _NO_COMMAND
         elif any(map(_has_lease, messages(request, _PUT))):
-            yield tr("This key had a lease. With this command, the key would never expire.")
+            yield tr("This put needs a lease, or etcd refuses it. With this command, the key would never expire.")
 
 
 def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
@@ -141,7 +140,7 @@ class Wal:
         self.node = self.cluster = self._last_index = self._commit_index = 0
         self._damaged = 0  # the number of damaged records
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
-        self._has_users = False
+        self._has_users = self._has_alarm = False
         self._terms: dict[int, int] = {}
         for record in Frames(segments, skips_damage=True).records():
             self._read(record)
@@ -198,12 +197,10 @@ class Wal:
         if not self._damaged:
             self._replace_from(index, by_membership_entry=bool(integer(entry, 1)))
         self.entries[index] = hash((term, data))
-        if octets(request, _ALARM).startswith(_ACTIVATE):
-            self.notes.append(
-                tr("this WAL has a request that turns an alarm on. During an alarm, etcd can refuse writes")
-            )
+        if (alarm := octets(request, _ALARM)).startswith((_ACTIVATE, _DEACTIVATE)):
+            self._has_alarm = alarm.startswith(_ACTIVATE)
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
-            self.writes.append(Write(index, data))
+            self.writes.append(Write(index, data, is_during_alarm=self._has_alarm))
 
     def _replace_from(self, index: int, *, by_membership_entry: bool) -> None:
         """Forget the writes that a leader has replaced, but keep those that `--force-new-cluster` has dropped.
@@ -257,7 +254,7 @@ def _readable_request(entry: Fields) -> Fields:
 
 
 def _commands(request: Fields) -> Iterator[str]:
-    """Yield the commands for a request. In a transaction, each line begins with its branch."""
+    """Yield the commands for a request. In a transaction, a line with the branch comes before each command."""
     for put in messages(request, _PUT):
         key, value = _word(octets(put, 1)), octets(put, 2)
         if key and not integer(put, _KEEPS_VALUE):
@@ -284,7 +281,8 @@ def _commands(request: Fields) -> Iterator[str]:
                 inner = {number + 2: values for number, values in operation.items()}
                 if _RANGE not in inner:  # A read changes nothing.
                     lease = "  # " + tr("with a lease") if any(map(_has_lease, messages(inner, _PUT))) else ""
-                    yield from (f"{branch}: {it}{lease}" for it in [*_commands(inner)] or [_NO_COMMAND])
+                    yield f"{branch}:"
+                    yield from (f"{it}{lease}" for it in [*_commands(inner)] or [_NO_COMMAND])
 
 
 def _has_lease(put: Fields) -> bool:
