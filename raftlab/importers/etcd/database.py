@@ -20,8 +20,13 @@ _MAGIC: Final = 0xED0CDAED
 _PAGE_SIZES: Final = (4096, 8192, 16384, 65536)
 _HEADER: Final = struct.Struct("<8xHHI")
 """A page has flags, the number of its elements, and the number of pages that continue it."""
-_BRANCH: Final = 1
-_ELEMENT_BYTES: Final = 16
+_IS_BRANCH: Final = 1
+_BRANCH: Final = struct.Struct("<8xQ")
+"""An element of a branch page has the number of another page."""
+_LEAF: Final = struct.Struct("<4xIII")
+"""An element of a leaf page has the distance to its key, and the lengths of its key and its value."""
+_BUCKET: Final = struct.Struct("<Q8x")
+"""A bucket begins with the number of its root page."""
 _HASH_BYTES: Final = 32
 _MOST_BYTES: Final = 64 << 20
 """With this limit, a damaged length can't fill the memory."""
@@ -33,10 +38,12 @@ class Database(NamedTuple):
     Attributes:
         last_entry: The database has all older entries. etcd 3.5.0 to 3.5.2 can save this index before the entry's data.
         nodes: The IDs of the cluster's nodes.
+        has_alarm: An alarm was on at the last entry.
     """
 
     last_entry: int
     nodes: set[int]
+    has_alarm: bool
 
 
 def read_database(path: Path) -> Database:
@@ -51,7 +58,8 @@ def read_database(path: Path) -> Database:
             # etcd 3.4 saves no index before the first put.
             index = dict(pages.bucket(buckets[b"meta"])).get(b"consistent_index", struct.pack(">Q", 1))
             nodes = {int(key, 16) for key, _ in pages.bucket(buckets[b"members"])}
-            return Database(struct.unpack(">Q", index)[0], nodes)
+            has_alarm = b"alarm" in buckets and any(pages.bucket(buckets[b"alarm"]))
+            return Database(struct.unpack(">Q", index)[0], nodes, has_alarm)
         except (KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error):
             text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None
@@ -91,17 +99,17 @@ class _Pages:
 
     def bucket(self, value: bytes) -> Iterator[tuple[bytes, bytes]]:
         """Yield a bucket's keys and values. A small bucket has its page inside `value`."""
-        root = struct.unpack_from("<Q", value)[0]
-        return self.items(self._page(root) if root else value[16:])
+        (root,) = _BUCKET.unpack_from(value)
+        return self.items(self._page(root) if root else value[_BUCKET.size :])
 
     def items(self, page: bytes) -> Iterator[tuple[bytes, bytes]]:
         """Yield the keys and values in the tree that begins at this page."""
         flags, count, _ = _HEADER.unpack_from(page)
-        for at in range(_HEADER.size, _HEADER.size + count * _ELEMENT_BYTES, _ELEMENT_BYTES):
-            if flags & _BRANCH:
-                yield from self.items(self._page(struct.unpack_from("<8xQ", page, at)[0]))
+        for at in range(_HEADER.size, _HEADER.size + count * _LEAF.size, _LEAF.size):
+            if flags & _IS_BRANCH:
+                yield from self.items(self._page(*_BRANCH.unpack_from(page, at)))
             else:
-                distance, key_bytes, value_bytes = struct.unpack_from("<4xIII", page, at)
+                distance, key_bytes, value_bytes = _LEAF.unpack_from(page, at)
                 middle = at + distance + key_bytes
                 yield page[at + distance : middle], page[middle : middle + value_bytes]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from itertools import pairwise
 from pathlib import Path
 from typing import Final
@@ -20,18 +20,18 @@ _WITHOUT_AFTER: Final = tr(
 
 def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[Write], list[str]]:
     """Return the writes in these directories, and notes. With a file `after`, begin at this file's last entry."""
+    database = read_database(after) if after else None
     wals: list[Wal] = []
     notes: list[str] = []
     for directory in dict.fromkeys(directories):
         segments, file_notes = wal_files(directory)
-        wals.append(Wal(segments))
+        wals.append(Wal(segments, has_alarm=bool(database and database.has_alarm)))
         notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
-    database = read_database(after) if after else None
     writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
     return writes, [*(_file_notes(after, database, wals) if after and database else ()), *notes, *gaps]
 
 
-def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> Iterator[str]:
+def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str]:
     """Say which entries the file has. Raise an error if the file is from a cluster with other nodes."""
     facts = {"file": file, "index": database.last_entry, "advice": _WITHOUT_AFTER}
     if database.nodes.isdisjoint(it.node for it in wals):
@@ -41,13 +41,14 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> Iterator
         )
         raise RaftlabError(text.format(**facts))
     # A restore with an old token keeps the IDs, but begins the indexes again. No file proves that this has happened.
-    yield tr(
+    begin = tr(
         "the last entry of {file} is entry {index}, so the list begins there. "
         "If the old cluster was restored after you saved this file, the list can lack writes. {advice}",
         **facts,
     )
-    if all(it.end[1] < database.last_entry for it in wals):
-        yield tr("these WALs end before entry {index}. Add another node's DIR", **facts)
+    if all(it.end.entry < database.last_entry for it in wals):
+        return [begin, tr("these WALs end before entry {index}. Add another node's DIR", **facts)]
+    return [begin]
 
 
 def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:
@@ -56,10 +57,10 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
     A committed entry can come from any WAL. For other entries, the most up-to-date log comes first (section 5.4.1).
     """
     newest = max(wals, key=lambda it: it.end)
-    last_index = newest.end[1]
-    certain = dict.fromkeys(newest.entries, newest) | _committed(wals)
+    last_index = newest.end.entry
+    certain = dict.fromkeys(newest.checksums, newest) | _committed(wals)
     # An entry of another WAL can fill a gap. That WAL doesn't prove the commit, so the write becomes a comment.
-    others = {it: wal for wal in sorted(wals, key=lambda it: it.end) for it in wal.entries if it <= last_index}
+    others = {it: wal for wal in sorted(wals, key=lambda it: it.end) for it in wal.checksums if it <= last_index}
     sources = others | certain
     writes = [it for wal in wals for it in wal.writes if it.is_dropped or sources.get(it.entry, newest) is wal]
     if len(wals) > 1:  # A single WAL keeps its order: dropped writes are older than the entries that replace them.
@@ -83,9 +84,9 @@ def _committed(wals: Sequence[Wal]) -> dict[int, Wal]:
     sources: dict[int, Wal] = {}
     agree = len({it.cluster for it in wals if it.cluster}) <= 1
     for wal in wals:
-        for index, content in wal.entries.items():
+        for index, content in wal.checksums.items():
             if wal.is_committed(index):
-                agree = agree and sources.setdefault(index, wal).entries[index] == content
+                agree = agree and sources.setdefault(index, wal).checksums[index] == content
     if not agree:
         raise RaftlabError(
             tr(

@@ -123,24 +123,33 @@ def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
     )
 
 
+class LogEnd(NamedTuple):
+    """A log's last entry. The higher one of two ends belongs to the more up-to-date log."""
+
+    term: int
+    entry: int
+
+
 class Wal:
     """The writes in a WAL, without those that a leader has replaced.
 
+    etcd deletes old WAL files. With `has_alarm`, an alarm can have begun in such a file.
+
     Attributes:
         notes: A note for each damage.
-        entries: For each index in the log, a checksum of its entry.
-        end: The term and the index of the log's last entry, which can be inside a snapshot.
+        checksums: For each index in the log, a checksum of its entry.
+        end: The log's last entry, which can be inside a snapshot.
     """
 
-    def __init__(self, segments: Sequence[Path]) -> None:
+    def __init__(self, segments: Sequence[Path], *, has_alarm: bool = False) -> None:
         self.writes: list[Write] = []
         self.notes: list[str] = []
-        self.entries: dict[int, int] = {}
-        self.end = (0, 0)
+        self.checksums: dict[int, int] = {}
+        self.end = LogEnd(0, 0)
         self.node = self.cluster = self._last_index = self._commit_index = 0
         self._damaged = 0  # the number of damaged records
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
-        self._has_users = self._has_alarm = False
+        self._has_users, self._has_alarm = False, has_alarm
         self._terms: dict[int, int] = {}
         for record in Frames(segments, skips_damage=True).records():
             self._read(record)
@@ -190,13 +199,13 @@ class Wal:
 
     def _entry(self, entry: Fields) -> None:
         term, index, data, request = integer(entry, 2), integer(entry, 3), octets(entry, 4), _readable_request(entry)
-        self._last_index, self._terms[index], self.end = index, term, (term, index)
+        self._last_index, self._terms[index], self.end = index, term, LogEnd(term, index)
         self._certain_up_to = 0  # If an entry follows the damage, a crash is not the only possible cause.
         self._has_users = self._has_users or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
         if not self._damaged:
             self._replace_from(index, by_membership_entry=bool(integer(entry, 1)))
-        self.entries[index] = hash((term, data))
+        self.checksums[index] = hash((term, data))
         if (alarm := octets(request, _ALARM)).startswith((_ACTIVATE, _DEACTIVATE)):
             self._has_alarm = alarm.startswith(_ACTIVATE)
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
@@ -216,13 +225,13 @@ class Wal:
             self.writes += (it._replace(is_dropped=True) for it in reversed(old) if not it.is_replaced)
 
     def _forget_from(self, index: int) -> None:
-        while self.entries and next(reversed(self.entries)) >= index:
-            self.entries.popitem()
+        while self.checksums and next(reversed(self.checksums)) >= index:
+            self.checksums.popitem()
 
     def _snapshot(self, snapshot: Fields) -> None:
         """Mark the uncommitted entries as replaced, unless the snapshot's term proves that it continues this log."""
         index, term = integer(snapshot, 1), integer(snapshot, 2)
-        self.end = max(self.end, (term, index))
+        self.end = max(self.end, LogEnd(term, index))
         if index <= self._commit_index or self._terms.get(min(index, self._last_index)) == term:
             return
         self._forget_from(self._commit_index + 1)

@@ -1,0 +1,87 @@
+"""raftlab must read the last entry of a bbolt file with any shape. tests/lab reads the files of a real etcd."""
+
+import struct
+from functools import reduce
+from pathlib import Path
+
+import pytest
+
+from raftlab.importers.etcd.database import Database, read_database
+from raftlab.importers.etcd.wal.merging import read_writes
+from tests.importers.wals import Writer
+
+PAGE = 4096
+
+
+def leaf(items: dict[bytes, bytes]) -> bytes:
+    elements = data = b""
+    for place, (key, value) in enumerate(items.items()):
+        elements += struct.pack("<4xIII", 16 * (len(items) - place) + len(data), len(key), len(value))
+        data += key + value
+    more_pages = (16 + len(elements) + len(data) - 1) // PAGE
+    return struct.pack("<8xHHI", 2, len(items), more_pages) + elements + data
+
+
+def buckets(last_entry: int, *, node: int = 1, alarm: bool = False, members_page: int = 0, gap: int = 0) -> bytes:
+    def inline(items: dict[bytes, bytes]) -> bytes:
+        return bytes(16) + leaf(items)
+
+    members = struct.pack("<Q8x", members_page) if members_page else inline({b"%x" % node: b""})
+    meta = inline({b"consistent_index": struct.pack(">Q", last_entry)})
+    return leaf(
+        {b"alarm": inline({b"full": b""} if alarm else {}), b"key": bytes(gap), b"members": members, b"meta": meta}
+    )
+
+
+def meta(transaction: int, root: int) -> bytes:
+    data = struct.pack("<I4xI4xQ24xQ", 0xED0CDAED, PAGE, root, transaction)
+    checksum = reduce(lambda total, byte: (total ^ byte) * 0x100000001B3 % 2**64, data, 0xCBF29CE484222325)
+    return bytes(16) + data + struct.pack("<Q", checksum)
+
+
+def written(folder: Path, *pages: bytes) -> Path:
+    (folder / "db").write_bytes(b"".join(it + bytes(-len(it) % PAGE) for it in pages))
+    return folder / "db"
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "last_entry"),
+    [
+        (meta(8, 2), meta(9, 3), 30),
+        (meta(9, 2), meta(8, 3), 20),
+        (meta(8, 2), meta(9, 3)[:-1] + b"?", 20),
+        (b"?", meta(8, 3), 30),
+    ],
+    ids=["second-is-newer", "first-is-newer", "second-is-torn", "first-is-torn"],
+)
+def test_the_newest_whole_meta_page_counts(first: bytes, second: bytes, last_entry: int, tmp_path: Path) -> None:
+    assert read_database(written(tmp_path, first, second, buckets(20), buckets(30))).last_entry == last_entry
+
+
+def test_a_bucket_can_have_branches_and_a_page_can_be_long(tmp_path: Path) -> None:
+    branch = struct.pack("<8xHHI8xQ8xQ", 1, 2, 0, 3, 4)
+    pages = branch, leaf({b"a": b""}), leaf({b"b": b""}), buckets(20, members_page=2, gap=2 * PAGE)
+
+    assert read_database(written(tmp_path, meta(1, 5), b"?", *pages)) == Database(20, {10, 11}, has_alarm=False)
+
+
+@pytest.mark.parametrize("alarm", [True, False])
+def test_the_database_shows_an_alarm_that_began_in_a_deleted_wal_file(alarm: bool, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(20, 1, b"k")
+    wal.write(tmp_path / "wal")
+
+    (write,), _ = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA, alarm=alarm)))
+
+    assert write.is_during_alarm == alarm
+
+
+@pytest.mark.parametrize(("last_entry", "has_note"), [(20, False), (21, True)])
+def test_wals_that_end_before_the_database_get_a_note(last_entry: int, has_note: bool, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(20, 1, b"k")
+    wal.write(tmp_path / "wal")
+
+    _, notes = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(last_entry, node=0xA)))
+
+    assert any("these WALs end before" in it for it in notes) == has_note
