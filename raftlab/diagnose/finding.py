@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.diagnose.playbook import Action
+from raftlab.diagnose.playbook import Action, Purpose
 
 
 class ProofStep(Struct, frozen=True):
@@ -71,6 +71,10 @@ class Finding(Struct, frozen=True):
     def has_command(self, command: str) -> bool:
         """Return whether some action already runs this command."""
         return any(command in it.command for it in self.do_first)
+
+    def place_of(self, purpose: Purpose) -> int | None:
+        """Return the place of the first action with this purpose, or None."""
+        return next((place for place, it in enumerate(self.do_first) if it.purpose == purpose), None)
 
     def first_place_for_a_restart(self) -> int:
         """Return how many actions must come before any restart."""

@@ -91,3 +91,33 @@ def test_the_help_explains_exit_code_0_after_lost_data_has_broken_a_rule() -> No
     assert recorded(folder).broken
     assert not diagnosed(folder).is_broken
     assert "`raftlab debug` still shows" in " ".join(CliRunner().invoke(command, ["--help"]).output.split())
+
+
+@pytest.mark.parametrize(
+    "folder",
+    ["outages/restore-35", "outages/emptyrepair-35", "outages/emptyrestored-35", "rebuilds/two-empty"],
+)
+def test_the_user_repeats_the_lost_writes_once_and_then_starts_the_clients(folder: str) -> None:
+    text = as_text(diagnosed(OUTAGES.parent / folder), 900)
+
+    assert re.findall("raftlab etcd writes OLD_DIR|Then start the clients", text) == [
+        "raftlab etcd writes OLD_DIR",
+        "Then start the clients",
+    ]
+
+
+def test_a_restored_node_with_the_old_keys_needs_no_second_restore() -> None:
+    text = as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
+    (number,) = re.findall(r"If the old keys are there, go to step (\d+)\.", text)
+
+    assert f"  {number}. Do you also need keys from another file" in text
+
+
+def test_the_advice_names_the_wal_that_can_mix_two_versions_of_the_data() -> None:
+    assert "Leave out the WAL of n2, because" in as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
+
+
+def test_if_several_nodes_have_wrong_values_the_advice_restores_them_and_removes_the_alarm() -> None:
+    text = as_text(diagnosed(OUTAGES / "corrupt-35"), 900)
+
+    assert re.search("several nodes have wrong values.*etcdutl snapshot restore chosen.*alarm disarm", text, re.DOTALL)

@@ -68,12 +68,10 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
     needed = {key: it for key, it in values.items() if f"{{{key}}}" in advice.command}
     # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
     words = {key: it if re.fullmatch(r"(?!-)[\w./:@-]+", str(it)) else key.upper() for key, it in needed.items()}
-    text = fill(advice.text, values)
-    code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
     return Action(
-        text,
+        fill(advice.text, values).replace(" `DATA_DIR`", ""),  # An unknown directory needs a name only in a command.
         fill(advice.command, words),
-        sentences(*(fill(it, values) for it in _placeholder_notes(code, words)), fill(advice.reason, values)),
+        sentences(*(fill(it, values) for it in _placeholder_notes(advice.command, words)), fill(advice.reason, values)),
         advice.is_fallback,
         risk=fill(advice.risk, values),
         purpose=advice.purpose,

@@ -28,6 +28,7 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     others = [without_second_repair(it, main) for it in findings[1:]]
     main = _with_leader_check(known, _with_earlier_error(known, main, others))
     main = _with_old_keys(known, _with_rebuild(known, main, others))
+    main = _with_repeated_writes(main, others)
     # The later passes add no commands.
     findings = tuple(with_right_tool(known, with_endpoints(known, it)) for it in (main, *others))
     ordered = (with_other_voters_first(known, with_forced_start_warning(known, it), findings) for it in findings)
@@ -57,7 +58,8 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     stops = [history.final_stop(it) for it in ending.down]
     is_experiment = stops and all(it and it.position in history.commanded for it in stops)
     has_disks = is_experiment or main.kind == "spare-file-gone" or (ending.shutdown and not is_about_majority)
-    is_offered = any(it.purpose == "new-cluster" for finding in (main, *others) for it in finding.do_first)
+    # The restore after an alarm needs a running node.
+    is_offered = any(it.place_of("new-cluster") is not None and it.kind != "corrupt-alarm" for it in (main, *others))
     has_other_cause = not is_about_majority and not ending.down  # For example, a rebuild repairs no slow network.
     have_untouched_data = {it.node for it in known.outcomes if it.fails_before_reading_data and not it.later_error}
     needs_only_starts = ending.too_many_down and have_untouched_data.issuperset(ending.down)
@@ -65,6 +67,16 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
         return main
     rebuild = fitting(known, known.system.advice.get("disks-lost", ()), {"two_versions": known.can_have_two_versions()})
     return replace(main, do_first=(*main.do_first, *rebuild))
+
+
+def _with_repeated_writes(main: Finding, others: list[Finding]) -> Finding:
+    """If the nodes are restored, repeat the lost writes before the main advice starts the clients."""
+    steps = [it for other in others if other.kind == "restored" for it in other.do_first]
+    writes = next((it for it in steps if it.purpose == "repeat-writes"), None)
+    place = main.place_of("compare-hashes")
+    if not writes or place is None or main.place_of("repeat-writes") is not None:
+        return main
+    return main.with_action(place, writes)
 
 
 def _with_old_keys(known: Evidence, main: Finding) -> Finding:

@@ -20,7 +20,9 @@ def with_jumps(finding: Finding) -> Finding:
             continue
         goal = numbers[last + 1 :]
         jump = tr("If this step has repaired the cluster, skip the remaining steps.")
-        if goal:
+        if goal and action.purpose == "check-keys":
+            jump = tr("If the old keys are there, go to step {number}.", number=goal[0])
+        elif goal:
             jump = tr("If this step has repaired the cluster, go to step {number}.", number=goal[0])
         actions[place] = replace(action, text=sentences(action.text, jump))
     return replace(finding, do_first=tuple(actions))

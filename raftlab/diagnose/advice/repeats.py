@@ -25,9 +25,8 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
     if not (finding.do_first and finding.waits_for(main)):
         return finding
     left = [new for it in finding.do_first if (new := _rest_of(it, main))]
-    restores = any(it.purpose == "new-cluster" for it in main.do_first)
-    is_repaired = restores and kinds()[main.kind].restore_repairs == finding.kind
-    if is_repaired or all(_is_in(main, it) and main.has_command(it.command) for it in left):
+    is_repaired = main.place_of("new-cluster") is not None and kinds()[main.kind].restore_repairs == finding.kind
+    if is_repaired or all(_is_done(main, it) for it in left):
         return replace(finding, do_first=main.do_first)
     can_be_repaired = main.kind in kinds_with("loses-data") or any(
         it.purpose in _REBUILD and _is_in(main, it) for it in left
@@ -39,17 +38,28 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
     return replace(finding, do_first=tuple(left) or main.do_first)
 
 
+def _is_done(main: Finding, action: Action) -> bool:
+    """Return whether the main advice has the same step, for the same nodes and files."""
+    return _is_in(main, action) and (action.purpose in _AFTER_A_RESTORE or main.has_command(action.command))
+
+
 def _is_in(main: Finding, action: Action) -> bool:
     """Return whether the main advice has the same step."""
     if action.purpose in _AFTER_A_RESTORE:
-        return any(it.purpose == action.purpose for it in main.do_first)
+        return main.place_of(action.purpose) is not None
     return any(it.text == action.text for it in main.do_first)
 
 
 def _without_second_rebuild(actions: list[Action], main: Finding) -> list[Action]:
-    """If the main advice begins the same rebuild, leave out its steps. One rebuild repairs all nodes."""
+    """If the main advice has a rebuild, too, leave out these steps. One rebuild repairs all nodes."""
     place = next((at for at, it in enumerate(actions) if it.purpose in _REBUILD), None)
-    if place is None or not _is_in(main, actions[place]):
+    if place is None:
+        return actions
+    if actions[place].purpose == "prepare-rebuild" and main.place_of("prepare-restore") is not None:
+        # This rebuild is only for a cluster without a majority, and the main advice ends with a majority.
+        last = next(at for at in range(place, len(actions)) if actions[at].purpose == "restart-watchers")
+        return [*actions[:place], *(it for it in actions[last + 1 :] if not _is_in(main, it))]
+    if not _is_in(main, actions[place]):
         return actions
     return [*actions[:place], *(it for it in actions[place:] if not _is_in(main, it))]
 

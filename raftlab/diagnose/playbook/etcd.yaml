@@ -211,7 +211,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
-      reason: &keys-are-there OLD_KEY is one of the last keys that clients created before the trouble. If the old keys are there, don't stop the restored nodes, and don't restore again.
+      wipes: true
+      purpose: check-keys
+      skips_through: new-cluster
+      reason: OLD_KEY is one of the last keys that clients created before the trouble. If the old keys are there, let only the restored nodes run. Keep the data directories of the other nodes. After the last step, add each of these nodes again, with `etcdctl member add` and a new, empty directory.
     - text: "{?!later_restore}Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
@@ -348,13 +351,22 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           CLIENT_URL must belong to the repaired cluster. `merge.txt` keeps the output.
           A `skipped` key keeps the cluster's value, but its saved value can be newer. To read the saved value, run
           `jq -r --arg k SKIPPED_KEY '.kvs[] | select(.key == ($k | @base64)) | .value // ""' keys.json | base64 -d`.
-      - &last-writes  # These writes can be newer than the copied keys, so they come later.
-        text: If you have restored or added nodes, list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order.
-        wipes: true
-        purpose: repeat-writes
-        command: raftlab etcd writes OLD_DIR
-        risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-        reason: Each WAL can have confirmed writes that no database has. Don't use the WAL of a node that has followed a leader without the old data. That leader's writes can overwrite or delete your old keys. If you have restored a file, give all other old directories, and add `--after` with this file. Otherwise add `--last 100000`. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+      - &repeat-writes  # These writes can be newer than the copied keys, so they come later.
+        - &newer-writes
+          text: "{?!two_versions}If you have restored the cluster, list the writes that the restored file can lack. Read the commands, and run them in their order."
+          wipes: true
+          purpose: repeat-writes
+          command: raftlab etcd writes OLD_DIR --after DB
+          risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
+          reason: If the cluster has several nodes, give the old directories of all nodes. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`.
+        - &last-writes
+          <<: *newer-writes
+          text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
+          command: raftlab etcd writes OLD_DIR
+          risk: "Risk: if a node has followed a leader without the old data, don't use its WAL. That leader's writes can overwrite or delete your old keys. Each other WAL can also have writes that etcd has refused, or never confirmed."
+          reason: Each WAL can have confirmed writes that no database has. If you have restored a file, give the old directories together, and add `--after` with this file. Otherwise add `--last 100000`. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+        - <<: *last-writes
+          text: "If you have restored or added nodes, list the last writes in the old WALs. Leave out the WAL of {joins}, because this node has followed the leader without the old data. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
       - &same-hashes
         text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
         purpose: compare-hashes
@@ -371,7 +383,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
-    - text: "Stop the clients, and save a snapshot of {new_leader}. Perhaps clients have written new keys to this version of the data."
+    - text: "Stop the clients. If {new_leader} is still running, save its snapshot. Perhaps clients have written new keys to this version of the data."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
       reason: &new-file Use a new file name, because this command overwrites an older snapshot without a warning.
@@ -446,9 +458,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   rebuilt:
     - text: Somebody has restored all voters from a snapshot. Check that the cluster has the old keys.
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
-      reason: *keys-are-there
+      reason: OLD_KEY is one of the last keys that clients created before the trouble. If the old keys are there, don't stop the restored nodes, and don't restore again.
     - *compare-keys
-    - *last-writes
+    - *repeat-writes
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
       reason: A leader without the old data can send entries to each running node. These entries can change the node's old data, even if no client uses this node.
@@ -559,11 +571,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-advertise-peer-urls {peer_url}
         risk: *keep-the-copy
         reason: If the database is damaged too, restore your newest backup instead, without `--skip-hash-check`.
-      - &newer-writes
-        <<: *last-writes
+      - <<: *newer-writes
         text: "{?is_damaged_alone}If you have restored {node}, list the writes that the restored file can lack. Read the commands, and run them in their order. Then start the clients."
-        command: raftlab etcd writes OLD_DIR --after DB
-        reason: If the cluster has several nodes, give the old directories of all nodes. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`.
       - <<: *watchers
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
@@ -661,17 +670,30 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Read the keys of each node, and compare the values that differ. Decide which values are right.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix --consistency=s
-      reason: It is possible that most nodes have the wrong values. In that case, skip the next steps, and restore all nodes from a good node's snapshot. Then run `etcdctl alarm disarm`.
-    - text: If all other nodes are running and have the right values, remove the bad node, and add it again.
+      reason: It is possible that most nodes have the wrong values.
+    - text: If only one node has wrong values, and all other nodes are running, remove the bad node. Then add it again.
       wipes: true
       purpose: add-node
       command: |-
         etcdctl member remove ID &&
         etcdctl member add NAME --peer-urls=PEER_URL
       risk: "Risk: until this node runs again, another failure can stop the cluster."
-    - text: If you have added the node again, set its `--initial-cluster` to the value that `etcdctl member add` printed. Start it with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
-      command: etcdctl alarm disarm
+    - text: If you have added the node again, stop it, and move its data directory to another place. Start it with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
       wipes: true
+      skips_through: restart-watchers
+      command: etcdctl alarm disarm
+      reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
+    - text: If several nodes have wrong values, stop the clients. Choose a node with the right values, and run `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot.
+      wipes: true
+      purpose: new-cluster
+      command: |-
+        etcdutl snapshot restore chosen.db --name NAME --data-dir NEW_DIR \
+          --initial-cluster ALL --initial-cluster-token NEW \
+          --initial-advertise-peer-urls PEER_URL
+      risk: "Risk: nobody can read or write until a majority of the restored nodes runs."
+    - {text: "If you have restored the nodes, remove the alarm. The snapshot contains it, too.", command: etcdctl alarm disarm}
+    - {<<: *watchers, wipes: true}  # If the alarm has ended, this step must disappear together with the restore.
+    - {<<: *same-hashes, text: "After the repair, check that all nodes have the same hash. Stop the clients for this check.", wipes: true}
   no-space:
     - text: "{?!back}{?limit_is_still_low}Restart {low_limit} with the same `--quota-backend-bytes` as the other nodes. Then remove the alarm. If the alarm stays off, skip the next steps."
       stops: [low_limit]
@@ -738,7 +760,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you have already restored all nodes, check that they are running and can reach each other."
       is_fallback: true
       wipes: true  # If the nodes work again, this alternative must disappear together with the restore.
-    - *last-writes
+    - *repeat-writes
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
@@ -992,7 +1014,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: *address-flags
     - text: "Look for one cause that affects all machines: a power failure, a shared host, or a script."
       command: last -x reboot; journalctl -t kernel
-      reason: If you have stopped the nodes yourself, skip this step. If you stop etcd before it is ready for clients, its log file can lack this stop. Then your stop looks like a crash.
+      reason: If you have stopped the nodes yourself, skip this step. If you stop etcd while it is still starting, it can end without a line in its log file. Then your stop looks like a crash.
   other-addresses:
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down
@@ -1075,7 +1097,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!wrong_type}Check that the directory and its files belong to the user who runs etcd."
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
-    - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that `{directory}` contains only {node}'s data. If so, run this command as root. Then start {node}."
+    - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that the directory `{directory}` contains only {node}'s data. If so, run this command as root. Then start {node}."
       command: chown -R ETCD_USER DATA_DIR  # A wrong path from a log file, such as /usr, would ruin the machine.
       reason: ETCD_USER is the user who runs etcd.
   no-memory:
