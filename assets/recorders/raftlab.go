@@ -35,6 +35,7 @@ package raft
 import (
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"reflect"
 	"regexp"
@@ -180,6 +181,22 @@ func raftlabText(command interface{}) string {
 	return fmt.Sprintf("%.60s", raftlabAddress.ReplaceAllString(text, "_"))
 }
 
+// raftlabSum returns a checksum that stays the same when JSON or gob carries the command. 0 means no checksum.
+func raftlabSum(command interface{}) uint32 {
+	v := reflect.Indirect(reflect.ValueOf(command))
+	for i := 0; v.Kind() == reflect.Struct && i < v.NumField(); i++ {
+		if f := v.Field(i); !f.CanInterface() && !f.IsZero() && (f.Kind() <= reflect.Float64 || f.Kind() == reflect.String) {
+			return 0 // JSON and gob lose this lower-case field. A checksum would hide the loss.
+		}
+	}
+	var plain interface{}
+	if data, err := json.Marshal(command); err != nil || json.Unmarshal(data, &plain) != nil {
+		return 0
+	}
+	data, _ := json.Marshal(plain) // This sorts the keys.
+	return crc32.ChecksumIEEE(data)
+}
+
 func (m *RaftlabMutex) write() {
 	s := m.state()
 	disk := s.disk()
@@ -203,14 +220,15 @@ func (m *RaftlabMutex) write() {
 		return
 	}
 	m.line, m.log = line, m.log[:same]
-	entries := [][3]interface{}{}
+	entries, sums := [][3]interface{}{}, []uint32{}
 	for index := line.first + same; index <= s.Last; index++ {
 		term, command := s.Entry(index)
 		text := raftlabText(command)
 		m.log = append(m.log, raftlabEntry{term, command, text})
-		entries = append(entries, [3]interface{}{index, term, text})
+		entries, sums = append(entries, [3]interface{}{index, term, text}), append(sums, raftlabSum(command))
 	}
 	log, _ := json.Marshal(entries)
+	checksums, _ := json.Marshal(sums)
 	unsaved := "null" // Before the first Saved, the disk is unknown.
 	if m.saved != nil {
 		unsaved = fmt.Sprint(line.unsaved)
@@ -220,7 +238,7 @@ func (m *RaftlabMutex) write() {
 		vote = "null"
 	}
 	fmt.Fprintf(raftlabFile, `{"t":%.6f,"n":%d,"node":"S%d","boot":%d,"term":%d,"role":"%v","vote":%s,"commit":%d,`+
-		`"first":%d,"before":%d,"last":%d,"down":%t,"unsaved":%s,"log":%s}`+"\n",
+		`"first":%d,"before":%d,"last":%d,"down":%t,"unsaved":%s,"log":%s,"sums":%s}`+"\n",
 		float64(time.Now().UnixNano())/1e9, atomic.AddInt64(&raftlabLines, 1), s.Node, m.boot, s.Term, s.Role, vote, s.Commit,
-		line.first, s.Before, s.Last, s.Down, unsaved, log)
+		line.first, s.Before, s.Last, s.Down, unsaved, log, checksums)
 }

@@ -31,12 +31,15 @@ When the test crashes a node, add `down=True` from then on, and call `self.recor
 The recorder writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it is off.
 """
 
+import dataclasses
+import enum
 import itertools
 import json
 import os
 import re
 import threading
 import time
+import zlib
 
 FILE = open(os.environ["RAFTLAB"], "ab", buffering=0) if os.environ.get("RAFTLAB") else None  # noqa: SIM115
 NUMBERS = itertools.count(1)  # They show that no line is missing.
@@ -71,7 +74,8 @@ class Record:
         names = {"node": _name(line["node"]), "vote": _name(line.get("vote")), "role": role}
         start = {"t": self.clock(), "n": next(NUMBERS), "boot": self.boot}
         unsaved = line["unsaved"] if self.disk else None  # Before the first `saved()`, the disk is unknown.
-        FILE.write(json.dumps({**start, **line, **names, "unsaved": unsaved, "log": entries}).encode() + b"\n")
+        end = {"unsaved": unsaved, "log": entries, "sums": [_sum(command) for _, command in log[same:]]}
+        FILE.write(json.dumps({**start, **line, **names, **end}).encode() + b"\n")
         self.line, self.log = line, log
 
     def saved(self):
@@ -93,6 +97,20 @@ class Record:
             self()
         finally:
             self.lock.release()
+
+
+def _sum(command):
+    """Return a checksum that stays the same when JSON carries the command. 0 means no checksum."""
+    try:
+        return zlib.crc32(json.dumps(json.loads(json.dumps(command, default=_plain)), sort_keys=True).encode())
+    except (TypeError, ValueError, RuntimeError, AttributeError):  # JSON can't carry this command.
+        return 0
+
+
+def _plain(value):
+    if dataclasses.is_dataclass(value):
+        return {it.name: getattr(value, it.name) for it in dataclasses.fields(value)}
+    return value.value if isinstance(value, enum.Enum) else vars(value)
 
 
 def _name(node):

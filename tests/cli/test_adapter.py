@@ -12,6 +12,7 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.content import RECORDERS
+from raftlab.own_raft.answer import check
 
 PROGRAMS = Path(__file__).parents[1] / "data" / "recorders"
 BUILD_AND_RUN = {
@@ -68,6 +69,21 @@ def test_go_records_a_missing_or_endless_command(tmp_path, monkeypatch, command,
     subprocess.run(["go", "test", "-vet=off", "-run=Steps"], check=True, env={**os.environ, "RAFTLAB": "out.jsonl"})
 
     assert b'[1,1,"%s"]' % text in Path("out.jsonl").read_bytes()
+
+
+@pytest.mark.parametrize(
+    ("language", "run"), [("go", ["go", "test", "-run"]), ("python", [sys.executable, "commands.py"])]
+)
+def test_a_command_is_the_same_after_json_or_gob_unless_a_value_changes(tmp_path, monkeypatch, language, run) -> None:
+    if not shutil.which(run[0]):
+        pytest.skip(f"{run[0]} is not installed")
+    monkeypatch.chdir(shutil.copytree(PROGRAMS.with_name("commands"), tmp_path / "code"))
+    Path(RECORDERS[language]).write_text(CliRunner().invoke(main, ["adapter", language]).stdout)
+
+    for test, differs in {"Same": False, "OtherValue": True, "LostField": True}.items():
+        subprocess.run([*run, test], check=True, env={**os.environ, "RAFTLAB": f"{test}.jsonl"})
+
+        assert ("Log Matching" in [it.invariant for it in check(f"{test}.jsonl").broken]) == differs, test
 
 
 @pytest.mark.parametrize(("command", "choice"), [("adapter", "rust"), ("etcd bench", "article")])

@@ -56,6 +56,7 @@ class Line(Struct, gc=False):
     last: _Number
     vote: str | int | None = None
     log: list[tuple[int, Annotated[int, Meta(ge=-1, le=_HIGHEST)], Any]] | None = None  # index, term, command
+    sums: tuple[int, ...] = ()
     first: _Number = 1
     before: Annotated[int, Meta(le=_HIGHEST)] | None = None
     unsaved: bool | None = False

@@ -28,6 +28,7 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
     `boot` is higher for each new process of a node. A process that has stopped or was replaced can still write lines.
     Such a line gets a `dead` state, and the node's next state doesn't build on it.
     """
+    _print_copies_alike(lines)
     states = []
     latest = {name: _empty_state(name) for name in names.values()}
     boots: dict[str, float] = {}
@@ -72,6 +73,17 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
         latest[node], boots[node] = state, line.boot
     _step_down(states)
     return states
+
+
+def _print_copies_alike(lines: list[FileLine]) -> None:
+    """Give each copy of an entry the text of the first copy with the same checksum. JSON can change a text."""
+    texts: dict[tuple[int, int, int], object] = {}
+    for line in (it.line for it in lines):
+        if line.log and len(line.sums) == len(line.log):
+            line.log = [
+                (index, term, texts.setdefault((index, term, checksum), text) if checksum else text)
+                for (index, term, text), checksum in zip(line.log, line.sums, strict=True)
+            ]
 
 
 def _empty_state(node: str) -> State:
