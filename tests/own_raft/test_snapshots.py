@@ -6,6 +6,7 @@ from raftlab.own_raft.answer import check
 from raftlab.scene.story import tell
 from raftlab.session.opening import open_traces
 from raftlab.view.describe import describe
+from tests.own_raft.lines import NEEDS_SNAPSHOT, recording
 from tests.own_raft.recordings import write
 
 LOG = [[1, 1, "x=1"], [2, 1, "x=2"], [3, 1, "x=3"], [4, 1, "x=4"]]
@@ -72,6 +73,19 @@ def test_a_snapshot_that_is_lost_at_a_restart_is_the_first_advice(tmp_path, log)
 
     assert rule.look_at == "Look at the code that saves and reads the snapshot."
     assert rule.advice.startswith("At run.jsonl:12, b restarts without its snapshot up to entry 2.")
+
+
+@pytest.mark.parametrize(
+    ("ms", "restored", "is_lost"),
+    [(10, "log=111 first=1", True), (1, "log=111 first=1", False), (10, "log=12", False), (10, "first=1", False)],
+)
+def test_a_restart_must_not_bring_back_the_log_that_a_snapshot_has_replaced(tmp_path, ms, restored, is_lost):
+    crash = f"a log=12 first=3 before=2 commit=2; a down=true ms={ms}; a boot=1 down=false commit=0 {restored}"
+    (tmp_path / "run.jsonl").write_text(recording(f"{NEEDS_SNAPSHOT}; {crash}"))
+
+    found = [(it.text, "InstallSnapshot" in it.rule.advice) for it in check(tmp_path / "run.jsonl").broken]
+
+    assert found == [("a loses entry 2 when it restarts.", True)] * is_lost
 
 
 @pytest.mark.parametrize(

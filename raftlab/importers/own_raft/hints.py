@@ -232,18 +232,17 @@ def commit_at_restart(violation: Violation, recording: Recording) -> str:
 
 
 def lost_snapshot(violation: Violation, recording: Recording) -> str:
-    """Return advice if a node has restarted without its snapshot, and with a shorter log. Or return ""."""
+    """Return advice if a node has restarted without its snapshot, and so has lost entries. Or return ""."""
     for state in _snapshot_changes(violation, recording):
         old, log = state.previous.log, state.log
         is_shorter = log.snapshot_index < old.snapshot_index and log.last_index < old.last_index
-        if state.restarted and is_shorter and state.term:  # In term 0, the node has lost everything.
+        # In term 0, the node has lost everything.
+        if state.restarted and state.term and (is_shorter or state.contradicts_old_snapshot):
             text = stored(
-                "At {place}, {node} restarts without its snapshot up to entry {index}. Its last index falls from {old} "
-                "to {new}. Save the snapshot's last index and term together with the log. Do this after "
-                "InstallSnapshot, too. A restarting node must read both values back."
+                "At {place}, {node} restarts without its snapshot up to entry {index}. Save the snapshot's last index "
+                "and term together with the log, also after InstallSnapshot. A restarting node must read both values back."
             )
-            ends = {"old": old.last_index, "new": log.last_index}
-            return state.fill_in(text, place=recording.place(state), index=old.snapshot_index, **ends)
+            return state.fill_in(text, place=recording.place(state), index=old.snapshot_index)
     return ""
 
 

@@ -140,6 +140,8 @@ class Disks:
             self._found.add("Persistent State", text, _has_voted(old), proof(restart, "vote", words), needs=needs)
         elif restart.log.last_index < old.log.snapshot_index:
             self._report_lost_entry(restart, restart.log.last_index + 1)
+        elif restart.contradicts_old_snapshot:
+            self._report_lost_entry(restart, old.log.snapshot_index)
         elif entry is not None and restart.log.snapshot_index <= old.log.snapshot_index:
             # The node may record its first line long after the restart. By then, a leader may have replaced the entry.
             if entry.index <= old.commit or (is_same_term and self._logs.leader_has(restart.term, entry)):

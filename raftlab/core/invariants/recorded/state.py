@@ -62,6 +62,13 @@ class State(Struct, gc=False):
         """Whether the node's snapshot index has risen or fallen since its previous state."""
         return self.log.snapshot_index != self.previous.log.snapshot_index
 
+    @property
+    def contradicts_old_snapshot(self) -> bool:
+        """Whether the log has an entry from a lower term at the index where the node's previous snapshot ended."""
+        old = self.previous.log
+        entry = self.log.entry(old.snapshot_index)
+        return entry is not None and entry.term < (old.snapshot_term or 0)
+
     def fill_in(self, text: str, /, **values: object) -> str:
         """Fill in a text. By default, `{node}`, `{term}`, `{vote}` and `{commit}` come from this state."""
         own = {"node": self.node, "term": self.term, "vote": self.vote, "commit": self.commit}
