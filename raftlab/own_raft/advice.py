@@ -68,9 +68,9 @@ def _stuck_leader(facts: Facts) -> str:
         return ""
     copies = sum(it.last_term == win.term and it.last_index >= index for it in logs.values())
     text = tr(
-        "A majority has the log of leader {leader} up to entry {index}, which is from the leader's own term. But the "
-        "highest commit index is only {commit}. Check the code that increases the leader's commit index. This code "
-        "must not skip the last index, and `matchIndex` must not be too low."
+        "Leader {leader} has entry {index} from its own term, and a majority has stored it. But the highest commit "
+        "index is only {commit}. Check the code that increases the leader's commit index. This code must not skip the "
+        "last index, and `matchIndex` must not be too low."
     )
     return sentences(
         text.format(index=index, commit=facts.highest_commit, leader=win.node),
@@ -85,11 +85,10 @@ def _kept_conflict(facts: Facts) -> str:
     for node in facts.in_leaders_term:
         if conflict({leader: logs[leader], node: logs[node]}) and _has_led_for_a_while(facts):
             return tr(
-                "At the end, {node} is in the term of leader {leader}, but their logs still conflict. Check that a "
-                "follower compares `prevLogTerm` in each AppendEntries, even in a heartbeat. Check that the follower "
-                "deletes conflicting entries. Also check that the leader lowers `nextIndex` after a refusal. A new "
-                "leader must set each `matchIndex` to 0. But perhaps the leader just can't reach {node}, or the test "
-                "has ended too early.",
+                "At the end, {node} is in the term of leader {leader}, but their logs still conflict. A follower must "
+                "compare `prevLogTerm`, even in a heartbeat, and delete conflicting entries. After a refusal, the "
+                "leader must lower `nextIndex`. A new leader must set each `matchIndex` to 0. But perhaps the leader "
+                "just can't reach {node}, or the test has ended too early.",
                 node=node,
                 leader=leader,
             )
@@ -163,10 +162,9 @@ def _follower_behind(facts: Facts) -> str:
         term=win.term,
     )
     advice = tr(
-        "Check the `prevLogIndex` and `prevLogTerm` that the leader sends, and how a follower compares them with its "
-        "log. Check that the leader lowers `nextIndex` and tries again after a follower refuses entries. "
-        "Also check that a new leader sets each `matchIndex` to 0. "
-        "But perhaps the leader just can't reach {nodes}, or the test has ended too early.",
+        "Check how the leader sets `prevLogIndex` and `prevLogTerm`, and how a follower compares them. After a "
+        "refusal, the leader must lower `nextIndex` and try again. A new leader must set each `matchIndex` to 0. But "
+        "perhaps the leader just can't reach {nodes}, or the test has ended too early.",
         nodes=listed(behind),
     )
     return sentences(fact, advice)

@@ -92,9 +92,10 @@ class Answer(Struct, frozen=True):
         return self.broken[0] if self.broken else None
 
     def after_panic(self) -> Answer:
-        """Return the answer for a test that has panicked.
+        """Return the answer without its only broken rule, if the test's panic can explain this rule.
 
-        During a panic, `defer Unlock()` records a change before its save. But the node never answers.
+        A panic can come between a change and its save. Then `defer Unlock()` records the change as unsaved.
+        This breaks no rule, because the node never answers.
         """
         return replace(self, broken=()) if [it.may_be_unfinished for it in self.broken] == [True] else self
 

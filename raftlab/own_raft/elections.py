@@ -71,13 +71,11 @@ def refused_votes(events: Sequence[e.Event], logs: Mapping[str, Log], first: int
         is_up_to_date = UNKNOWN not in (*own, *other) and own <= other
         if count >= _MANY_REFUSALS and is_up_to_date and (node, candidate) not in given:
             return tr(
-                "In {count} terms without a winner, {candidate} is the only candidate, "
-                "and {node} reaches the same term. "
-                "But {node} doesn't vote for {candidate}, although the log of {candidate} is not behind its own log. "
-                "Check how your code compares the logs in RequestVote. The terms of the last entries decide. "
-                "The length of the logs matters only if these terms are equal. "
-                "An equal log is good enough for a vote, so check whether you wrote `>` instead of `>=`. "
-                "Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.",
+                "In {count} terms without a winner, {candidate} is the only candidate, and {node} reaches the same "
+                "term. But {node} doesn't vote for {candidate}, although the log of {candidate} is not behind its own "
+                "log. Check how your code compares the logs in RequestVote. First compare the terms of the last "
+                "entries. Only if they are equal, compare the lengths. An equal log gets the vote, so write `>=`, not "
+                "`>`. Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends.",
                 count=count,
                 node=node,
                 candidate=candidate,

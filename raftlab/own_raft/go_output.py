@@ -37,7 +37,7 @@ class Goroutine(NamedTuple):
     function: str
     state: str
     waits_for_lock: bool
-    caller: str  # This is "" unless the goroutine waits for a lock. Then the caller can already have this lock.
+    caller: str  # If the goroutine waits for a lock, this is the calling function, which perhaps has the lock.
 
 
 def go_timeout(output: Path) -> tuple[str, list[Goroutine]]:
@@ -51,7 +51,7 @@ def go_timeout(output: Path) -> tuple[str, list[Goroutine]]:
 
 
 def _with_all_stacks(output: Path) -> str:
-    """Return so much of the end of a test's output that the stacks of thousands of goroutines fit."""
+    """Return the last 32 MB of a test's output. This is enough for the stacks of thousands of goroutines."""
     return last_lines(output, count=1_000_000, most_bytes=32 * _MEGABYTE)
 
 
@@ -86,7 +86,7 @@ def _trimmed_folder() -> str:
 
 def _rows(goroutines: list[Goroutine]) -> list[str]:
     counts = Counter(goroutines)
-    # The goroutine that has a lock can be alone in its place. So a long list leaves out the crowds that wait for it.
+    # The goroutine that causes a deadlock is often alone at its line. So show the lines with few goroutines first.
     waiting = sorted((it for it in counts if it.waits_for_lock), key=lambda it: counts[it])
     return [
         f"{it.place}  {it.function}  [{it.state}]  "

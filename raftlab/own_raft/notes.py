@@ -26,21 +26,18 @@ _LOST_DATA: Final = ("Commit Is Final", "Leader Completeness", "State Machine Sa
 """If one of these rules breaks, the cluster has lost a committed entry."""
 _UNCHECKED: Final = {
     Assumption.ENTRIES: tr(
-        "Some entries up to index `last` are missing from the field `log`. So raftlab can't check the rules about logs"
-        " and majorities."
+        "The field `log` leaves out some entries up to index `last`. So raftlab can't check the rules about logs and "
+        "majorities."
     ),
     Assumption.EVERY_CHANGE: tr(
-        "Perhaps the recording doesn't show every change, so raftlab can't check the rules about majorities. This "
-        "happens if you record only every few milliseconds, or if the recording begins after a commit. It also happens "
-        "if the start of an election has no line. Start the recorder when the node starts, and record each change "
-        "before the node sends a message. If you already do this, check that a node refuses a RequestVote from a lower "
-        "term."
+        "Perhaps the recording doesn't show every change, so raftlab can't check the rules about majorities. Start "
+        "the recorder when the node starts. Record each change before the node sends a message, also at the start of "
+        "an election. If you already do this, check that a node refuses a RequestVote from a lower term."
     ),
     Assumption.VOTERS: tr(
-        "The recording doesn't show which nodes are voters. So raftlab can't check the rules about "
-        "majorities. This happens if the voters change, or if the first line of a node comes after a "
-        "commit. It also happens if you give several files, and the total number of nodes is even. Then a"
-        " file might be missing."
+        "The recording doesn't show which nodes are voters. So raftlab can't check the rules about majorities. This "
+        "happens if the voters change, or if the first line of a node comes after a commit. It also happens if you "
+        "give several files, and the total number of nodes is even. Then a file might be missing."
     ),
     Assumption.NO_LEARNERS: tr(
         "At least one node never votes in this recording. If such nodes are learners, don't record them. "
@@ -209,7 +206,7 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
             node=state.node,
         )
     if first.invariant == "Persistent State" and _forgets_only_term(state):
-        yield tr("This loss is safe if {node} has sent no message in a term that it forgets.", node=state.node)
+        yield tr("If {node} has sent no message in a forgotten term, this loss is safe.", node=state.node)
     unsaved = {"Persistent State": state.previous, "Saved Before Seen": state}.get(first.invariant)
     following = next((it for it in states if it.previous is unsaved), None)
     if following and following.restarted:  # No line with `down` is between the unsaved change and the restart.

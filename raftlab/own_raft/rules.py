@@ -87,13 +87,13 @@ _KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it mu
 _CAPITALS: Final = tr("In Go, the name of each field in an RPC must start with a capital letter.")
 _COMMAND_ARRIVES: Final = sentences(tr("Check that the whole command arrives."), _CAPITALS)
 _SAME_COMMAND: Final = tr(
-    "Perhaps both nodes have the same command, but print it differently. Then your Raft breaks no rule here. "
-    "Give the recorder a text that is the same on all nodes."
+    "Do the two texts mean the same command? Then your Raft breaks no rule here. Record each command as a short text, "
+    "such as its ID."
 )
 _NO_DELETION: Final = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
 _NEW_SNAPSHOT: Final = tr(
-    "In the line that breaks the rule, {node} also records a new snapshot. When the node shortens its log, each "
-    "remaining entry must keep its index. Also check the recorded field `first`."
+    "{node} breaks the rule in a line with a new snapshot. When the node shortens its log, each remaining entry must "
+    "keep its index. Also check the recorded field `first`."
 )
 _CONFIRMS_CONFLICT: Final = tr(
     "Check the code that answers AppendEntries, too. A follower must replace a conflicting entry before it confirms a "
@@ -120,9 +120,9 @@ TEXTS_BY_RULE: Final = {
         _LOSS,
         _REQUEST_VOTE,
         tr(
-            "The node must first compare the terms of the last entries in the two logs. The log with the "
-            "lower term is behind. If the terms are equal, the shorter log is behind. "
-            "Also check the `lastLogIndex` and `lastLogTerm` that the candidate sends."
+            "First compare the terms of the last entries in the two logs. The log with the lower term is behind. If "
+            "the terms are equal, the shorter log is behind. Also check the `lastLogIndex` and `lastLogTerm` that the "
+            "candidate sends."
         ),
     ),
     "Monotonic Term": RuleTexts(
@@ -130,7 +130,7 @@ TEXTS_BY_RULE: Final = {
         tr("The term of a node never decreases."),
         _TWO_LEADERS,
         tr("Look at all code that sets the term."),
-        tr("Copy the term from a message only if that term is higher than the node's term."),
+        tr("Copy a message's term only if it is higher than the node's term."),
     ),
     "Candidate Term": RuleTexts(
         "5.2",
@@ -276,8 +276,8 @@ TEXTS_BY_RULE: Final = {
         _DIFFERENT,
         _FOLLOWER_COMMIT,
         tr(
-            "The follower must compare `leaderCommit` with `prevLogIndex + len(entries)`. The lower number is the "
-            "new commit index. But never lower the commit index."
+            "The new commit index is `min(leaderCommit, prevLogIndex + len(entries))`. But never lower the commit "
+            "index."
         ),
     ),
     "Monotonic Commit": RuleTexts(
@@ -318,9 +318,8 @@ TEXTS_BY_RULE: Final = {
         tr("So after a crash, a node can vote twice or lose a committed entry."),
         tr("Look at the code that saves and reads the state."),
         tr(
-            "Save the state after each change of the term, the vote or the log. Check that the saved data includes "
-            "all three values, and that a restarting node reads them back. Start the recorder after the node has "
-            "read its saved state."
+            "Save the state after each change of the term, the vote or the log. A restarting node must read all three "
+            "values back. Start the recorder after the node has read its saved state."
         ),
     ),
 }
@@ -426,8 +425,8 @@ def _most_exact_texts(
             return replace(usual, advice=_NO_DELETION, checklist=(_CONFLICT, _HEARTBEAT, _COMMIT_LIMIT))
         case "Quorum Commit" if not is_leader:
             advice = tr(
-                "A follower must not raise its commit index above the request's `leaderCommit`. If your code follows "
-                "this rule, check which value the leader sends as `leaderCommit`."
+                "A follower must not raise its commit index above the request's `leaderCommit`. Also check the "
+                "`leaderCommit` that the leader sends."
             )
             return usual.instead(_FOLLOWER_COMMIT, advice)
         case "Quorum Commit" if _shows_conflict(broken, events):

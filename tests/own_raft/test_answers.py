@@ -809,12 +809,12 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{ELECTED}; a log=111; b log=111; b log=", "b no longer has entries 1 to 3.", "no longer has this"),
         (f"{ELECTED}; a log=111; b log=111; b log=11", "b no longer has this entry.", "no longer has entries"),
         (f"{STORED}; a commit=1", "leaderCommit", "nextIndex"),
-        (f"{SECOND}; a commit=1; b log=12; c log=12", "up to entry 2, which", "leaderCommit"),
+        (f"{SECOND}; a commit=1; b log=12; c log=12", "has entry 2 from its own term", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1", "last log index", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can have a lower", "placeholder"),
         (f"{STORED}; a commit=1; b term=2 role=candidate vote=b", "no winner", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1", "b and c don't catch up with a", "leaderCommit"),
-        (f"{ELECTED}; a log=111; c term=1", "`prevLogTerm` that the leader sends", "leaderCommit"),
+        (f"{ELECTED}; a log=111; c term=1", "how the leader sets `prevLogIndex`", "leaderCommit"),
         (f"{ELECTED}; a log=111; c term=1; b down=true", "c doesn't catch up with a", "b and c don't"),
         (f"{ELECTED}; a log=111; c term=1; {KILLED}", "b and c don't catch up with a", "(down)"),
         (f"{ELECTED}; a log=111; c term=1; b down=true; a down=true ms=500; c down=true", "b (down)", "c (down)"),
@@ -936,8 +936,8 @@ def test_a_new_term_can_stay_unsaved_until_the_node_votes_or_stores(path, later,
 
 
 def test_a_forgotten_term_without_a_vote_can_be_safe(path):
-    assert "This loss is safe if" in said(path, f"{ELECTED}; c term=1; c down=true; c boot=1 down=false term=0")
-    assert "This loss is safe if" not in said(path, f"{ELECTED}; b term=2 vote=none; b boot=1 term=0")
+    assert "this loss is safe" in said(path, f"{ELECTED}; c term=1; c down=true; c boot=1 down=false term=0")
+    assert "this loss is safe" not in said(path, f"{ELECTED}; b term=2 vote=none; b boot=1 term=0")
 
 
 _ALONE = ";".join(f"c term={term} role=candidate vote=c" for term in range(2, 12))
@@ -1705,7 +1705,7 @@ def test_a_node_that_never_votes_for_a_good_candidate_points_to_the_log_comparis
     text = said(path, f"{ELECTED}; c term=1 vote=a; a log=11; {logs}; {elections}{later}")
 
     assert ("doesn't vote for b" in text and "RequestVote" in text) == has_advice
-    assert ("An equal log is good enough" in text) == has_advice
+    assert ("An equal log gets the vote" in text) == has_advice
 
 
 def test_refused_votes_are_named_if_no_node_ever_wins(path):
@@ -1913,7 +1913,7 @@ def test_the_network_can_change_how_a_command_prints(path, one, other, differ):
 
 
 def test_two_texts_can_be_the_same_command(path):
-    assert "print it differently" in said(path, f"{ELECTED}; a log=1 command={{k}}; b log=1 command=map[Key:k]")
+    assert "mean the same command" in said(path, f"{ELECTED}; a log=1 command={{k}}; b log=1 command=map[Key:k]")
 
 
 def test_a_late_win_in_an_older_term_does_not_hide_the_leader(path):
@@ -1936,7 +1936,7 @@ def test_a_line_with_several_changes_does_not_show_which_one_is_unsaved(path, vo
 def test_the_advice_names_the_node_that_records_a_snapshot(path):
     text = said(path, f"{ELECTED}; a log=11; b log=1; a commit=1; b commit=1 first=2 before=1 log=11 command=y")
 
-    assert "In the line that breaks the rule, b also records a new snapshot." in text
+    assert "b breaks the rule in a line with a new snapshot." in text
 
 
 @pytest.mark.parametrize(("end", "is_named"), [("c term=1", True), ("c term=1 log=1", False), ("c down=true", False)])

@@ -240,7 +240,8 @@ def lost_snapshot(violation: Violation, recording: Recording) -> str:
         if state.restarted and state.term and (is_shorter or state.contradicts_old_snapshot):
             text = stored(
                 "At {place}, {node} restarts without its snapshot up to entry {index}. Save the snapshot's last index "
-                "and term together with the log, also after InstallSnapshot. A restarting node must read both values back."
+                "and term together with the log, also after InstallSnapshot. A restarting node must read both values "
+                "back."
             )
             return state.fill_in(text, place=recording.place(state), index=old.snapshot_index)
     return ""
