@@ -638,7 +638,7 @@ def test_only_a_failed_test_gets_a_hint_about_a_missing_commit(end: str, code: i
 
     ran = raftlab("check -n 1 -- sh -c", f'cp in "$RAFTLAB"; exit {code}')
 
-    assert ("A majority has the log" in ran.stdout) == has_hint
+    assert ("from its own term" in ran.stdout) == has_hint
     assert ("only if your test has failed" in " ".join(raftlab("check in").stdout.split())) == (end == "a")
 
 

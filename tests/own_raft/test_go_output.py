@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.own_raft.go_output import go_panic, go_timeout, parse_goroutines
+from raftlab.own_raft.go_output import Panic, go_panic, go_timeout, parse_goroutines
 
 
 @pytest.mark.parametrize(
@@ -50,3 +50,84 @@ def test_a_fatal_error_is_shown_instead_of_the_last_goroutine(tmp_path: Path, ot
 
     assert text.startswith(error)
     assert found.sentence() == "The test stops with a fatal error at raft.go:4."
+
+
+def goroutine(state: str, *calls: str) -> str:
+    """Return a stack as Go prints it. A call is a function and its place, such as "raft.Start m/a.go:4"."""
+    return f"goroutine 6 [{state}]:\n" + "".join("{}(0x0)\n\t{}\n".format(*it.split()) for it in calls) + "\n"
+
+
+@pytest.fixture
+def output(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Return a file in the current folder `raft`. `link` points to this folder, and its module is called `m`."""
+    (tmp_path / "raft").mkdir()
+    (tmp_path / "link").symlink_to("raft")
+    (tmp_path / "raft" / "go.mod").write_text('module "m"\n')
+    monkeypatch.chdir(tmp_path / "raft")
+    return tmp_path / "raft" / "out"
+
+
+def after_timeout(output: Path, stacks: str, printed: str = "") -> list[str]:
+    output.write_text(f"{printed}SIGQUIT: quit\n\n{stacks}rax    0x0\n")
+    return go_timeout(output)[0].splitlines()
+
+
+def test_a_timeout_shows_the_last_output_and_where_the_goroutines_wait_in_your_code(output: Path) -> None:
+    others = ("x.F m2/b.go:1", f"x.F {output.parent}2/b.go:1", "raft.write m/raftlab.go:1")
+    stacks = goroutine("chan send, 2 minutes", *others, f"raft.apply {output.parents[1]}/link/a.go:7", "r.F m/a.go:8")
+    locked = goroutine("semacquire", "sync.(*Mutex).Lock s.go:9", "r.State m/a.go:4", "r.send m/a.go:5", "r.F m/a.go:6")
+
+    lines = after_timeout(output, stacks + locked * 2, "".join(f"{it}\n" for it in range(20)))
+
+    assert lines[:13] == [*map(str, range(8, 20)), "..."]
+    assert lines[13:] == [
+        "a.go:4  State  [Lock]  2 goroutines",
+        "    called from send (a.go:5)",
+        "a.go:7  apply  [chan send]  1 goroutine",
+    ]
+    output.write_text(f"panic: oops\n\n{stacks}")
+    assert go_panic(output)[1].place == "a.go:7"
+
+
+def test_a_timeout_without_stacks_shows_the_last_output(output: Path) -> None:
+    output.write_text("hello\n")
+
+    assert go_timeout(output) == ("hello", [])
+
+
+@pytest.mark.parametrize(("call", "rows"), [("sync.(*Mutex).Lock s.go:9", 8), ("time.Sleep t.go:9", 10)])
+def test_a_timeout_shows_only_some_of_many_places(output: Path, call: str, rows: int) -> None:
+    stacks = "".join(goroutine("sleep", call, f"r.F m/a.go:{it}") for it in range(30))
+
+    assert len(after_timeout(output, stacks)) == 1 + rows
+
+
+def test_long_stacks_are_cut_and_leave_out_the_calls_of_go_itself(output: Path) -> None:
+    stack = goroutine("running", "panic p.go:1", "runtime.F r.go:1", *[f"x.F {'x' * 999}:1"] * 30, "x.Last x.go:2")
+    call = ["x.F(0x0)", "    " + "x" * 296]
+
+    assert after_timeout(output, stack, "y" * 9999 + "\n") == [
+        "y" * 3999,
+        "...",
+        *call * 11,
+        "x.Last(0x0)",
+        "    x.go:2",
+    ]
+    output.write_text(f"panic: oops\n\n{stack}")
+    text, found = go_panic(output)
+    assert (text.splitlines(), found.sentence()) == (["panic: oops", *call * 5], "")
+
+
+@pytest.mark.parametrize(
+    ("error", "file", "expected"),
+    [
+        ("panic: runtime error: index out of range", "raftlab.go", Panic("", True)),
+        ("panic: runtime error: index out of range", "my_raftlab.go", Panic("my_raftlab.go:4", False)),
+        ("panic: oops", "raftlab.go", Panic("", False)),
+        ("fatal error: sync: Unlock of unlocked RWMutex", "raftlab.go", Panic("", False, is_fatal=True)),
+    ],
+)
+def test_only_a_wrong_index_in_the_recorder_counts_as_its_panic(output: Path, error, file, expected) -> None:
+    output.write_text(f"{error}\n\n" + goroutine("running", f"r.F m/{file}:4"))
+
+    assert go_panic(output)[1] == expected
