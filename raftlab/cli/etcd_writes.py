@@ -70,6 +70,6 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
     for lines in printed:
         say(*lines)
     if not writes:
-        notes.append(tr("raftlab found no newer writes") if after else tr("raftlab found no writes in this WAL"))
+        notes.append(tr("the list is empty") if after else tr("raftlab found no writes in this WAL"))
     for note in notes:
         say_note(note)

@@ -8,6 +8,8 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli.diagnose import command
+from raftlab.core.events import SourceNoted
+from raftlab.core.notes import PLACE
 from raftlab.diagnose import as_text
 from raftlab.diagnose.playbook import system_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed, recorded
@@ -66,6 +68,8 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("four-down", "Without n1, n2, n3 and n4, too few nodes are running."),
         ("new-addresses", "Then n1, n2 and n3 restarted with new peer URLs."),
         ("new-addresses", "first: If the cluster has no leader, restart n1, n2 and n3 with the addresses that"),
+        ("three-crash-together", "which has probably crashed. Without n1, n2, n3 and n5, too few nodes are running."),
+        ("open-files", "If you have raised the limit, restart n1."),
         ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),
     ],
 )
@@ -78,6 +82,7 @@ def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
     [
         ("wrong-directory", "still timed out"),
         ("wrong-directory-stuck", "Also found"),
+        ("two-restored-one-running", "Ask your team"),
         ("new-addresses-undone", "new peer URL"),
     ],
 )
@@ -114,10 +119,24 @@ def test_a_restored_node_with_the_old_keys_needs_no_second_restore() -> None:
 
 
 def test_the_advice_names_the_wal_that_can_mix_two_versions_of_the_data() -> None:
-    assert "Leave out the WAL of n2, because" in as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
+    assert "Be careful with the WAL of n2, because" in as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
 
 
 def test_if_several_nodes_have_wrong_values_the_advice_restores_them_and_removes_the_alarm() -> None:
     text = as_text(diagnosed(OUTAGES / "corrupt-35"), 900)
 
     assert re.search("several nodes have wrong values.*etcdutl snapshot restore chosen.*alarm disarm", text, re.DOTALL)
+
+
+def test_a_restored_node_that_follows_the_old_leader_gets_a_rebuild_although_it_has_not_crashed() -> None:
+    main, crashed, *_ = diagnosed(REPAIRS / "two-restored-one-running").findings
+
+    assert main.headline == "n1 and n2 started from a restored snapshot, but n3 kept running with its old data."
+    assert crashed.repeats_advice(main)
+
+
+def test_the_note_before_an_error_names_the_newest_data_directory() -> None:
+    timeline = recorded(REPAIRS / "two-restored-one-running").timeline
+    places = (PLACE.read(it.text) for it in timeline if isinstance(it, SourceNoted))
+
+    assert [it["directory"] for it in places if it] == ["r1"]

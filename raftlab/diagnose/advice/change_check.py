@@ -12,7 +12,7 @@ from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.playbook import Action, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import MOMENT, SAME_TROUBLE
+from raftlab.diagnose.windows import MOMENT, SAME_TROUBLE, SLACK
 from raftlab.language import listed, sentences, tr
 
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
@@ -80,6 +80,7 @@ def _suspects(history: ClusterHistory, finding: Finding, changes: list[Change], 
     kind = kinds()[finding.kind]
     nodes = finding.nodes or (() if kind.symptom else history.files)
     own = [it for it in changes if it.is_new_flag and it.node in nodes]
+    own = [it for it in own if not (it.flag == "data-dir" and _is_restore(history, it.sign))]
     recent = [it for it in own if _has_just_started(history, it.sign, main_us)]
     if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in kinds_with("explained"):
         return recent
@@ -95,6 +96,11 @@ def _membership_change_has_worked(history: ClusterHistory, finding: Finding, cha
         return False
     is_replaced = any(it.node in finding.nodes and it.node not in last.sign.members for it in changes)
     return is_replaced or last.node in history.have_run()
+
+
+def _is_restore(history: ClusterHistory, start: Sign) -> bool:
+    """Return whether the node starts from a restored snapshot. Such a start normally has a new data directory."""
+    return any(it.restored for it in history.all("started", start.node, start.at_us - SLACK, start.at_us + SLACK))
 
 
 def _has_just_started(history: ClusterHistory, start: Sign, at_us: int) -> bool:

@@ -84,6 +84,11 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
     return is_near or _lasts(other) or other.kind == "first-request-fails" or case.node in other.membership.also_silent
 
 
+def _is_part_of_a_mixed_restore(case: Case, other: Case) -> bool:
+    """Return whether a restored node stops, because it has met a node that nobody has restored."""
+    return case.kind == "old-data" and other.kind == "not-restored" and case.node in other.nodes
+
+
 def _is_a_restart_during(case: Case, other: Case) -> bool:
     """Return whether nodes stop and restart during older trouble, which keeps nodes without a leader anyway."""
     is_cause = other.first.name != "down" and not kinds()[other.kind].symptom
@@ -124,6 +129,7 @@ _REASONS_TO_WAIT: Final = (
     _cannot_end_the_outage,
     _is_only_a_restart,
     _is_a_restart_during,
+    _is_part_of_a_mixed_restore,
     _has_ended_before,
     _is_a_short_silence,
     _is_shorter_than_refusals,

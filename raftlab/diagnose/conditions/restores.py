@@ -128,7 +128,8 @@ def find_node_with_old_data(case: Case) -> bool:
         if starts:
             return case.mark("start_with_old_data", starts[-1]) and case.mark("old_meets_restored", sign)
         role = history.last_with_leader(old, EVER)
-        if role and role.at_us > case.start_us:  # Otherwise the file can end before the node's own restore.
+        # Without a later line, the file can end before the node's own restore.
+        if role and (role.at_us > case.start_us or history.first("line", old, sign.at_us)):
             case.lost_data.not_restarted = old
             return case.mark("old_meets_restored", sign)
     return False

@@ -349,7 +349,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: "Risk: the script also brings back keys that clients have deleted. So read each line with `added`, and delete the keys that you don't want. Added keys have no leases."
         reason: >-
           CLIENT_URL must belong to the repaired cluster. `merge.txt` keeps the output.
-          A `skipped` key keeps the cluster's value, but its saved value can be newer. To read the saved value, run
+          A `skipped` key keeps the cluster's value, but its saved value can be newer.
+          Only your clients' own records show which value is right. To read the saved value, run
           `jq -r --arg k SKIPPED_KEY '.kvs[] | select(.key == ($k | @base64)) | .value // ""' keys.json | base64 -d`.
       - &repeat-writes  # These writes can be newer than the copied keys, so they come later.
         - &newer-writes
@@ -362,16 +363,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
-          command: raftlab etcd writes OLD_DIR
-          risk: "Risk: if a node has followed a leader without the old data, don't use its WAL. That leader's writes can overwrite or delete your old keys. Each other WAL can also have writes that etcd has refused, or never confirmed."
-          reason: Each WAL can have confirmed writes that no database has. If you have restored a file, give the old directories together, and add `--after` with this file. Otherwise add `--last 100000`. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+          command: raftlab etcd writes OLD_DIR --last 100000
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a node has followed a leader without the old data, its WAL can end with that leader's writes. You can recognize them, because that leader's WAL has them, too."
+          reason: Each WAL can have confirmed writes that no database has. Run the command for one directory at a time. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
-          text: "If you have restored or added nodes, list the last writes in the old WALs. Leave out the WAL of {joins}, because this node has followed the leader without the old data. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
+          text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}, because this node has followed the leader without the old data."
       - &same-hashes
         text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
         purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
-        reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database.
+        reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from it. Do this even if all values are equal, because a transaction can also compare revisions.
       - &watchers
         purpose: restart-watchers
         text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
@@ -1164,6 +1165,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?!exits}Find the client with the most connections. Do this before you restart {node}, because a restart closes all connections."
       command: ss -tnp | grep etcd | tr -s ' ' | cut -d ' ' -f 5 | sed 's/:[0-9]*$//' | sort | uniq -c | sort -rn
       reason: Run this command as root on the node's machine. It counts etcd's connections for each address.
+    - text: "{?!exits}If this client has far too many connections, stop it. If you have raised the limit, restart {node}."
+      stops: [node]
     - <<: *count-connections
       text: "{?exits}On each running node, find the client that has the most connections. One client can use up the open files of several nodes."
       outlasts_restart: true
@@ -1174,7 +1177,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."
-      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database.
+      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from it. Do this even if all values are equal, because a transaction can also compare revisions.
     - *watchers
   revision-back: [*watchers]
   slow-disk:

@@ -879,6 +879,7 @@ different-snapshots:
     high_revision: "{high_revision} starts with revision {high_revision.revision}."
 not-restored:
   traits: [data-can-differ]
+  restore_repairs: old-data
   until: unknown
   sign: started
   about: cluster
@@ -975,7 +976,7 @@ majority-lost:
     - "{?unseen}This began at {time} or earlier. Since then, nobody can write."
     - "From about {time} on, nobody can write."
   steps:
-    first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {node}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Now too few nodes are running.", "{?first.is_crash}{node} crashes. Now too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
     stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]

@@ -160,9 +160,10 @@ def _note_directory(builder: Builder, member: Member, directory: str, start_note
     """Emit a note with the node's data directory and peer URL, unless the note about its start already has both."""
     url = builder.names.urls(member.id)
     text = notes.PLACE.write(directory=directory, url=url) if url else notes.PLACE.write(directory=directory)
-    if not member.introduced:  # A note would show the node before its start.
+    # Before the first start, a note would show the node too early. A waiting note must name the newest directory.
+    if not member.introduced or member.id in builder.directory_notes:
         builder.directory_notes[member.id] = text
-    elif directory not in start_note or url not in start_note:
+    if member.introduced and (directory not in start_note or url not in start_note):
         builder.trace.emit(e.SourceNoted, member.name, text=text)
 
 

@@ -43,11 +43,12 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     # A restore with an old token keeps the IDs, but begins the indexes again. No file proves that this has happened.
     begin = tr(
         "the last entry of {file} is entry {index}, so the list begins there. "
-        "If the old cluster was restored after you saved this file, the list can lack writes. {advice}",
+        "But a restore or a start without data begins the numbers again. "
+        "If that happened between this file and these WALs, the list can lack writes. {advice}",
         **facts,
     )
     if all(it.end.entry < database.last_entry for it in wals):
-        return [begin, tr("these WALs end before entry {index}. Add another node's DIR", **facts)]
+        return [begin, tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts)]
     return [begin]
 
 
