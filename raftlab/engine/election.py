@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.core.configuration import config_at
 from raftlab.core.events import (
     AppendRefused,
     BecameCandidate,
@@ -37,7 +38,6 @@ from raftlab.core.messages import (
     RequestVoteReply,
 )
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
-from raftlab.engine.configuration import config_at
 from raftlab.language import stored
 
 if TYPE_CHECKING:

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.core.configuration import config_at
 from raftlab.core.events import (
     CatchUpEnded,
     CatchUpRound,
@@ -22,7 +23,6 @@ from raftlab.core.events import (
     ProgressChanged,
 )
 from raftlab.core.model import LEADER, Config, Entry
-from raftlab.engine.configuration import config_at
 from raftlab.language import stored
 
 if TYPE_CHECKING:

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.core.configuration import config_at
 from raftlab.core.events import ConfigChanged, SnapshotChunkStored, SnapshotInstalled, SnapshotTaken
 from raftlab.core.messages import AppendEntries, InstallSnapshot, InstallSnapshotReply
 from raftlab.core.model import LEADER, Progress
-from raftlab.engine.configuration import config_at
 from raftlab.engine.progress import set_progress, use_match_index
 
 if TYPE_CHECKING:

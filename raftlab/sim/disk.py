@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.core.configuration import config_at
 from raftlab.core.events import NodeCrashed
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import DiskModel
-from raftlab.engine.configuration import config_at
 
 if TYPE_CHECKING:
     from raftlab.core.chance import Chance

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.core.configuration import config_at
 from raftlab.core.events import ConfigChanged
 from raftlab.engine import applying, durability
-from raftlab.engine.configuration import config_at
 
 if TYPE_CHECKING:
     from collections.abc import Collection
