@@ -168,12 +168,13 @@ class Presenter:
         is_early = key in NEXT and self._reaction_left_ms > 0 and self.top is self.story
         closes_help = key in ("escape", *HELP) and self.reply.shows_help
         numbered_part, undone = self.reply.longer_numbers.get(key), self.reply.undone
-        self.reply, self._reaction_left_ms = Reply(), 0
+        changes_only_screen = isinstance(self.top, BlackScreen) or key in (*BLACK, *HELP, "escape")
+        self.reply, self._reaction_left_ms = Reply(undone=undone if changes_only_screen else None), 0
         if is_early or closes_help:
             return
         if numbered_part:
             self.open_part(numbered_part)
-        elif undone and key in BACK:
+        elif undone and key in BACK and not changes_only_screen:
             self.player.return_to(undone)
         elif key in BLACK and not self.top.takes_every_key:
             self.layers.append(BlackScreen(self))

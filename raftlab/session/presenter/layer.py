@@ -41,6 +41,7 @@ class Reply(Struct):
         message: This text appears in the bottom line.
         shows_help: The bottom line lists all keys.
         undone: The key has taken back all of the teacher's actions in this part. PageUp returns to this bookmark.
+            The black screen, the help and Escape keep the bookmark.
         longer_numbers: A second digit opens these parts. After "1" in the list of parts, "0" opens part 10.
     """
 
