@@ -61,10 +61,10 @@ def draw_arrows(layout: Layout) -> list[Shape]:
         right = layout.places.follower_x - layout.half_width(voter) - 20
         colour = theme.muted if arrow.text == NO else term_line(arrow.term, theme)
         key, width = f"{voter.name} {_TAGS[arrow.text]}", tag_width(arrow.label)  # not translated
-        reason = dict(layout.picture.reasons).get(voter.name, NO)
-        wider = max(map(tag_width, two_lines(reason)))
-        if arrow.text == NO and reason != NO and layout.row_height >= 100 and right - left - wider >= 54:
-            labels[voter.name] = draw_tall_tag(key, theme, right - wider / 2, y, reason, colour)
+        longer = _longer_label(layout, arrow)
+        wider = max(map(tag_width, longer), default=0)
+        if longer and layout.row_height >= 100 and right - left - wider >= 54:
+            labels[voter.name] = draw_tall_tag(key, theme, right - wider / 2, y, longer, colour)
             right -= wider + 4
         elif arrow.text == NO or right - left - width >= 90:
             height = min(60, layout.cell_height)
@@ -76,8 +76,18 @@ def draw_arrows(layout: Layout) -> list[Shape]:
         text, key = tr("yes (late)"), f"{name} late vote"  # not translated
         right = layout.places.follower_x - layout.half_width(layout.rows[name]) - 20
         x = right - max(map(tag_width, two_lines(text))) / 2
-        labels[name] = draw_tall_tag(key, theme, x, layout.y[name], text, theme.faint)
+        labels[name] = draw_tall_tag(key, theme, x, layout.y[name], two_lines(text), theme.faint)
     return lines + [shape for label in labels.values() for shape in label]
+
+
+def _longer_label(layout: Layout, arrow: Arrow) -> list[str]:
+    """Return two lines: a refusal with its reason, or in joint consensus the voter's list and the message. Or []."""
+    picture, group = layout.picture, layout.rows[arrow.voter].group
+    if arrow.text == NO and (reason := dict(picture.reasons).get(arrow.voter, NO)) != NO:
+        return two_lines(reason)
+    if group and picture.config and picture.config.outgoing and not layout.groups:  # The message hides this label.
+        return [group, arrow.label]
+    return []
 
 
 def _arrow(layout: Layout, arrow: Arrow, left: float, right: float, colour: str) -> list[Shape]:

@@ -21,7 +21,7 @@ from raftlab.scene.drawing.parts import (
     points_of,
     tag_width,
 )
-from raftlab.scene.measure import width_of
+from raftlab.scene.measure import two_lines, width_of
 from raftlab.scene.picture import NO, YES
 from raftlab.scene.scene import STAYS_AT, Flying
 from raftlab.scene.shapes import Box, Path, Shape, Text, moved
@@ -127,7 +127,7 @@ def draw_message(flight: Flight, theme: Theme) -> list[Shape]:
     if kind == "vote":
         return draw_ballot(key, theme, -42, -40, 84, 80, term, text)
     if kind == "ask" and tag_width(text) > 300:  # One line wouldn't fit between the leader and its followers.
-        return draw_tall_tag(key, theme, 0, 0, text, colour)
+        return draw_tall_tag(key, theme, 0, 0, two_lines(text), colour)
     if flight.is_paired and text in (YES, NO):  # This label stops near the receiver, so it must name its sender.
         text = f"{flight.source}: {text}"
     if kind in ("ask", "no", "term"):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.scene.colours import mix, term_colour, term_line
-from raftlab.scene.measure import size_to_fit, two_lines, width_of
+from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.shapes import Box, Path, Shape, Text, moved
 from raftlab.scene.short_names import short_name
 
@@ -46,9 +46,8 @@ def draw_tag(key: str, theme: Theme, x: float, y: float, height: float, text: st
     return [box, draw_label(f"{key} text", x, y + 12, text, 36, theme.ink)]
 
 
-def draw_tall_tag(key: str, theme: Theme, x: float, y: float, text: str, colour: str) -> list[Shape]:
-    """Draw a box like `draw_tag`, with the text in two lines. Its middle is at (x, y)."""
-    lines = two_lines(text)
+def draw_tall_tag(key: str, theme: Theme, x: float, y: float, lines: list[str], colour: str) -> list[Shape]:
+    """Draw a box like `draw_tag`, with two lines of text. Its middle is at (x, y)."""
     width = max(map(tag_width, lines))
     box = Box(key, 1, x - width / 2, y - 46, width, 92, 11, theme.ground, colour, 4)
     labels = (draw_label(f"{key} text {at}", x, y - 7 + 38 * at, it, 36, theme.ink) for at, it in enumerate(lines))
