@@ -139,7 +139,8 @@ class BeatActs:
                 act = act.changed(lambda it: replace(it.with_frames(beat.look.frames), lit=0))
             elif _is_all_joint(act.start) and _is_all_joint(act.end):
                 act = with_voter_roles(act, beat, self._timeline)
-            elif beat.wording.is_written:  # Elsewhere, a new node that copies an old list could count as removed.
+            elif beat.wording.is_written or (self._is_what_if and not any(it.stays for it in act.flights)):
+                # The arrow of a message that stays would cross these labels.
                 act = with_removed_nodes(act, beat, self._timeline)
             if self._repeat:
                 act = with_request_numbers(act, beat, self._timeline)

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.configuration import config_at
 from raftlab.core.model import CANDIDATE
 from raftlab.core.quorum import lease_age_us, voters_of
 from raftlab.language import tr
@@ -50,8 +51,10 @@ def with_removed_nodes(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def _is_removed_by(node: Node, owner: Node) -> bool:
     """Return whether the owner's list lacks a node: the owner itself, or a voter whose log ends before this list."""
     is_uninformed_voter = node.name in voters_of(node.config) and node.log.last_index < owner.config_index
+    # A new node copies older lists that lack it, too.
+    was_voter = node.name in voters_of(config_at(node, node.config_index - 1)[0])
     is_listed = node.name in (*voters_of(owner.config), *owner.config.learners)
-    return (node is owner or is_uninformed_voter) and not is_listed
+    return ((node is owner and was_voter) or is_uninformed_voter) and not is_listed
 
 
 def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
