@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.language import LANGUAGE, listed, tr, tr_count
+from raftlab.language import LANGUAGE, listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -13,6 +13,8 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry
 
 RING: Final = tr("A running node with a border but no crown is a candidate: it wants to lead.")
+NAMED_VOTERS: Final = 5
+"""A sentence about a list of voters names at most this many nodes."""
 
 
 def list_or_count(names: Sequence[str], most: int = 3) -> str:
@@ -57,6 +59,18 @@ def entry_name(entry: Entry) -> str:
     short = entry.kind == "normal" and 0 < len(entry.text) <= 10 and "bytes" not in entry.text
     looks_like_index = entry.text.isdecimal()
     return f"`{entry.text}`" if short and not looks_like_index else tr("entry {index}", index=entry.index)
+
+
+def distinct_names(entries: Sequence[Entry]) -> list[str]:
+    """Return the name of each entry. If two entries have the same command, name all entries by their indexes."""
+    names = [entry_name(it) for it in entries]
+    return names if len(set(names)) == len(names) else [tr("entry {index}", index=it.index) for it in entries]
+
+
+def commits_older(term: int, entries: str) -> str:
+    """Say that an entry of the leader's `term` also commits these older entries."""
+    text = tr("A majority has a new entry of term {term}.", term=term)
+    return sentences(text, tr("This also commits the older {entries}.", entries=entries))
 
 
 def off_screen(hidden: int) -> str:

@@ -19,6 +19,7 @@ from raftlab.scene.story.after_action import (
     name_own_entry,
     nothing_missing,
     request_in_words,
+    result_of_change,
     waits_for_new_entry,
     who_caught_up,
     with_unseen_answer,
@@ -119,6 +120,8 @@ class ActionEffects(Struct, frozen=True):
             beats = with_unseen_answer(timeline, beats, self.position, self.seen)
         if not is_lecture and any(it.is_about("read.") for it in self.seen):  # A lecture explains its own readers.
             beats = with_failed_read(timeline, beats, self.position)
+        if not is_lecture:  # A lecture doesn't explain membership changes.
+            beats[-1].reason = sentences(beats[-1].reason, result_of_change(timeline, story.commits, self.position))
         return Show(story.with_beats(beats) if len(beats) > len(story.beats) else story, is_lecture=is_lecture)
 
     def _missing_request(self, first: Beat) -> Beat | None:

@@ -447,7 +447,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
             "n3 refuses the read.",
             "It isn't the leader, and no leader has confirmed this read.",
         ),
-        ("leader-becomes-learner", "n1 steps down. It isn't a voter any more.", ""),
+        ("leader-becomes-learner", "n1 steps down. It isn't a voter any more.", "The new list of voters is committed."),
         (
             "read-with-lease",
             "n1 answers the client: `x=1`.",

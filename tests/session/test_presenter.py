@@ -1349,9 +1349,7 @@ def test_joint_consensus_frames_the_majorities_and_labels_the_old_and_the_new_vo
     assert (texts[3]["n3 group"], texts[3]["n4 group"]) == ("old voter", "new voter")
 
 
-@pytest.mark.parametrize(
-    ("name", "sentence", "keys"), [("joint-consensus", "4 of 6 nodes confirm", "1 c"), (BUSY_BRIDGE, "", "")]
-)
+@pytest.mark.parametrize(("name", "sentence", "keys"), [("joint-consensus", "No. Only", "1 c"), (BUSY_BRIDGE, "", "")])
 def test_a_node_whose_vote_is_counted_has_the_term_of_the_candidate(name: str, sentence: str, keys: str) -> None:
     pictures = [it.after for it in what_if(name, sentence, keys)[1] if it.after.refused]
     terms = [(row.term, bar.term) for it in pictures for bar in it.bars for row in it.rows if row.name in bar.counted]

@@ -8,9 +8,11 @@ from raftlab.core.log import Entry
 from raftlab.scene.acts.messages import entries_label
 from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.caption import fits_one_line
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
+from raftlab.scene.story.observers import find_beats
 from raftlab.session.parts import scenario_part
 from raftlab.session.presenter import Presenter
 
@@ -92,9 +94,9 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         (FAST_JOINT, "n5 confirms", "1 c >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
         ("joint-consensus", "4 of 6 nodes", "1 c >", "Entry 3 lists both the old voters and the new voters."),
         ("joint-consensus", "n5 confirms", "1 c > >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
-        (FAST_JOINT, "n5 confirms", "1 c > > > >", "n3 never got the entry that removes it. It gets no heart"),
-        (FAST_JOINT, "n5 confirms", "1 c > > > > >", "steps down. n3 is removed and can't win. But its"),
-        (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "n3 can't win: its log lacks the committed entry"),
+        (FAST_JOINT, "n5 confirms", "1 c > > > > >", "n3 never got the entry that removes it. It gets no heart"),
+        (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "steps down. n3 is removed and can't win. But its"),
+        (FAST_JOINT, "n5 confirms", "1 c > > > > > > >", "n3 can't win: its log lacks the committed entry"),
         (FAST_JOINT, "So entry 3", "1 c" + " >" * 9, "5 more times. n2 is removed and can't win. But its"),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),
     ],
@@ -106,7 +108,7 @@ def test_the_caption_explains_the_new_state(name: str, caption: str, keys: str, 
 
 
 def test_the_comparison_of_last_entries_does_not_cover_the_bar_of_the_new_voters() -> None:
-    scene = scene_after(FAST_JOINT, "n5 confirms", "1 c > > > > > >")
+    scene = scene_after(FAST_JOINT, "n5 confirms", "1 c > > > > > > >")
     texts = {it.text: it.y for it in Drawing(DARK).frame(scene).still if isinstance(it, Text)}
 
     assert abs(texts.get("The last entries:", 0) - texts["0 of 3 new voters"]) > 200
@@ -195,3 +197,100 @@ def test_the_bars_of_rivals_stay_on_their_side_of_a_partition() -> None:
     slots = [it.y for key, it in shapes.items() if key.startswith("bar n5") and " slot " in key]
 
     assert min(slots) > shapes["n3 disc"].y
+
+
+@pytest.mark.parametrize("keys", ["b b", "b pageup", ". >", "? ?", "escape"])
+def test_a_key_that_only_changes_the_screen_keeps_an_undone_what_if(keys: str) -> None:
+    assert scene_after("joint-consensus", "get the log", f"1 c home {keys} pageup").sentence == "Leader n1 crashes."
+
+
+def captions_after(name: str, caption: str, keys: str) -> list[str]:
+    return [f"{it.sentence} {it.reason}" for it in presenter_after(name, caption, keys).player.show.beats]
+
+
+@pytest.mark.parametrize(
+    ("caption", "keys", "words"),
+    [
+        ("So n1 can add", "1 c", "n4 commits the new list of voters. A majority has a new entry of term 3. This also"),
+        ("So n1 can add", "1 c", "n4 needs 2 votes from its voters: n4, n5 and n6."),
+        ("So entry 3", "1 c", "It isn't a voter any more. The new list of voters is committed."),
+        ("get the log", "1 c", "n3 doesn't continue the membership change. The new list of voters isn't in any log."),
+        ("get the log", "1 c 6 c", "n3 doesn't continue the membership change."),
+    ],
+)
+def test_a_what_if_shows_the_steps_of_a_membership_change(caption: str, keys: str, words: str) -> None:
+    assert any(words in it for it in captions_after("joint-consensus", caption, keys))
+
+
+def test_an_entry_that_adds_only_learners_is_not_called_a_new_list_of_voters() -> None:
+    timeline = presenter_after("joint-consensus", "", "").player.lane.timeline
+
+    assert "conf.done" not in [it.kind for it in find_beats(timeline, 0, len(timeline)).beats]
+
+
+@pytest.mark.parametrize(
+    ("caption", "keys", "reason"),
+    [
+        ("We want to replace", "1 c", ""),
+        ("get the log", "1 c", "has stopped. The list of voters still has n1, n2 and n3."),
+        ("get the log", "2 c 1 c", "The membership change isn't finished."),
+        ("Can n1 commit", "5 c 6 c", "The membership change isn't finished."),
+        ("Can n1 commit", "1 c", "The membership change is finished. The list of voters has n4, n5 and n6."),
+        ("So n1 can add", "1 c", "The membership change is finished. The list of voters has n4, n5 and n6."),
+        ("leader of term 2", "5 c", ""),
+    ],
+)
+def test_a_what_if_ends_with_the_result_of_the_membership_change(caption: str, keys: str, reason: str) -> None:
+    last = presenter_after("joint-consensus", caption, keys).player.show.beats[-1].reason
+
+    assert last.endswith(reason) if reason else not last
+
+
+def test_the_two_bars_of_a_candidate_name_it_if_it_has_a_rival() -> None:
+    shapes = shapes_after("joint-consensus", "No. Only", "1 c > >")
+
+    assert [shapes[f"bar n3 {it} label"].text for it in (0, 1)] == ["n3: 1 of 3 old voters", "n3: 0 of 3 new voters"]
+
+
+@pytest.mark.parametrize(("keys", "tag"), [("1 c > >", "n5 request"), ("1 c > > >", "n5 vote")])
+def test_a_message_of_an_election_names_the_list_of_its_voter(keys: str, tag: str) -> None:
+    shapes = shapes_after("joint-consensus", "So entry 3", keys)
+
+    assert "new voter" in [it.text for key, it in shapes.items() if key.startswith(tag) and isinstance(it, Text)]
+
+
+def test_no_bar_answers_the_question_about_the_joint_entry() -> None:
+    question, answer = (scene_after("joint-consensus", it, "").after for it in ("Can n1 commit", "No. Only"))
+
+    assert not question.bars
+    assert [len(it.counted) for it in answer.bars] == [3, 1]
+
+
+def test_the_remark_about_colours_does_not_make_a_reason_too_long() -> None:
+    beats = presenter_after("joint-consensus", "So n1 can add", "1 c").player.show.beats
+
+    assert all(fits_one_line(it.sentence, it.reason) for it in beats)
+
+
+@pytest.mark.parametrize(
+    ("caption", "keys", "words"),
+    [
+        ("Now entries 2 and 3", "w", "This also commits the older entry 2."),
+        ("Now entries 2 and 3", "2 c > > > > > > 1 r", "This also commits the older entry 2 and entry 3."),
+    ],
+)
+def test_entries_with_the_same_command_are_named_by_their_indexes(caption: str, keys: str, words: str) -> None:
+    assert any(words in it for it in captions_after("exactly-once", caption, keys))
+
+
+def test_a_removed_node_has_its_label_in_a_what_if() -> None:
+    show = presenter_after("joint-consensus", "So n1 can add", "1 c").player.show
+    rows = show.act(len(show.beats) - 1).end.rows
+
+    assert [it.group for it in rows if it.is_learner and it.status == "up"] == ["removed, unaware"] * 2
+
+
+def test_a_node_wins_before_it_drops_the_membership_change() -> None:
+    kinds = [it.kind for it in presenter_after("joint-consensus", "get the log", "1 c").player.show.beats]
+
+    assert kinds[-3:] == ["elect.win", "conf.lost", "stays"]

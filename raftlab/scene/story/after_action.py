@@ -6,18 +6,19 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import ClientAnswered, ClientAsked
-from raftlab.core.quorum import is_quorum
+from raftlab.core.quorum import configuration, is_quorum
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
 from raftlab.scene.story.beat import Beat, Look
 from raftlab.scene.story.beat_families import Commit
-from raftlab.scene.words import is_person, off_screen, tight
+from raftlab.scene.words import NAMED_VOTERS, is_person, list_or_count, off_screen, tight
 from raftlab.trace.looking_back import Past
 
 if TYPE_CHECKING:
     from raftlab.core.commands import Propose
-    from raftlab.core.model import Cluster
+    from raftlab.core.model import Cluster, Config
     from raftlab.scene.picture import Picture
+    from raftlab.scene.story.walk import Commits
     from raftlab.trace import Timeline
 
 
@@ -43,6 +44,35 @@ def nothing_missing(hidden: int) -> str:
     """Say that no committed entry is lost. `hidden` is the number of old entries that don't fit into the picture."""
     safe = tr("The cluster has lost no committed entry.")
     return sentences(safe, off_screen(hidden)) if hidden > 0 else safe
+
+
+def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
+    """If a membership change is under way at the user's action, say how far it is at the end. Otherwise return ""."""
+    end = len(timeline) - 1
+    wanted = _wanted_config(timeline.state(action), commits, action)
+    if wanted is None or timeline.header.modified:
+        return ""
+    cluster = timeline.state(end)
+    config = configuration(cluster)
+    learners = {*wanted.learners, *wanted.learners_next}
+    is_reached = set(config.voters) == set(wanted.voters) and set(config.learners) == learners
+    # Without a leader, a node that has the new list can still win and continue the change.
+    if _wanted_config(cluster, commits, end) or not (is_reached or cluster.leader()):
+        return tr("The membership change isn't finished.")
+    voters = list_or_count(config.voters, NAMED_VOTERS)
+    if is_reached:
+        return tr("The membership change is finished. The list of voters has {voters}.", voters=voters)
+    return tr("The membership change has stopped. The list of voters still has {voters}.", voters=voters)
+
+
+def _wanted_config(cluster: Cluster, commits: Commits, position: int) -> Config | None:
+    """Return the configuration of the membership change that is under way at `position`, or None."""
+    leader, config = cluster.leader(), configuration(cluster)
+    if leader and leader.catch_up:
+        return leader.catch_up.target
+    entries = (it.log.entry(it.config_index) for it in cluster.nodes.values() if it.config == config)
+    is_committed = any(it is None or commits.has(it.index, it.term, position) for it in entries)
+    return None if is_committed and not config.outgoing else config
 
 
 def who_caught_up(before: Picture, after: Picture) -> str:

@@ -8,15 +8,15 @@ from msgspec.structs import replace
 
 from raftlab.core.events import MessageDropped
 from raftlab.core.messages import RequestVote
-from raftlab.core.quorum import is_quorum, voters_of
-from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import both_shares, enough, messages_on_their_way
+from raftlab.core.quorum import is_quorum, majority, voters_of
+from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.reach import both_shares, enough, members, messages_on_their_way
 from raftlab.scene.story.beat import Draft, Wording
 from raftlab.scene.story.beat_families import Answers, ElectionBeat
 from raftlab.scene.story.elections.losses import add_loss
 from raftlab.scene.story.elections.records import close_us, win_beat
 from raftlab.scene.story.elections.refusals import why_refused
-from raftlab.scene.words import list_or_count
+from raftlab.scene.words import NAMED_VOTERS, list_or_count
 from raftlab.view.voter_words import count_words, need_words
 
 if TYPE_CHECKING:
@@ -61,7 +61,9 @@ def _start_beat(walk: Walk, election: Election, rivals: list[Election], cause: s
     text = tr("{node} asks the others for their votes.", node=name)
     if any(it.position < election.position for it in rivals):
         text = tr("{node} also asks the others for their votes.", node=name)
-    outlook = _later_rivals(election, rivals) or _unheard_rival(walk.timeline, election, rivals) or _goal(election)
+    outlook = (
+        _later_rivals(election, rivals) or _unheard_rival(walk.timeline, election, rivals) or _goal(walk, election)
+    )
     return ElectionBeat(
         "elect.start",
         *walk.at(election.position),
@@ -96,11 +98,16 @@ def _unheard_rival(timeline: Timeline, election: Election, rivals: list[Election
     return ""
 
 
-def _goal(election: Election) -> str:
-    """Return a sentence that says how many votes the candidate needs."""
+def _goal(walk: Walk, election: Election) -> str:
+    """Return a sentence that says how many votes the candidate needs. If some nodes have no vote, name the voters."""
     needs = need_words(election.config)
     if election.config.outgoing:
         return tr("{node} needs votes from {needs} voters.", node=election.node, needs=needs)
+    voters = election.config.voters
+    can_name = walk.timeline.header.is_simulation and 1 < len(voters) <= NAMED_VOTERS
+    if can_name and set(members(walk.timeline.state(election.position))) - set(voters):
+        text = tr("{node} needs {count} votes from its voters: {voters}.")
+        return text.format(node=election.node, count=majority(len(voters)), voters=listed(voters))
     return tr("{node} needs {needs} votes.", node=election.node, needs=needs)
 
 

@@ -112,7 +112,9 @@ def _draft(beat: StepDown, *, is_answer: bool) -> Draft:
     if beat.is_about("down.quorum"):
         return Draft(tr("{node} steps down.", node=name), tr("No majority has answered {node} in time.", node=name))
     if beat.is_about("down.left"):
-        return Draft(tr("{node} steps down. It isn't a voter any more.", node=name))
+        return Draft(
+            tr("{node} steps down. It isn't a voter any more.", node=name), tr("The new list of voters is committed.")
+        )
     if beat.is_about("down.seen"):
         return _without_cause(name)
     if is_answer:

@@ -12,7 +12,7 @@ from raftlab.language import listed, tr, tr_count
 from raftlab.scene.reach import config_of, loses_all, reached, runs, share_in_words, weakest
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import WaitingEntries
-from raftlab.scene.words import entry_name, list_or_count
+from raftlab.scene.words import distinct_names, list_or_count
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -70,7 +70,7 @@ def names_or_count(names: Sequence[str]) -> str:
 def _draft(cluster: Cluster, leader: str, entries: list[Entry], reachable: list[str]) -> Draft:
     """Return the words for a leader that can't commit `entries`, because only the nodes `reachable` can answer."""
     parameters, config = cluster.parameters, config_of(cluster, leader)
-    what, others = names_or_count([entry_name(it) for it in entries]), [name for name in reachable if name != leader]
+    what, others = names_or_count(distinct_names(entries)), [name for name in reachable if name != leader]
     # With these settings, the leader perhaps never sends some of the entries.
     if parameters.batch_delay_us or parameters.max_inflight or len(entries) > parameters.max_entries_per_message:
         text = tr("{leader} stores {what}, but too few voters can answer.", leader=leader, what=what)

@@ -16,7 +16,7 @@ from raftlab.scene.reach import config_of, confirmed_by, enough, own_copy, reach
 from raftlab.scene.story.beat import Beat, Draft, Look, Wording
 from raftlab.scene.story.beat_families import Commit, WaitingEntries
 from raftlab.scene.story.entries.blocked import NAMED_ENTRIES
-from raftlab.scene.words import entry_name, list_or_count
+from raftlab.scene.words import commits_older, distinct_names, entry_name, list_or_count
 from raftlab.view.message_words import indices
 from raftlab.view.voter_words import need_words
 
@@ -174,7 +174,7 @@ class NewCommits:
         commit.commits_older = not is_own_term or (previous is not None and previous.term != entry.term)
         # For an entry of an older term, a majority isn't enough for a commit (5.4.2).
         commit.draft = _commit_draft(
-            commit, self._older_commits(leader) if commit.commits_older else confirmed_copies(commit)
+            commit, self._older_commits(leader, entry) if commit.commits_older else confirmed_copies(commit)
         )
         walk.note(commit)
 
@@ -186,7 +186,7 @@ class NewCommits:
             replace(commit, kind=kind, position=position, at_us=at_us, draft=draft, wording=Wording(), look=Look())
         )
 
-    def _older_commits(self, leader: Node) -> str:
+    def _older_commits(self, leader: Node, entry: Entry) -> str:
         """Say that a majority has an entry of the leader's term. Name the older entries that this commits, too."""
         walk, term = self.walk, leader.current_term
         older = [
@@ -194,10 +194,10 @@ class NewCommits:
         ]
         if not older:
             return tr("All earlier entries are committed, too.")
-        are_many = len(older) > NAMED_ENTRIES
-        names = indices(older[0].index, older[-1].index) if are_many else listed(map(entry_name, older))
-        text = tr("A majority has a new entry of term {term}.", term=term)
-        return sentences(text, tr("This also commits the older {entries}.", entries=names))
+        if len(older) > NAMED_ENTRIES:
+            return commits_older(term, indices(older[0].index, older[-1].index))
+        with_entry = older if entry in older else [*older, entry]  # The beat's sentence names `entry`.
+        return commits_older(term, listed(distinct_names(with_entry)[: len(older)]))
 
     def _is_users_first(self, entry: Entry, commit: Commit) -> bool:
         """Return whether this is the user's new entry, and all commit beats so far are about entries before it."""

@@ -14,7 +14,7 @@ from raftlab.scene.reach import has_stopped_leading
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import Deletion, Exchange
 from raftlab.scene.story.entries.blocked import NAMED_ENTRIES, names_or_count
-from raftlab.scene.words import entry_name, list_or_count
+from raftlab.scene.words import distinct_names, entry_name, list_or_count
 
 if TYPE_CHECKING:
     from raftlab.core.log import Entry
@@ -126,7 +126,7 @@ def _name_of(lost: list[Entry], count: int, first_index: int) -> str:
         return tr("all entries from entry {from_index} on", from_index=first_index)
     if lost[0].kind == "config":
         return tr("entry {index} with its list of voters", index=lost[0].index)
-    return tr("{count} entries", count=count) if len(lost) > NAMED_ENTRIES else listed(map(entry_name, lost))
+    return tr("{count} entries", count=count) if len(lost) > NAMED_ENTRIES else listed(distinct_names(lost))
 
 
 def _sentence(nodes: list[str], what: str) -> str:

@@ -13,7 +13,7 @@ from raftlab.language import listed, sentences, tr
 from raftlab.scene.reach import config_of, confirmed_by
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import CatchUp, Deletion, OldEntry, OldEntryCopy
-from raftlab.scene.words import entry_name, list_or_count
+from raftlab.scene.words import distinct_names, entry_name, list_or_count
 from raftlab.view.message_words import indices
 from raftlab.view.voter_words import count_words
 
@@ -100,7 +100,7 @@ class OldEntries:
             for name, it in self._arrivals.items()
             if (it.term, it.entries) == (arrival.term, sent) and (it.position > last_beat or name == follower)
         }
-        what = indices(sent[0].index, sent[-1].index) if len(sent) > _NAMED_COPIES else listed(map(entry_name, sent))
+        what = indices(sent[0].index, sent[-1].index) if len(sent) > _NAMED_COPIES else listed(distinct_names(sent))
         text = tr("{node} sends {what} to {who}.", node=leader.name, what=what, who=list_or_count(sorted(positions)))
         beat = OldEntryCopy(
             "entry.copy", *walk.at(max(positions.values())), node=leader.name, term=leader.current_term, index=index,

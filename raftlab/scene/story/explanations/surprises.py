@@ -12,6 +12,7 @@ from raftlab.core.model import CANDIDATE, CRASHED, LEADER, Config
 from raftlab.core.quorum import is_quorum, is_removed, voters_of
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
+from raftlab.scene.drawing.caption import fits_one_line
 from raftlab.scene.marks import Marks
 from raftlab.scene.reach import config_of, has_majority, messages_on_their_way, reached, runs, sides
 from raftlab.scene.story.beat import Beat
@@ -29,8 +30,6 @@ if TYPE_CHECKING:
 
 
 _NAMED_NODES: Final = 4
-_MOST_SENTENCES: Final = 3
-"""An election's reason has room for this many short sentences."""
 
 
 def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
@@ -236,7 +235,7 @@ def _explain_repeated_colours(beats: list[Beat], seen: list[Beat]) -> None:
     """Say once that the colours of the terms repeat, in an election whose term has the colour of an earlier term."""
     text = tr("After term {count}, our colours repeat.", count=len(TERMS))
     high = (it for it in beats if it.is_about("elect.") and it.term > len(TERMS))
-    beat = next((it for it in high if sentence_count(it.reason) < _MOST_SENTENCES), None)
+    beat = next((it for it in high if fits_one_line("", sentences(it.reason, text))), None)
     if beat and not any(text in it.reason for it in seen):
         beat.reason = sentences(beat.reason, text)
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core import events as e
+from raftlab.core.configuration import config_at
 from raftlab.core.model import LEADER
 from raftlab.core.quorum import majority, voters_of
 from raftlab.language import sentences, tr, tr_count
@@ -14,12 +15,12 @@ from raftlab.scene.reach import commits_lists_first, confirmed_by, is_list_commi
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.beat_families import ConfigEntry
 from raftlab.scene.story.members.joint import JointEntry
-from raftlab.scene.words import list_or_count
+from raftlab.scene.words import NAMED_VOTERS, commits_older, list_or_count
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.core.model import Config, Node
+    from raftlab.core.model import Config
     from raftlab.scene.story.walk import Handlers, Walk
 
 
@@ -31,8 +32,6 @@ _CHANGE_REFUSED: Final = {
     "transferring": tr("It is transferring its leadership."),
     "joint": tr("An earlier membership change isn't finished yet."),
 }
-_NAMED_VOTERS: Final = 5
-"""A sentence about a list of voters names at most this many nodes."""
 
 
 class Members:
@@ -99,9 +98,9 @@ class Members:
                 '"old+new".'
             )
         rule = rule.format(old_majority=majority(len(old)), old=len(old), new_majority=majority(len(new)), new=len(new))
-        draft = Draft(text.format(node=name, who=list_or_count(new, _NAMED_VOTERS)), rule)
+        draft = Draft(text.format(node=name, who=list_or_count(new, NAMED_VOTERS)), rule)
         if walk.cluster.off:  # The usual reason names the majorities, and a broken rule can make them false.
-            because = tr('The entry "old+new" also lists the old voters: {old}.', old=list_or_count(old, _NAMED_VOTERS))
+            because = tr('The entry "old+new" also lists the old voters: {old}.', old=list_or_count(old, NAMED_VOTERS))
             draft = replace(draft, sure_reason=because)
         walk.note(ConfigEntry(kind, *walk.now, node=name, index=event.index, voters=(*old, *new), draft=draft))
         walk.situation += 1
@@ -149,24 +148,22 @@ class Members:
             return  # Log files don't show every commit. In etcd, the commit comes before the change.
         leader = walk.cluster.nodes[event.node]
         name, index, voters = leader.name, leader.config_index, leader.config.voters
-        if index > event.index or not self._has_beat("conf.new", leader) or self._has_beat("conf.done", leader):
+        term = leader.log.term_at(index)
+        if not term or index > event.index or walk.commits.has(index, term, walk.position - 1):
             return
-        if name in voters and len(voters) > 1:  # A leader that removes itself gets a beat when it steps down.
+        before, _ = config_at(leader, index - 1)
+        is_new = not _has_two_lists(leader.config) and (_has_two_lists(before) or set(before.voters) != set(voters))
+        # A leader that removes itself gets a beat when it steps down.
+        if is_new and name in voters and len(voters) > 1:
             others = (it for it in confirmed_by(leader, index) if it != name)
             have = [it for it in (*own_copy(leader, index), *others) if it in voters]
-            draft = Draft(
-                tr("{node} commits the new list of voters.", node=name),
-                tr("{share} have confirmed it.", share=share_in_words(len(have), len(voters), "voters")),
-            )
-            term = leader.current_term
+            because = tr("{share} have confirmed it.", share=share_in_words(len(have), len(voters), "voters"))
+            if term != leader.current_term:  # For an entry of an older term, a majority isn't enough (5.4.2).
+                because = commits_older(leader.current_term, tr("entry {index}", index=index))
+            draft = Draft(tr("{node} commits the new list of voters.", node=name), because)
             walk.note(
                 ConfigEntry("conf.done", *walk.now, node=name, index=index, entry_term=term, voters=have, draft=draft)
             )
-
-    def _has_beat(self, kind: str, leader: Node) -> bool:
-        """Return whether a beat of this kind shows the leader's own entry with its current list of voters."""
-        entry = (leader.name, leader.config_index, leader.current_term)
-        return any((it.node, it.index, it.entry_term) == entry for it in self.walk.noted(kind, ConfigEntry))
 
     def finish(self) -> None:
         """After the last event, correct each beat that announces a new list of voters which isn't committed soon."""
@@ -176,7 +173,7 @@ class Members:
         for beat in walk.noted("conf.new", ConfigEntry):
             soon = walk.timeline.index_at(beat.at_us + walk.cluster.parameters.election_timeout_max_us)
             if not walk.commits.has(beat.index, beat.entry_term or 0, min(soon, end_of_change(walk, beat))):
-                voters = list_or_count(beat.voters, _NAMED_VOTERS)
+                voters = list_or_count(beat.voters, NAMED_VOTERS)
                 beat.draft = Draft(
                     tr("{node} stores a new list of voters: {voters}.", node=beat.node, voters=voters),
                     tr("This entry isn't committed yet. Nodes without it use an older list."),
@@ -198,7 +195,7 @@ def _what_changes(leader: str, old: Sequence[str], new: Sequence[str]) -> str:
     """Return a sentence that says how the leader's list of voters changes, or "" if it stays the same."""
     added, removed = [name for name in new if name not in old], [name for name in old if name not in new]
     if added and removed:
-        return tr("{node}'s list of voters is now: {nodes}.", node=leader, nodes=list_or_count(new, _NAMED_VOTERS))
+        return tr("{node}'s list of voters is now: {nodes}.", node=leader, nodes=list_or_count(new, NAMED_VOTERS))
     if added:
         return tr_count(
             "{node} now counts {nodes} as a voter.",

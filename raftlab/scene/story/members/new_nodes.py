@@ -12,6 +12,7 @@ from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.beat_families import NewNodes
 from raftlab.scene.story.members.lists import end_of_change
 from raftlab.scene.words import list_or_count
+from raftlab.trace.looking_back import Past
 
 if TYPE_CHECKING:
     from raftlab.scene.story.walk import Handlers, Walk
@@ -22,7 +23,9 @@ class FutureVoters:
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
-        self._catching_up: tuple[str, ...] = ()
+        earlier = Past(walk.timeline, walk.start).back(e.CatchUpStarted, e.CatchUpEnded, e.BecameLeader)
+        _, last = next(earlier, (0, None))
+        self._is_catching_up = isinstance(last, e.CatchUpStarted)  # A story can begin in the middle of a change.
         self.handlers: Handlers = {
             e.CatchUpStarted: self.start,
             e.CatchUpEnded: self.end,
@@ -32,7 +35,7 @@ class FutureVoters:
     def start(self, event: e.CatchUpStarted) -> None:
         """Add a beat when new nodes start to get the log. Skip nodes that already have it, or can't get it now."""
         walk, cluster, leader = self.walk, self.walk.cluster, str(event.node)
-        self._catching_up = event.new_nodes
+        self._is_catching_up = True
         reachable = (
             cluster.nodes[it] for it in event.new_nodes if runs(cluster, it) and not cluster.is_cut(leader, it)
         )
@@ -56,7 +59,7 @@ class FutureVoters:
 
     def end(self, event: e.CatchUpEnded) -> None:
         """Add a beat if the leader gives up a membership change, because a new node doesn't catch up."""
-        self._catching_up = ()
+        self._is_catching_up = False
         if event.outcome != "done":
             leader, node = str(event.node), event.new_node or tr("A new node")
             because = tr("{node} copies the leader's log too slowly.", node=node)
@@ -67,12 +70,12 @@ class FutureVoters:
 
     def change_leader(self, event: e.BecameLeader) -> None:
         """Add a beat if the leader changes while new nodes catch up. The new leader doesn't know about these nodes."""
-        if self._catching_up:
+        if self._is_catching_up:
             text = tr("{node} doesn't continue the membership change.", node=event.node)
-            because = tr("{who} had not finished copying the log. You can ask for the change again.")
-            draft = Draft(text, because.format(who=list_or_count(self._catching_up)))
-            self.walk.note(Beat("conf.lost", *self.walk.now, node=str(event.node), draft=draft))
-            self._catching_up = ()
+            draft = Draft(text, tr("The new list of voters isn't in any log. You can ask for the change again."))
+            after_win = self.walk.at(min(self.walk.position + 1, self.walk.stop - 1))
+            self.walk.note(Beat("conf.lost", *after_win, node=str(event.node), draft=draft))
+            self._is_catching_up = False
 
     def finish(self) -> None:
         """After the last event, find out which new nodes really catch up. For log files, we assume that all do."""
