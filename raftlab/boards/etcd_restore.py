@@ -67,7 +67,8 @@ class EtcdRestore(Board, frozen=True):
     def controls(self) -> list[Key]:
         if len(self.files) == len(_NODES):
             return []
-        options = tuple((name, it.title) for name, it in _FILES.items())
+        label = tr("{file} (revision {revision})")  # In a small terminal, the dialog covers the table.
+        options = tuple((name, label.format(file=it.title, revision=it.revision)) for name, it in _FILES.items())
         return [Key("r", "restore", tr("restore a node"), self._sentence(), options)]
 
     def move(self, word: str, rest: str) -> list[Self]:

@@ -11,6 +11,7 @@ from raftlab.tui.starting import learn_screen
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 from tests.tui.screens import SMALL, WIDE, showing, words_in, words_on
+from tests.tui.test_task_keys import screen_at
 from tests.tutor.small import small
 
 
@@ -88,6 +89,24 @@ def test_a_restored_node_lacks_the_keys_that_came_after_its_file(file: str, kept
     (board,) = open_lesson("etcd-from-zero")[0].boards["saved"].move("restore", file)
 
     assert [box.text for box in board.sheet().rows[-3][1:]] == [kept, missing]
+
+
+@pytest.mark.parametrize(
+    ("step", "keys", "words"),
+    [
+        (11, "", ["Thursday's backup Thursday 504", "Your shop writes", "Goal:"]),
+        (11, "r", ["n1's database (revision 501)"]),
+        (12, "", ["cluster id", "Thursday's backup lacks", "Start the clients."]),
+        (12, "s", ["cluster id", "raftlab guide real-etcd"]),
+        (13, "", ["connection refused", "At its first start", "This lesson is done."]),
+    ],
+)
+async def test_the_last_steps_show_their_table_and_their_text_together(step: int, keys: str, words: list[str]) -> None:
+    async with showing(lambda: screen_at("etcd-from-zero", step), SMALL) as (app, pilot):
+        await pilot.press(*keys)
+        shown = " ".join(words_on(app).split())
+
+    assert [it for it in words if it not in shown] == []
 
 
 def test_the_right_file_has_the_highest_revision_and_other_names_are_refused() -> None:

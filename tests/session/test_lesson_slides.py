@@ -330,12 +330,3 @@ def test_a_single_node_has_no_network_to_cut() -> None:
     it.press("/")
 
     assert "only one node" in words_on(it.view())
-
-
-def test_a_long_recipe_and_its_table_get_separate_slides() -> None:
-    show = next(it for it in parts_of("etcd-from-zero") if it.name == "restore-order").open().show
-    *_, recipe, table = (LectureScreen(show.scene(at, show.duration_ms(at))) for at in range(len(show.beats)))
-
-    assert min(it.size for view in (recipe, table) for it in texts(view)) > 20
-    assert "snapshot restore" in words_on(table)
-    assert "The answer is" not in words_on(recipe)  # The recipe has its own numbers.

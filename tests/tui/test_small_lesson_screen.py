@@ -94,7 +94,7 @@ async def test_after_a_wrong_answer_the_question_and_all_options_stay() -> None:
 
 
 async def test_a_long_summary_gets_the_whole_screen() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 14), SMALL) as (app, _):
+    async with showing(lambda: screen_at("raft-and-paxos", 12), SMALL) as (app, _):
         assert not {"↑", "↓"} & set(words_in(app, "#text"))
 
 
@@ -503,14 +503,14 @@ async def test_while_you_type_the_last_line_offers_only_the_keys_of_the_dialog()
 
 
 async def test_a_long_text_beside_the_picture_scrolls_from_its_first_line_to_its_last() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 14), (124, 28)) as (app, pilot):
+    async with showing(lambda: screen_at("raft-and-paxos", 12), (124, 28)) as (app, pilot):
         at_first = words_on(app)
         await pilot.press(*["pagedown"] * 4)
 
-        assert "19)?" in words_on(app)
-        assert "19)?" not in at_first
+        assert "This lesson is done." in words_on(app)
+        assert "This lesson is done." not in at_first
         assert app.screen.query_one("#text").region.bottom == app.screen.query_one("#keys").region.y
-        assert "At its first start" in at_first
+        assert "Paxos decides" in at_first
 
 
 async def test_the_list_of_commands_leaves_out_what_the_step_does_not_allow() -> None:

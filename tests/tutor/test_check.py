@@ -38,7 +38,7 @@ def test_a_lesson_that_ships_can_be_solved_and_only_so(name: str) -> None:
 def test_a_lesson_lets_the_learner_act_and_ends_with_exam_questions(name: str) -> None:
     lesson, _ = open_lesson(name)
 
-    assert 7 <= len(lesson.steps) <= (14 if name == "etcd-from-zero" else 13)  # One step only lists warnings.
+    assert 7 <= len(lesson.steps) <= 13
     assert any(isinstance(step, ActStep) for step in lesson.steps)
     assert all(len({it.leads_to for it in step.wrong} - {"not-yet"}) >= 2 for step in lesson.steps if step.allow)
     exam = [step for step in lesson.steps if not isinstance(step, ReadStep)][-2:]  # a summary can follow

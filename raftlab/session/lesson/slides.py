@@ -35,8 +35,6 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
     from raftlab.tutor.steps import LessonStep
 
-_MOST_PARAGRAPHS: Final = 8
-"""A slide has room for a picture below this many paragraphs or lines of code."""
 _BOLD_WORDS: Final = 5
 """If a bold text has this many words, its sentence becomes the heading of a slide."""
 _GOES_ON: Final = ("So ", "But ", "And ")  # not translated
@@ -46,9 +44,8 @@ _GOES_ON: Final = ("So ", "But ", "And ")  # not translated
 def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     """Solve the current step with the lesson's own solution. Return the step's slides, and its task if it has one."""
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
-    # A summary or a long recipe leaves no room for a picture.
-    is_long = step is play.lesson.steps[-1] or len(paragraphs(words.text)) > _MOST_PARAGRAPHS
-    is_only_text = is_long and step.kind == "read" and not play.goal_text
+    # A summary leaves no room for a picture.
+    is_only_text = step is play.lesson.steps[-1] and step.kind == "read" and not play.goal_text
     page, title = Slide(Sheet()) if is_only_text else _page(show), plain(words.goal)
     slides = _text_slides(page, words.text, title=play.words.title) or [_with_caption(page, play.words.title)]
     if step is play.lesson.steps[0]:
@@ -120,13 +117,9 @@ def _text_slides(page: Slide, text: str, *, title: str) -> list[Slide]:
     """Return the slides that show a text above the picture of `page`.
 
     A list or a piece of code can't be cut into captions. Such a text gets one slide, with the heading `title`.
-    If this text is too long, a table follows on its own slide.
     """
     if any(it.kind == "code" or it.mark for it in blocks(text)):
-        lines = paragraphs(text)
-        if page.sheet.rows and len(lines) > _MOST_PARAGRAPHS:
-            return [replace(_with_caption(Slide(Sheet()), title), text=lines), replace(page, title="")]
-        return [replace(_with_caption(page, title), text=lines)]
+        return [replace(_with_caption(page, title), text=paragraphs(text))]
     bold = [plain(it) for it in re.findall(r"\*\*(.+?)\*\*", text, re.DOTALL) if words_to_read(it) >= _BOLD_WORDS]
     captions: list[tuple[str, str]] = []
     for paragraph in paragraphs(text):
