@@ -45,6 +45,8 @@ from raftlab.tutor.library import last_change, open_lesson
 from raftlab.tutor.report import free_path, write_report
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from textual import events
     from textual.app import ComposeResult
 
@@ -175,7 +177,7 @@ class LearnScreen(Acting):
 
     def action_do(self, name: str) -> None:
         """Call the method of `LessonControls` that has this name."""
-        if name == "next" and self.pause.swallow_key():  # The user wanted to skip an animation that has just ended.
+        if name == "next" and self._keep_reading():
             return
         wants_number = self.controls.asks and self.play.asks_number and self.play.step.kind != "order"
         if name == "solve" and wants_number and not self._may_solve:  # Perhaps the learner is typing "six".
@@ -184,19 +186,30 @@ class LearnScreen(Acting):
             return
         self.pause.end()
         self._is_held = False
-        getattr(self.controls, name)()
+        self._act(getattr(self.controls, name))
+
+    def _act(self, action: Callable[[], None]) -> None:
+        """Do an action. If the action solves the step without an animation, give the learner time to read."""
+        step, was_open = self.play.step, self.controls.is_open
+        action()
+        if was_open and not self.controls.is_open and self.play.step is step:
+            self._pause_at_result()
         self._changed()
 
     def action_enter(self) -> None:
         if self.show.is_playing:
             self.action_do("enter")
             self._pause_at_result()
-        elif self.pause.swallow_key():
-            return
-        elif self.has_unread_text:
-            self.action_scroll(max(1, self.query_one(ProsePane).size.height - 2))  # Labels can cover two rows.
-        else:
+        elif not self._keep_reading():
             self.action_do("enter")
+
+    def _keep_reading(self) -> bool:
+        """If the learner can't have read the whole text yet, wait or scroll down. Return whether this uses the key."""
+        if self.pause.swallow_key():
+            return True
+        if is_unread := self.has_unread_text:
+            self.action_scroll(max(1, self.query_one(ProsePane).size.height - 2))  # Labels can cover two rows.
+        return is_unread
 
     @property
     def has_unread_text(self) -> bool:
@@ -334,8 +347,7 @@ class LearnScreen(Acting):
 
     def _make_move(self, move: str) -> None:
         self.text.wants_picture, self.pictures.is_turned = True, False
-        self.controls.move(move)
-        self._changed()
+        self._act(lambda: self.controls.move(move))
 
     # -- acting ------------------------------------------------------------------------------------------
 
@@ -352,8 +364,7 @@ class LearnScreen(Acting):
         return self.play.session.timeline
 
     def give(self, command: AnyCommand) -> None:
-        self.controls.give(command)
-        self._changed()
+        self._act(lambda: self.controls.give(command))
 
     def menus(self) -> Menus:
         self.hold()

@@ -123,7 +123,8 @@ def test_the_explanation_below_an_error_says_that_it_is_about_the_selected_line(
     assert board.sheet().reason.startswith("▸ Selected line: ")
 
 
-async def test_enter_shows_the_rest_of_a_long_explanation_before_it_leaves_the_step() -> None:
+@pytest.mark.parametrize("go_on", ["enter", "n"])
+async def test_a_key_shows_the_rest_of_a_long_explanation_before_it_leaves_the_step(go_on: str) -> None:
     play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "quota")
     screen = LearnScreen(play)
 
@@ -137,8 +138,8 @@ async def test_enter_shows_the_rest_of_a_long_explanation_before_it_leaves_the_s
         await pilot.pause()
         assert "etcdctl alarm disarm" not in words_on(app)
         assert "read on" in words_on(app)
-        await pilot.press("enter")
+        await pilot.press(go_on)
         assert "etcdctl alarm disarm" in words_on(app)
-        await pilot.press("enter")
+        await pilot.press(go_on)
 
     assert play.step.id != "quota"

@@ -31,6 +31,26 @@ async def test_n_stops_at_the_explanation(lesson: str, step: int) -> None:
         assert screen.play.index == step
 
 
+@pytest.mark.parametrize("key", ["n", "enter"])
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys"), [("partition-recovery", 8, "2 enter"), ("etcd-from-zero", 12, "s")]
+)
+async def test_a_quick_key_does_not_skip_an_explanation_that_has_no_animation(
+    monkeypatch: pytest.MonkeyPatch, lesson: str, step: int, keys: str, key: str
+) -> None:
+    now_s = 0.0
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    screen = screen_at(lesson, step)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press(*keys.split(), key)
+        assert screen.play.index == step - 1
+        assert "Read the text first." in words_in(app, "#keys")
+
+        now_s = 2.0
+        await pilot.press(key)
+        assert screen.play.index == step
+
+
 async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytest.MonkeyPatch) -> None:
     now_s = 0.0
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
