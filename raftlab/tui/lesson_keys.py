@@ -44,7 +44,7 @@ LESSON_KEYS: list[BindingType] = [
     shown("s", "do('solve')", tr("show the solution"), tr("show the solution")),
     shown("b", "do('back')", tr_as("key", "back"), tr("go back to the previous step")),
     hidden("n", "do('next')", tr("skip the animation. After a solved step, go to the next step")),
-    hidden("N", "do('skip_all')", tr("skip to the furthest step that you can open")),
+    hidden("N", "do('skip_all')", tr("skip the steps that you have finished")),
     hidden("pageup", "scroll(-5)", tr("scroll the text up")),
     hidden("pagedown", "scroll(5)", tr("scroll the text down")),
     hidden("1", "digit(1)", tr("choose an answer, or type a number"), display="0-9"),
@@ -85,7 +85,7 @@ def is_possible(screen: LearnScreen, action: str, parameters: tuple[object, ...]
     if name == "solve":  # People type a unit after a single number, as in "300ms".
         return not screen.controls.typed or screen.play.step.kind in ("order", "numbers")
     if name == "skip_all":
-        return screen.play.index < screen.play.last_open
+        return screen.play.index < screen.play.skip_target
     if name == "erase":
         return bool(screen.controls.typed)
     if name == "tab":

@@ -18,7 +18,7 @@ from raftlab.tui.task import step_parts
 if TYPE_CHECKING:
     from raftlab.tui.learn import LearnScreen
 
-REPEATED: Final = tr("You have finished this lesson before. `n` skips one step, and `N` skips all steps.")
+REPEATED: Final = tr("You have finished this lesson before. `n` skips one step, and `N` skips the finished steps.")
 _ABOVE_TABLE: Final = 4
 """The sentences of a board need this many lines."""
 _WIDTH_BESIDE: Final = 41

@@ -121,6 +121,7 @@ def test_the_report_shows_the_first_answer_and_gives_no_other_answer_away(tmp_pa
 
 async def test_keys_lead_from_the_proof_to_a_report(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("raftlab.tui.reading_pause.READING_S", 0)  # These keys come faster than anybody can read.
     (tmp_path / "raftlab-report.html").write_text("older")
     it = final_exam("proof")
     async with showing(lambda: LearnScreen(it), SMALL) as (_, pilot):
@@ -228,6 +229,27 @@ def test_you_can_not_skip_a_new_question_of_a_finished_exam(saved_at: int) -> No
     it.go(it.last_open)
 
     assert (it.index, it.passed) == (new, False)
+
+
+async def test_skipping_stops_at_each_new_step_of_a_finished_lesson() -> None:
+    lesson, words = opened("figure-8")
+    progress, new = Progress(), (2, 5)
+    for place, step in enumerate(lesson.steps):
+        if place not in new:
+            progress.finish_step(lesson.name, step.id, StepRecord(1, 0, False, 3))
+    progress.move_to(lesson.name, lesson.steps[-1].id)
+    progress.finish_lesson(lesson.name)
+    it = LessonPlay(lesson, words, progress)
+
+    async with showing(lambda: LearnScreen(it), SMALL) as (_, pilot):
+        for place in new:
+            await pilot.press("N", "N")
+            assert it.index == place
+            it.follow(it.step.solution)
+            it.conclude()
+        await pilot.press("N")
+
+    assert it.done
 
 
 def test_skipping_to_the_summary_finishes_a_changed_lesson() -> None:

@@ -139,11 +139,11 @@ def test_the_index_of_the_site_replaces_all_lessons(tmp_path, monkeypatch):
 
 def test_a_learner_who_comes_back_can_go_to_the_last_step():
     learner = Learner("odd-node-sizing")
-    assert "Go to the last step" not in learner.view.text
+    assert "Skip the finished steps" not in learner.view.text
     learner.finish_lesson()
     learner.use("Next lesson")
     learner.send({"open": "#/learn/odd-node-sizing"})
-    learner.use("Go to the last step")
+    learner.use("Skip the finished steps")
     assert "This lesson is done." in learner.view.text
 
 

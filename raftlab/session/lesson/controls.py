@@ -289,7 +289,7 @@ class LessonControls:
 
     def skip_all(self) -> None:
         """Skip the steps that the learner has finished before."""
-        self.go(self.play.last_open)
+        self.go(self.play.skip_target)
 
     def reset(self) -> None:
         """Begin the step again. After a prediction, keep the answer, and only show the result again."""

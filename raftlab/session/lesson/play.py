@@ -304,6 +304,11 @@ class LessonPlay:
         return self.reached if is_solved and not self.is_repeated else self._recorder.skip_limit(self.reached)
 
     @property
+    def skip_target(self) -> int:
+        """Return the step number after skipping all finished steps. Even a finished lesson can have a new step."""
+        return min(self.last_open, self._recorder.first_unsolved(self.reached))
+
+    @property
     def start(self) -> StepStart:
         return self._current.start
 

@@ -48,15 +48,15 @@ class LessonRecorder:
         if self.is_on and not self.record.done:
             self._progress.finish_lesson(self._lesson.name)
 
-    def first_unsolved(self) -> int:
-        """Return the number of the first step that the learner has never finished, or else of the last step."""
-        return self.record.first_unfinished(self._ids)
+    def first_unsolved(self, start: int = 0) -> int:
+        """Return the number of the first step from `start` on that the learner has never finished, or else the last."""
+        return self.record.first_unfinished(self._ids, start)
 
     def skip_limit(self, start: int) -> int:
         """Return the number of the furthest step to which the learner can skip from the step `start`."""
         if self.record.done:
             return max(start, self._exam_limit())
-        return self.record.first_unfinished(self._ids, start)
+        return self.first_unsolved(start)
 
     def _exam_limit(self) -> int:
         """Return the number of the first unanswered exam question, or else of the last step."""

@@ -224,8 +224,8 @@ class LessonPage(Page):
         for key, label, action, is_shown in others:
             if is_shown:
                 yield button(label, partial(self._do, action), data_keys=key, id=f"key-{key}")
-        if play.index == 0 and play.is_repeated and not is_playing:
-            yield button(tr("Go to the last step"), partial(controls.go, play.last_open), id="last")
+        if play.index == 0 < play.skip_target and play.is_repeated and not is_playing:
+            yield button(tr("Skip the finished steps"), controls.skip_all, id="last")
         if offers["game"]:
             yield tag("a.button", tr("Play the game"), href="#/break/game", data_keys="g")
 
