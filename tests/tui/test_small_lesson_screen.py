@@ -93,9 +93,19 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
-    async with showing(lambda: screen_at("single-server-changes", 6), SMALL) as (app, _):
-        assert "have forgotten both commits" in words_on(app)
-        assert "A node uses a list" in words_on(app)
+    async with showing(lambda: screen_at("etcd-from-zero", 12), SMALL) as (app, _):
+        assert "mon tue wed thu fri" in words_on(app)
+        assert "Thursday's backup lacks" in words_on(app)
+
+
+async def test_a_restarted_node_shows_its_old_list_of_voters_and_becomes_a_second_leader() -> None:
+    async with showing(lambda: screen_at("single-server-changes", 6), SMALL) as (app, pilot):
+        assert "n2 its voters: n1 n2 n3 n4 n5" in " ".join(words_on(app).split())
+
+        await pilot.press("2", "enter", "n")
+
+        assert "n2 its voters: n1 n2 n3 it reaches 2 of 3" in " ".join(words_on(app).split())
+        assert "n2 becomes the leader" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
