@@ -30,7 +30,7 @@ from raftlab.tui.lesson_keys import (
     why_refused,
 )
 from raftlab.tui.lesson_pictures import LessonPictures
-from raftlab.tui.lesson_text import REPEATED, LessonText
+from raftlab.tui.lesson_text import REPEATED, LessonPane, LessonText
 from raftlab.tui.modal import is_open
 from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt, SettingPrompt
@@ -108,7 +108,7 @@ class LearnScreen(Acting):
                 yield SceneView(id="cluster0")
                 yield SceneView(id="cluster1")
                 yield SheetView(id="tables")
-            yield ProsePane(id="text", margin=2)
+            yield LessonPane(self._keys)
         yield self._keys
 
     # -- showing ------------------------------------------------------------------------------------------
@@ -315,7 +315,6 @@ class LearnScreen(Acting):
     def action_scroll(self, rows: int) -> None:
         if self.children:
             self.query_one(ProsePane).scroll_lines(rows)
-            self._keys.redraw()
 
     # -- the board ----------------------------------------------------------------------------------------
 

@@ -16,6 +16,7 @@ from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.task import step_parts
 
 if TYPE_CHECKING:
+    from raftlab.tui.keys import KeyLine
     from raftlab.tui.learn import LearnScreen
 
 REPEATED: Final = tr("You have finished this lesson before. `n` skips one step, and `N` skips the finished steps.")
@@ -41,6 +42,22 @@ class _Layout(NamedTuple):
     with_picture: bool = True
     is_too_long: bool = False
     has_border: bool = False
+
+
+class LessonPane(ProsePane):
+    """The pane for a lesson's text. It also redraws the keys, because the label of `enter` says if text is hidden."""
+
+    def __init__(self, keys: KeyLine) -> None:
+        super().__init__(id="text", margin=2)
+        self._keys = keys
+
+    def begin_anew(self) -> None:
+        super().begin_anew()
+        self._keys.redraw()
+
+    def scroll_lines(self, rows: int) -> None:
+        super().scroll_lines(rows)
+        self._keys.redraw()
 
 
 class LessonText:

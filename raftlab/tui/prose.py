@@ -10,7 +10,6 @@ from rich.cells import cell_len
 from raftlab.core.widths import WORD
 from raftlab.scene.cells import BOLD, Canvas
 from raftlab.tui.cells import ITALIC, REVERSE
-from raftlab.tui.keys import KeyLine
 from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.view.markdown import blocks, spans
 
@@ -40,11 +39,6 @@ class ProsePane(Pane):
     """A pane that wraps all long lines between words, even lines with several styles."""
 
     _wanted_top: int | None = None
-
-    def begin_anew(self) -> None:
-        super().begin_anew()
-        for keys in self.screen.query(KeyLine):  # In a lesson, the label of `enter` depends on this pane's height.
-            keys.redraw()
 
     def scroll_to_row(self, row: int) -> None:
         """Stay as near to a row as the pane's height allows, until the user scrolls."""

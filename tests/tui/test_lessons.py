@@ -18,6 +18,7 @@ from raftlab.tui.starting import learn_screen
 from raftlab.tutor.lesson import Action, Answer, Give, Move
 from raftlab.tutor.library import lesson_names
 from tests.tui.screens import SMALL, WIDE, showing, words_on
+from tests.tui.test_task_keys import screen_at
 
 
 def keys_for(command: AnyCommand, play: LessonPlay) -> list[str]:
@@ -114,6 +115,20 @@ async def test_enter_says_read_on_only_if_text_is_hidden() -> None:
                 if "read on" in words_on(app):
                     await pilot.pause(0.02)
             assert "read on" not in words_on(app)
+
+
+async def test_the_label_of_enter_follows_the_mouse_wheel_and_the_height_of_the_text() -> None:
+    async with showing(lambda: screen_at("raft-and-paxos", 12), (124, 28)) as (app, pilot):
+        app.screen.pause.end()
+        pane = app.screen.query_one("#text")
+        assert "read on" in words_on(app)
+
+        pane.scroll_lines(99)
+        assert "read on" not in words_on(app)
+
+        pane.styles.height = 5
+        await pilot.pause()
+        assert "read on" in words_on(app)
 
 
 async def test_a_late_redraw_leaves_a_lesson_alone_that_is_half_closed() -> None:
