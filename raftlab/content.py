@@ -1,4 +1,4 @@
-"""Find the lessons, scenarios and assets that come with raftlab, in a checkout or in an installed wheel."""
+"""Find the lessons, scenarios, guides and assets that come with raftlab, in a checkout or in an installed wheel."""
 
 from __future__ import annotations
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 import sysconfig
@@ -10,6 +11,8 @@ import venv
 from pathlib import Path
 
 import pytest
+
+from tests.texts import read
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -82,3 +85,14 @@ def test_a_wheel_answers_on_the_command_line(installed: Path, tmp_path: Path) ->
 
     assert "scenarios" in said
     assert "leader-crash" in listed
+
+
+def test_a_wheel_has_each_guide_that_a_text_names(installed: Path, tmp_path: Path) -> None:
+    lessons = [it.read_text("utf-8") for it in ROOT.glob("lessons/*/text.*.md")]
+    texts = "\n".join([*lessons, *(f"{key} {text}" for key, text in read().items())])
+    assert not re.findall(r"docs/[\w-]+\.md", texts)
+    names = set(re.findall(r"raftlab guide ([a-z-]+)", texts))
+    assert "real-etcd" in names
+
+    for name in names:
+        assert run(str(installed), "-I", "-m", "raftlab", "guide", name, cwd=tmp_path).startswith("# ")

@@ -40,6 +40,7 @@ COMMANDS: Final[dict[str, str]] = {
     "explore": tr("Find the shortest run that breaks a guarantee of Raft."),
     "soak": tr("Run random clusters with random faults, and check every rule."),
     "bench": tr("Measure the speed of raftlab on this machine."),
+    "guide": tr("Print one of raftlab's guides."),
 }
 """`raftlab --help` prints these descriptions of the commands, in this order."""
 

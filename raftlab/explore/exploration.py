@@ -133,7 +133,7 @@ class AllRuns(SearchedRuns):
         """Return the sentence that says that the found run is a shortest one."""
         if caveats.is_standard(self):
             return tr(
-                "No shorter run exists within the limits `{limits}`. docs/explore.md explains these limits.",
+                "No shorter run exists within the limits `{limits}`. `raftlab guide explore` explains these limits.",
                 limits=caveats.pasteable(self, self.limits),
             )
         if steps < 2:

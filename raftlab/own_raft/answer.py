@@ -173,7 +173,7 @@ def limits(answers: Sequence[Answer], *, has_advice: bool = False) -> str:
     return sentences(
         tr("This doesn't prove that your Raft is correct. Many bugs appear only in some runs."),
         untested if all(it.has_no_conflict for it in answers) and has_leader and not has_advice else "",
-        tr('For tests that find more bugs, see "If all tests pass, and no rule breaks" in docs/own-raft.md.'),
+        tr('For tests that find more bugs, see "If all tests pass, and no rule breaks" in `raftlab guide own-raft`.'),
     )
 
 

@@ -198,7 +198,7 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     if _looks_like_snapshot(state) and not stores_deleted_again and not records_snapshots:
         yield tr(
             "If your code takes snapshots, check whether {node} takes one here. A snapshot that you don't record looks "
-            "like deleted entries. docs/own-raft.md explains how to record snapshots.",
+            "like deleted entries. `raftlab guide own-raft` explains how to record snapshots.",
             node=state.node,
         )
     looks_like_restart = state.role is FOLLOWER and state.commit <= state.log.snapshot_index
@@ -217,7 +217,7 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
             "The recording doesn't show the crash of {node} before its restart in line {line}. A crashed node can "
             "still run for a moment, but can't save its changes. So this result is right only if {node} made the "
             "change before its crash. To be sure, record the field `down` at the crash, before the restart. "
-            "docs/own-raft.md explains how.",
+            "`raftlab guide own-raft` explains how.",
             line=following.line,
             node=state.node,
         )

@@ -62,7 +62,7 @@ def test_a_clean_result_proves_nothing(path, changes, is_untested):
 
     assert "This doesn't prove that your Raft is correct." in text
     assert ("no node deletes an entry" in text) == is_untested
-    assert 'see "If all tests pass, and no rule breaks" in docs/own-raft.md.' in text
+    assert 'see "If all tests pass, and no rule breaks" in `raftlab guide own-raft`.' in text
 
 
 def test_one_run_with_a_deletion_is_enough(path):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from raftlab.tutor.course import course
-from raftlab.tutor.library import lesson_folders, lesson_names
+from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import LessonRecord, StepRecord
 
 
@@ -21,9 +21,3 @@ def test_a_lesson_says_how_far_the_learner_is() -> None:
     assert lesson.progress(LessonRecord({first: StepRecord()}, "renamed")).startswith("step 2 of")
     assert lesson.progress(LessonRecord({first: StepRecord()}, second)) == f"step 2 of {len(lesson.steps)}"
     assert lesson.progress(LessonRecord({first: StepRecord()}, second, done=True)) == "done"
-
-
-def test_no_lesson_names_a_guide_because_the_site_and_the_wheel_have_no_guides() -> None:
-    texts = [it for folder in lesson_folders().values() for it in folder.glob("text.*.md")]
-    assert texts
-    assert [it for it in texts if "docs/" in it.read_text("utf-8")] == []
