@@ -6,6 +6,7 @@ import gc
 import os
 import signal
 from collections import defaultdict
+from itertools import count
 from math import ceil
 from uuid import uuid4
 from zlib import crc32
@@ -72,3 +73,9 @@ def nobody_at_home(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest
 def pytest_sessionfinish() -> None:
     """Skip pytest's last searches for garbage. They take so long that xdist interrupts its workers."""
     gc.freeze()
+
+
+@pytest.fixture(autouse=True)
+def learner_reads_each_result(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let a minute pass between two keys in a lesson or a game. The screen ignores an `enter` that comes too early."""
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", count(step=60).__next__)

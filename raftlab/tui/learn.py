@@ -189,10 +189,10 @@ class LearnScreen(Acting):
         self._act(getattr(self.controls, name))
 
     def _act(self, action: Callable[[], None]) -> None:
-        """Do an action. If the action solves the step without an animation, give the learner time to read."""
-        step, was_open = self.play.step, self.controls.is_open
+        """Do an action. If the step's result appears at once, give the learner time to read it."""
+        step, was_over = self.play.step, self._is_step_over
         action()
-        if was_open and not self.controls.is_open and self.play.step is step:
+        if self._is_step_over and not was_over and self.play.step is step:
             self._pause_at_result()
         self._changed()
 
@@ -212,10 +212,14 @@ class LearnScreen(Acting):
         return is_unread
 
     @property
+    def _is_step_over(self) -> bool:
+        return not (self.controls.is_open or self.show.is_playing)
+
+    @property
     def has_unread_text(self) -> bool:
         """Whether the step is over, but the end of its text is still hidden."""
-        is_over = not (self.controls.is_open or self.show.is_playing)
-        return is_over and any(pane.has_rows_below for pane in self.query(ProsePane))  # A closing screen has no pane.
+        panes = self.query(ProsePane)  # A closing screen has no pane.
+        return self._is_step_over and any(it.has_rows_below for it in panes)
 
     def _pause_at_result(self) -> None:
         if self.play.verdict is not None and not self.show.is_playing:

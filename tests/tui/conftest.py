@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-from itertools import count
 
 import pytest
 
@@ -35,9 +34,3 @@ def patient_pilot(monkeypatch: pytest.MonkeyPatch) -> None:
     """Wait after each key until no task has work. Textual waits at most 1 s, and a busy machine needs longer."""
     for module in ("app", "pilot"):
         monkeypatch.setattr(f"textual.{module}.wait_for_idle", _wait_until_idle)
-
-
-@pytest.fixture(autouse=True)
-def learner_reads_each_result(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let a minute pass between two keys in a lesson or a game. The screen ignores an `enter` that comes too early."""
-    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", count(step=60).__next__)

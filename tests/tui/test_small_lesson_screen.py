@@ -33,9 +33,10 @@ async def test_n_stops_at_the_explanation(lesson: str, step: int) -> None:
 
 @pytest.mark.parametrize("key", ["n", "enter"])
 @pytest.mark.parametrize(
-    ("lesson", "step", "keys"), [("partition-recovery", 8, "2 enter"), ("etcd-from-zero", 12, "s")]
+    ("lesson", "step", "keys"),
+    [("partition-recovery", 8, "2 enter"), ("etcd-from-zero", 12, "s"), ("cost", 2, "2 enter n")],
 )
-async def test_a_quick_key_does_not_skip_an_explanation_that_has_no_animation(
+async def test_a_quick_key_does_not_skip_an_explanation_that_has_just_appeared(
     monkeypatch: pytest.MonkeyPatch, lesson: str, step: int, keys: str, key: str
 ) -> None:
     now_s = 0.0
@@ -312,7 +313,9 @@ async def test_a_double_enter_does_not_skip_the_summary(monkeypatch: pytest.Monk
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: 0.0)
     screen = screen_at("disks", 8)
     async with showing(lambda: screen, SMALL) as (app, pilot):
-        await pilot.press("1", "enter", "enter", "enter")
+        await pilot.press("1", "enter")
+        screen.pause.end()  # The learner has read the explanation.
+        await pilot.press("enter", "enter")
 
         assert app.screen is screen
         assert screen.controls.is_over

@@ -121,7 +121,6 @@ def test_the_report_shows_the_first_answer_and_gives_no_other_answer_away(tmp_pa
 
 async def test_keys_lead_from_the_proof_to_a_report(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr("raftlab.tui.reading_pause.READING_S", 0)  # These keys come faster than anybody can read.
     (tmp_path / "raftlab-report.html").write_text("older")
     it = final_exam("proof")
     async with showing(lambda: LearnScreen(it), SMALL) as (_, pilot):
