@@ -30,7 +30,7 @@ from raftlab.tui.lesson_keys import (
     why_refused,
 )
 from raftlab.tui.lesson_pictures import LessonPictures
-from raftlab.tui.lesson_text import REPEATED, LessonText
+from raftlab.tui.lesson_text import REPEATED, LessonPane, LessonText
 from raftlab.tui.modal import is_open
 from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt, SettingPrompt
@@ -45,6 +45,8 @@ from raftlab.tutor.library import last_change, open_lesson
 from raftlab.tutor.report import free_path, write_report
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from textual import events
     from textual.app import ComposeResult
 
@@ -106,7 +108,7 @@ class LearnScreen(Acting):
                 yield SceneView(id="cluster0")
                 yield SceneView(id="cluster1")
                 yield SheetView(id="tables")
-            yield ProsePane(id="text", margin=2)
+            yield LessonPane(self._keys)
         yield self._keys
 
     # -- showing ------------------------------------------------------------------------------------------
@@ -175,7 +177,7 @@ class LearnScreen(Acting):
 
     def action_do(self, name: str) -> None:
         """Call the method of `LessonControls` that has this name."""
-        if name == "next" and self.pause.swallow_key():  # The user wanted to skip an animation that has just ended.
+        if name == "next" and self._keep_reading():
             return
         wants_number = self.controls.asks and self.play.asks_number and self.play.step.kind != "order"
         if name == "solve" and wants_number and not self._may_solve:  # Perhaps the learner is typing "six".
@@ -184,25 +186,40 @@ class LearnScreen(Acting):
             return
         self.pause.end()
         self._is_held = False
-        getattr(self.controls, name)()
+        self._act(getattr(self.controls, name))
+
+    def _act(self, action: Callable[[], None]) -> None:
+        """Do an action. If the step's result appears at once, give the learner time to read it."""
+        step, was_over = self.play.step, self._is_step_over
+        action()
+        if self._is_step_over and not was_over and self.play.step is step:
+            self._pause_at_result()
         self._changed()
 
     def action_enter(self) -> None:
         if self.show.is_playing:
             self.action_do("enter")
             self._pause_at_result()
-        elif self.pause.swallow_key():
-            return
-        elif self.has_unread_text:
-            self.action_scroll(max(1, self.query_one(ProsePane).size.height - 2))  # Labels can cover two rows.
-        else:
+        elif not self._keep_reading():
             self.action_do("enter")
+
+    def _keep_reading(self) -> bool:
+        """If the learner can't have read the whole text yet, wait or scroll down. Return whether this uses the key."""
+        if self.pause.swallow_key():
+            return True
+        if is_unread := self.has_unread_text:
+            self.action_scroll(max(1, self.query_one(ProsePane).size.height - 2))  # Labels can cover two rows.
+        return is_unread
+
+    @property
+    def _is_step_over(self) -> bool:
+        return not (self.controls.is_open or self.show.is_playing)
 
     @property
     def has_unread_text(self) -> bool:
         """Whether the step is over, but the end of its text is still hidden."""
-        is_over = not (self.controls.is_open or self.show.is_playing)
-        return is_over and any(pane.has_rows_below for pane in self.query(ProsePane))  # A closing screen has no pane.
+        panes = self.query(ProsePane)  # A closing screen has no pane.
+        return self._is_step_over and any(it.has_rows_below for it in panes)
 
     def _pause_at_result(self) -> None:
         if self.play.verdict is not None and not self.show.is_playing:
@@ -302,7 +319,6 @@ class LearnScreen(Acting):
     def action_scroll(self, rows: int) -> None:
         if self.children:
             self.query_one(ProsePane).scroll_lines(rows)
-            self._keys.redraw()
 
     # -- the board ----------------------------------------------------------------------------------------
 
@@ -334,8 +350,7 @@ class LearnScreen(Acting):
 
     def _make_move(self, move: str) -> None:
         self.text.wants_picture, self.pictures.is_turned = True, False
-        self.controls.move(move)
-        self._changed()
+        self._act(lambda: self.controls.move(move))
 
     # -- acting ------------------------------------------------------------------------------------------
 
@@ -352,8 +367,7 @@ class LearnScreen(Acting):
         return self.play.session.timeline
 
     def give(self, command: AnyCommand) -> None:
-        self.controls.give(command)
-        self._changed()
+        self._act(lambda: self.controls.give(command))
 
     def menus(self) -> Menus:
         self.hold()

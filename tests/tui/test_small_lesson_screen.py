@@ -31,6 +31,27 @@ async def test_n_stops_at_the_explanation(lesson: str, step: int) -> None:
         assert screen.play.index == step
 
 
+@pytest.mark.parametrize("key", ["n", "enter"])
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys"),
+    [("partition-recovery", 8, "2 enter"), ("etcd-from-zero", 12, "s"), ("cost", 2, "2 enter n")],
+)
+async def test_a_quick_key_does_not_skip_an_explanation_that_has_just_appeared(
+    monkeypatch: pytest.MonkeyPatch, lesson: str, step: int, keys: str, key: str
+) -> None:
+    now_s = 0.0
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    screen = screen_at(lesson, step)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press(*keys.split(), key)
+        assert screen.play.index == step - 1
+        assert "Read the text first." in words_in(app, "#keys")
+
+        now_s = 2.0
+        await pilot.press(key)
+        assert screen.play.index == step
+
+
 async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytest.MonkeyPatch) -> None:
     now_s = 0.0
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
@@ -73,9 +94,19 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
-    async with showing(lambda: screen_at("single-server-changes", 6), SMALL) as (app, _):
-        assert "have forgotten both commits" in words_on(app)
-        assert "A node uses a list" in words_on(app)
+    async with showing(lambda: screen_at("etcd-from-zero", 12), SMALL) as (app, _):
+        assert "mon tue wed thu fri" in words_on(app)
+        assert "Thursday's backup lacks" in words_on(app)
+
+
+async def test_a_restarted_node_shows_its_old_list_of_voters_and_becomes_a_second_leader() -> None:
+    async with showing(lambda: screen_at("single-server-changes", 6), SMALL) as (app, pilot):
+        assert "n2 its voters: n1 n2 n3 n4 n5" in " ".join(words_on(app).split())
+
+        await pilot.press("2", "enter", "n")
+
+        assert "n2 its voters: n1 n2 n3 it reaches 2 of 3" in " ".join(words_on(app).split())
+        assert "n2 becomes the leader" in words_on(app)
 
 
 async def test_equal_entries_look_equal_and_a_failed_transaction_looks_different() -> None:
@@ -94,7 +125,7 @@ async def test_after_a_wrong_answer_the_question_and_all_options_stay() -> None:
 
 
 async def test_a_long_summary_gets_the_whole_screen() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 14), SMALL) as (app, _):
+    async with showing(lambda: screen_at("raft-and-paxos", 12), SMALL) as (app, _):
         assert not {"↑", "↓"} & set(words_in(app, "#text"))
 
 
@@ -282,7 +313,9 @@ async def test_a_double_enter_does_not_skip_the_summary(monkeypatch: pytest.Monk
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: 0.0)
     screen = screen_at("disks", 8)
     async with showing(lambda: screen, SMALL) as (app, pilot):
-        await pilot.press("1", "enter", "enter", "enter")
+        await pilot.press("1", "enter")
+        screen.pause.end()  # The learner has read the explanation.
+        await pilot.press("enter", "enter")
 
         assert app.screen is screen
         assert screen.controls.is_over
@@ -503,14 +536,14 @@ async def test_while_you_type_the_last_line_offers_only_the_keys_of_the_dialog()
 
 
 async def test_a_long_text_beside_the_picture_scrolls_from_its_first_line_to_its_last() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 14), (124, 28)) as (app, pilot):
+    async with showing(lambda: screen_at("raft-and-paxos", 12), (124, 28)) as (app, pilot):
         at_first = words_on(app)
         await pilot.press(*["pagedown"] * 4)
 
-        assert "19)?" in words_on(app)
-        assert "19)?" not in at_first
+        assert "This lesson is done." in words_on(app)
+        assert "This lesson is done." not in at_first
         assert app.screen.query_one("#text").region.bottom == app.screen.query_one("#keys").region.y
-        assert "At its first start" in at_first
+        assert "Paxos decides" in at_first
 
 
 async def test_the_list_of_commands_leaves_out_what_the_step_does_not_allow() -> None:

@@ -230,6 +230,27 @@ def test_you_can_not_skip_a_new_question_of_a_finished_exam(saved_at: int) -> No
     assert (it.index, it.passed) == (new, False)
 
 
+async def test_skipping_stops_at_each_new_step_of_a_finished_lesson() -> None:
+    lesson, words = opened("figure-8")
+    progress, new = Progress(), (2, 5)
+    for place, step in enumerate(lesson.steps):
+        if place not in new:
+            progress.finish_step(lesson.name, step.id, StepRecord(1, 0, False, 3))
+    progress.move_to(lesson.name, lesson.steps[-1].id)
+    progress.finish_lesson(lesson.name)
+    it = LessonPlay(lesson, words, progress)
+
+    async with showing(lambda: LearnScreen(it), SMALL) as (_, pilot):
+        for place in new:
+            await pilot.press("N", "N")
+            assert it.index == place
+            it.follow(it.step.solution)
+            it.conclude()
+        await pilot.press("N")
+
+    assert it.done
+
+
 def test_skipping_to_the_summary_finishes_a_changed_lesson() -> None:
     lesson, words = opened("figure-8")
     progress = Progress()
