@@ -133,6 +133,22 @@ def _only_leaders_commit(facts: Facts) -> str:
     )
 
 
+def _stuck_at_snapshot(facts: Facts) -> str:
+    """Return advice if a follower installs a snapshot, and then gets none of the leader's later entries."""
+    installed = {it.node: it.index for it in facts.since_win if type(it) is e.SnapshotInstalled}
+    for node in facts.in_leaders_term:
+        if installed.get(node) == facts.logs[node].last_index < facts.logs[facts.leader].last_index:
+            return tr(
+                "{node} installs a snapshot up to entry {index}, but gets no later entry. After InstallSnapshot, the "
+                "leader must set `nextIndex` to {next}. The follower must compare `prevLogTerm` with the snapshot's "
+                "last term. But perhaps the leader just can't reach {node}, or the test has ended too early.",
+                node=node,
+                index=installed[node],
+                next=installed[node] + 1,
+            )
+    return ""
+
+
 def _follower_behind(facts: Facts) -> str:
     """Return advice if the last leader stores entries, and a running node in its term gets none of them."""
     events, logs, win = facts.events, facts.logs, facts.win
@@ -184,6 +200,7 @@ def _has_repaired_a_log(events: Sequence[e.Event]) -> bool:
 _IN_ORDER: Final = (
     (elections.refused_votes_at_end, Advice()),
     (elections.equal_timeouts_at_end, Advice()),
+    (_stuck_at_snapshot, Advice(needs_failure=True)),
     (_follower_behind, Advice()),
     (_only_leaders_commit, Advice()),
     (elections.equal_timeouts_at_start, Advice()),

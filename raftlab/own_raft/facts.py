@@ -6,6 +6,8 @@ from itertools import combinations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
+from raftlab.core.events.replication import appended_by
+from raftlab.core.invariants.recorded.logs import LONGEST_COMMAND
 from raftlab.language import listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
@@ -66,6 +68,17 @@ class Facts:
             _log_ends(self.logs),
             conflict({it: self.logs[it] for it in self.running}, self.leader) or conflict(self.logs, self.leader),
             self._needs_snapshot(),
+            self._long_commands(),
+        )
+
+    def _long_commands(self) -> str:
+        """Return sentences about commands that the recorder can have shortened. Or return ""."""
+        if all(len(it.text) != LONGEST_COMMAND for event in self.events for it in appended_by(event)):
+            return ""
+        return tr(
+            "raftlab can't compare commands of {count} or more characters, and this run has some. "
+            "To check that they arrive unchanged, use shorter commands in your test.",
+            count=LONGEST_COMMAND,
         )
 
     def _needs_snapshot(self) -> str:

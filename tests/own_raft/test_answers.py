@@ -25,6 +25,8 @@ from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, NEEDS_SNAPSHOT, SE
 from tests.own_raft.recordings import by_timer, from_engine, write
 
 KILLED = "a down=true; b down=true; c down=true"
+INSTALLS = "a log=12 first=3 before=2 commit=2"
+OLD_LOG = "a boot=1 down=false commit=0 log=111 first=1"
 
 
 @pytest.fixture
@@ -809,6 +811,11 @@ def test_the_advice_for_a_commit_without_a_majority_is_a_list(path):
         (f"{ELECTED}; a log=111; b log=111; b log=", "b no longer has entries 1 to 3.", "no longer has this"),
         (f"{ELECTED}; a log=111; b log=111; b log=11", "b no longer has this entry.", "no longer has entries"),
         (f"{STORED}; a commit=1", "leaderCommit", "nextIndex"),
+        (f"{ELECTED}; a log=1 command={'x' * 60}", "can't compare commands of 60", "placeholder"),
+        (f"{ELECTED}; a log=1 command={'x' * 59}", "last log index", "can't compare commands"),
+        (f"{NEEDS_SNAPSHOT}; {INSTALLS}; b log=122", "must set `nextIndex` to 3", "lower `nextIndex`"),
+        (f"{NEEDS_SNAPSHOT}; {INSTALLS}", "last log index", "must set `nextIndex`"),
+        (f"{NEEDS_SNAPSHOT}; {INSTALLS}; a down=true; {OLD_LOG}", "another entry 2, from term 1", "without this entry"),
         (f"{SECOND}; a commit=1; b log=12; c log=12", "has entry 2 from its own term", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1", "last log index", "leaderCommit"),
         (f"{STORED}; a commit=1; b commit=1; b commit=0", "new leader can have a lower", "placeholder"),

@@ -153,6 +153,9 @@ class Disks:
         text = state.fill_in(stored("{node} loses entry {index} when it restarts."), index=index)
         before = proof(state.previous, "last", stored("{node} has entry {index}."), index=index)
         now = proof(state, "last", stored("{node} restarts without this entry."))
+        if other := state.log.entry(index):
+            words = stored("{node} restarts with another entry {index}, from term {other}.")
+            now = proof(state, "last", words, index=index, other=other.term)
         self._found.add("Persistent State", text, before, now, needs=needs, index=index)
 
 
