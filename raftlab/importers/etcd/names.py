@@ -28,6 +28,7 @@ class Names:
         self._name_at_url: dict[str, str] = {}
         self._keys: dict[str, str] = {}
         self._taken: set[str] = set()
+        self.renewed: set[str] = set()  # In one file, a process with another id had the same `--name` before these ids.
         self.group = ""  # the chosen channel of Hyperledger Fabric
         self.settings: dict[tuple[str, str], set[str]] = {}  # by (flag, node), where the node "" means all nodes
         self.client_urls: dict[str, set[str]] = {}  # by the `--name` of the process
@@ -151,7 +152,7 @@ class Names:
     def key(self, identifier: str) -> str:
         """Return the unique name of the node in the trace, or else its id.
 
-        If "n3" is replaced by a new node that has the same name and address, the new node is "n3+".
+        If "n3" is replaced by a new node that has the same name, and the same address or file, the new node is "n3+".
         """
         key = self._keys.get(identifier)
         if key is None:
@@ -168,7 +169,7 @@ class Names:
             name = of_url
         if name and name not in self._taken:
             return name
-        if logged and name == of_url:
+        if logged and (name == of_url or identifier in self.renewed):
             return next(it for number in count(1) if (it := logged + "+" * number) not in self._taken)
         return identifier
 

@@ -20,7 +20,7 @@ from raftlab.importers.text_log import NAMES_ONLY, NO_TIME
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from raftlab.importers.etcd.log.envelopes import Wrapping
     from raftlab.importers.etcd.names import Names
@@ -91,6 +91,7 @@ class FileFacts:
         by_node: dict[str, list[FactLine]] = {}
         for each in lines:
             by_node.setdefault(each.fact.node, []).append(each)
+        self.names.renewed.update(_renewed_ids(lines))
         if "" in by_node and len(by_node) > 1:
             several = len(by_node) > 2
             unowned = len(by_node.pop(""))
@@ -167,6 +168,15 @@ class FileFacts:
                 facts.append(fact)
         _start_first(facts)
         return Stream(facts, clock=node, node=node, resolution_us=resolution_us, end_us=latest_us)
+
+
+def _renewed_ids(lines: list[FactLine]) -> Iterator[str]:
+    """Yield each id with which a program starts, after it has run with the same `--name` and another id."""
+    first_ids: dict[tuple[Key, str], str] = {}
+    for key, start in ((it.key, it.fact) for it in lines if it.fact.form == "process_started" and it.fact.node):
+        name = start.args[0]  # Without `--name`, all nodes have the name "default".
+        if name != "default" and first_ids.setdefault((_program(key), name), start.node) != start.node:
+            yield start.node
 
 
 def _start_first(facts: list[Fact]) -> None:
