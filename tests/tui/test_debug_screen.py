@@ -507,13 +507,34 @@ async def test_the_examples_name_a_node_of_the_run(tmp_path, key, example) -> No
         assert example in str(app.screen.query_one("#prompt-hint").render())
 
 
-async def test_the_time_scale_shows_no_leader_while_the_leader_is_paused() -> None:
-    opened = open_traces([str(ETCD[0].parents[2] / "outages" / "hostpause-34")])
+@pytest.mark.parametrize(
+    ("outage", "leader", "words"),
+    [("hostpause-34", "n1", ""), ("allpaused-34", "n2", ""), ("killall-34", "n2", "perhaps")],
+)
+async def test_the_time_scale_has_no_bar_while_the_leader_is_paused_or_perhaps_down(outage, leader, words) -> None:
+    opened = open_traces([str(ETCD[0].parents[2] / "outages" / outage)])
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
         await pilot.pause()
         _, bar, _ = app.screen.query_one(TimeScale).draw().lines()
 
-        assert "─" * 20 in bar.partition("n1")[2]
+        assert "─" * 20 in bar.partition(leader)[2]
+        assert words in bar
+
+
+async def test_an_old_leader_that_has_crashed_gets_no_second_bar() -> None:
+    opened = open_traces([str(ETCD[0].parents[2] / "rebuilds" / "empty-voter-restarted")])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, _):
+        assert words_in(app, "#scale").count("n3") == 2  # n3 leads term 2, and later term 3.
+
+
+@pytest.mark.parametrize(("folder", "node"), [("during-repairs/foreign-directory", "n3"), ("outages/cid-34", "n1")])
+async def test_a_node_with_the_data_of_another_cluster_keeps_its_name_and_stops_once(folder, node) -> None:
+    opened = open_traces([str(ETCD[0].parents[2] / folder)])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
+        await pilot.press("end")
+
+        assert f"{node} (new ID)" in words_in(app, "#scene")
+        assert words_in(app, "#scene").count("×") == words_in(app, "#scale").count("×") == 1
 
 
 def test_a_time_without_a_fraction_leads_to_the_first_event_in_that_second() -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import cached_property
+from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -76,9 +77,11 @@ class DiagnosedRun:
 
     @cached_property
     def gaps(self) -> Sequence[Period]:
-        """The periods in which a real cluster has no working leader, with the earliest first."""
+        """The periods in which a real cluster has no leader, or a node perhaps doesn't run. The earliest is first."""
         real = () if self.history.simulated else self.periods
-        return sorted((it for it in real if it.kind == "gap"), key=lambda it: it.from_us)
+        return sorted(
+            (it for it in real if it.kind in ("gap", "unsure", "silent", "paused")), key=attrgetter("from_us")
+        )
 
     @cached_property
     def ends(self) -> Sequence[Period]:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from rich.cells import cell_len
 
 from raftlab.core.events import NodeCrashed
+from raftlab.core.model import original_name
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
@@ -50,7 +51,7 @@ class TimeScale(Cells):
         self._faults_key: tuple[object, ...] = ()  # `_fault_symbols` is valid while `_faults` computes this key.
 
     def show(self, view: DebugView, gaps: Sequence[Period]) -> None:
-        """Show the whole run, with an arrow at the current event of `view`. No node leads during the `gaps`."""
+        """Show the whole run, with an arrow at the current event of `view`. The `gaps` interrupt the bars."""
         self._view, self._gaps = view, gaps
         self.redraw()
 
@@ -80,15 +81,17 @@ class TimeScale(Cells):
         palette = self.palette
         self._legend_width = LEGEND_WIDTH if any(mark.kind == "broken" for mark in overview.marks) else 0
         canvas.text(1, 1, "─" * (self._scale_width - 2), palette.faint)
+        for gap in (it for it in self._gaps if it.kind == "unsure"):
+            words, left = tr("{leader} perhaps leads", leader=gap.node), self._x(view, gap.from_us) + 2
+            if left + cell_len(words) + 2 < self._x(view, gap.to_us):
+                canvas.text(left, 1, f" {words} ", palette.muted)
         for span in overview.spans:
             if span.term is not None:
                 for from_us, to_us in self._active_times(view, span):
                     self._bar(canvas, span, self._x(view, from_us), self._x(view, to_us))
         self._symbols(canvas, view, view.workbench.break_times(), "●", palette.gold)
         self._symbols(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
-        # The diagnosis can add a crash. Show it if the node stays down until the end. `_faults` has all other crashes.
-        lasting = (it for it, positions in view.corrections if positions.stop == len(view.timeline))
-        crashes = {self._x(view, it.at_us): SYMBOLS["crash"] for it in lasting if isinstance(it, NodeCrashed)}
+        crashes = {self._x(view, at_us): SYMBOLS["crash"] for at_us in _unlogged_crashes_us(view)}
         faults, now = crashes | self._faults(view), self._x(view, view.now_us)
         if faults.get(now) == "!":
             faults[now + 1] = "!"  # The arrow must not hide a broken rule.
@@ -116,15 +119,18 @@ class TimeScale(Cells):
         return self._fault_symbols
 
     def _active_times(self, view: DebugView, span: Span) -> Iterator[tuple[int, int]]:
-        """Yield the parts of a leader's time, without the crashes and pauses that only the diagnosis has found."""
-        crashes = (it for it, _ in view.corrections if isinstance(it, NodeCrashed))
-        ends = (it.at_us for it in crashes if it.node == span.leader and it.at_us > span.from_us)
+        """Yield the parts of a leader's time, without the crashes, pauses and silences that the diagnosis has found."""
+        # An old leader gets a second span when the new leader stops. But it can have crashed before that span.
+        own = ((it, where) for it, where in view.corrections if isinstance(it, NodeCrashed) and it.node == span.leader)
+        ends = (it.at_us for it, where in own if max(it.at_us, view.timeline.time_of(where.stop - 1)) > span.from_us)
         from_us, to_us = span.from_us, min([span.to_us, *ends])
-        first, last = (bisect_left(self._gaps, it, key=lambda gap: gap.from_us) for it in (from_us + 1, to_us))
-        for gap in self._gaps[first:last]:
-            yield from_us, gap.from_us
-            from_us = gap.to_us
-        if from_us < to_us or from_us == span.from_us:
+        names = ("", span.leader, original_name(span.leader or ""))  # A gap of the whole cluster has no node.
+        first, last = (bisect_left(self._gaps, it, key=lambda gap: gap.from_us) for it in (from_us, to_us))
+        for gap in (it for it in self._gaps[first:last] if it.node in names):
+            if from_us <= gap.from_us:
+                yield from_us, gap.from_us
+            from_us = max(from_us, gap.to_us)
+        if from_us < to_us or span.from_us == span.to_us:
             yield from_us, to_us
 
     def _bar(self, canvas: Canvas, span: Span, left: int, right: int) -> None:
@@ -155,6 +161,16 @@ class TimeScale(Cells):
             x, words = self._x(view, time_us), scale_time(time_us, unit, times.step)
             if x + cell_len(words) < self._scale_width:
                 canvas.text(x, 2, words, self.palette.slot)
+
+
+def _unlogged_crashes_us(view: DebugView) -> Iterator[int]:
+    """Yield the time of each crash that only the diagnosis has found. No later event reports such a crash."""
+    timeline = view.timeline
+    for event, positions in view.corrections:
+        if isinstance(event, NodeCrashed) and positions.stop == len(timeline):
+            later = (timeline.event(it).node for it in timeline.postings("NodeCrashed") if it in positions)
+            if event.node not in later:
+                yield event.at_us
 
 
 def _place_for(word: str, columns: list[int], canvas: Canvas) -> int | None:
