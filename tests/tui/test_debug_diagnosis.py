@@ -48,6 +48,12 @@ async def test_the_advice_to_keep_the_data_is_visible_while_etcd_says_to_delete_
         assert (view.event.text, view.cluster.nodes[view.event.node].status) == (FORCED_START, UP)
 
 
+async def test_a_long_first_advice_leaves_room_for_the_steps() -> None:
+    opened = open_traces([str(OUTAGES / "cid-35")])
+    async with showing(lambda: debugger(opened.timeline, opened), (140, 42)) as (app, _):
+        assert "2  07:23:45" in words_in(app, "#detail")
+
+
 def test_only_a_later_broken_rule_points_to_the_first_one(tmp_path: Path) -> None:
     (tmp_path / "run.jsonl").write_text(recording(f"{STORED}; b vote=c; b log="))
     timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline

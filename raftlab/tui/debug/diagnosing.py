@@ -64,6 +64,7 @@ class Diagnosing:
             screen.tabs.front = "diagnosis"
             screen.add_class("-picture")
             if run.diagnosis.findings:
+                screen.set_class(not opened.timeline.header.is_own_raft, "-steps")
                 screen.session.seek(run.diagnosis.findings[0].main)
             elif run.diagnosis.hint:
                 screen.session.seek(len(opened.timeline) - 1)
