@@ -10,6 +10,7 @@ from pathlib import Path
 from string import Template
 from typing import TYPE_CHECKING
 
+from raftlab.core.screen_text import screen_text
 from raftlab.files import Signature, whole_file
 from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import term_colour, text_on_term
@@ -34,9 +35,9 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
         RaftlabError: the file exists, and isn't a report.
     """
     Signature.REPORT.check(path)
-    page = report_page(progress, name, exams)
+    lines = report_page(progress, name, exams).split("\n")  # The name and the stored answers come from outside.
     with whole_file(path, Signature.REPORT.check) as file:
-        file.write(page.encode(errors="replace"))
+        file.write("\n".join(map(screen_text, lines)).encode())
 
 
 def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Words]]) -> str:

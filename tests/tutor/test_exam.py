@@ -111,10 +111,10 @@ def test_the_check_finds_a_lesson_that_does_not_exist() -> None:
 def test_the_report_shows_the_first_answer_and_gives_no_other_answer_away(tmp_path: Path) -> None:
     final_exam("who-made-them", Progress.open()).answer("forgot")
 
-    CliRunner().invoke(command, ["report", str(tmp_path / "a.html"), "--name", "<Ada>"], catch_exceptions=False)
+    CliRunner().invoke(command, ["report", str(tmp_path / "a.html"), "--name", "<Ada>\x1b"], catch_exceptions=False)
 
     page = (tmp_path / "a.html").read_text("utf-8")
-    assert "<h1>&lt;Ada&gt;</h1>" in page
+    assert "<h1>&lt;Ada&gt;␛</h1>" in page
     assert "First answer: A node restarted" in page
     assert page.count("Right answer") == 1
 
