@@ -27,6 +27,9 @@ def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
     use the configuration of the running node with the most up-to-date log. That node can win the next election.
     If that node has missed a committed change and no `side` is given, use the committed configuration.
     """
+    leaders = () if side else cluster.leaders()
+    if len(leaders) == 1 and (config := leaders[0].config) is not UNKNOWN and config.voters:
+        return config  # This test only saves time: a query can ask after each event, and sorting is slow.
     nodes = [node for name, node in cluster.nodes.items() if name in side or not side]
     for node in sorted(nodes, key=_rank, reverse=True):
         if node.config is not UNKNOWN and node.config.voters:

@@ -97,6 +97,12 @@ def test_a_quorum_is_one_of_the_voters() -> None:
     assert holds("quorum == 3", folded(*joined, *crash))
 
 
+def test_quorum_needs_no_slow_sorting_if_one_node_leads(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr("raftlab.core.quorum._rank")
+
+    assert holds("quorum == 2", led().cluster)
+
+
 def test_snapshots_disks_and_machines() -> None:
     entries = tuple(Entry(index, 1) for index in range(1, 7))
     change = Result("ok", None, (Change("x", "3"),), 2)
