@@ -12,8 +12,11 @@ from msgspec.structs import replace
 
 from raftlab.diagnose import as_markdown, as_text
 from raftlab.diagnose.advice.commands import filled
+from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.filling import fill
+from raftlab.diagnose.outcome import empty_vote
 from raftlab.diagnose.playbook import Action, kinds, system_of
+from raftlab.session import open_traces
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
@@ -210,10 +213,23 @@ def test_trouble_has_ended_if_the_node_is_back_in_the_cluster(outage: str, past:
         f"{OLD_SIDE}; 50 c stops; 60 c starts 3; 61 c leads 4",
         f"{OLD_SIDE}; {REJOINS}; 200 c forces; 200 c starts 4; 200 c voters 12; 201 c leads 5",
         f"healthy; 20 {NO_DNS}; 22 {NO_DNS}; {RESTARTS}; 900 {NO_DNS}",
+        f"healthy; 20 {NO_DNS}; {RESTARTS}; 62 c fails boom",
+        f"{NEW_SIDE}; 61 c voters 10 12",
     ],
 )
 def test_trouble_has_not_ended_if_a_node_is_still_apart(outage: str, tmp_path: Path) -> None:
     assert "with other nodes again" not in text_of(outage, tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_found"),
+    [("22 c votes a 3", True), ("22 c votes b 3", False), ("22 c votes a 3; 23 c stops; 24 c starts 3", False)],
+)
+def test_an_empty_vote_counts_only_if_the_same_process_follows_its_winner(lines, is_found, tmp_path: Path) -> None:
+    write_logs(f"healthy; 10 c stops; 20 c starts 0; {lines}; 25 c follows a 3; 60 a connects b", tmp_path / "logs")
+    history = history_of(open_traces([str(tmp_path / "logs")]).timeline, ())
+
+    assert bool(empty_vote(history, history.first("wiped"))) == is_found
 
 
 def test_the_times_without_a_leader_of_two_clusters_are_not_added_up() -> None:

@@ -84,7 +84,7 @@ nodes: 4
 link: {latency: 1ms, jitter: 0ms}
 regions: {eu-west: [n1, n2], us: [n3], asia: [n4]}
 wan: {us-eu-west: {latency: 40ms}, eu-west-asia: {latency: 110ms, jitter: 9ms}, us-asia: {latency: 80ms}}
-links: [{from: n1, to: n4, loss: 5%}, {from: n2, to: n1, both: true, latency: 2ms}]
+links: [{from: n1, to: n4, both: false, loss: 5%}, {from: n2, to: n1, both: true, latency: 2ms}]
 """).links
 
     far = LinkModel(110_000, 9_000)
@@ -248,6 +248,13 @@ def test_a_mistake_is_shown_where_it_stands(text: str, message: str) -> None:
 
     assert message in str(raised.value)
     assert str(raised.value).startswith("test.yaml:")
+
+
+def test_a_wrong_pair_of_regions_is_only_one_mistake() -> None:
+    with pytest.raises(ScenarioError) as raised:
+        read("nodes: 2\nregions: {a: [n1], b: [n2]}\nwan: {a-c: {latency: 1ms}}")
+
+    assert "has no links" not in str(raised.value)
 
 
 def test_all_mistakes_are_told_at_once() -> None:

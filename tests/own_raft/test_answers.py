@@ -484,6 +484,25 @@ def test_a_loss_without_a_recorded_crash_names_the_field_down(path, crash, has_n
     assert ("the field `down`" in text) == has_note
 
 
+@pytest.mark.parametrize(
+    "changes",
+    [
+        re.sub(r"term=(\d)", lambda it: f"term={2 * int(it[1])}", UNREST),
+        re.sub(r"(term=(\d) role=candidate vote=. ms=300;)", r"\1 c boot=\2 ms=1;", UNREST),
+        ";".join(
+            f"{new} term={term} role=candidate vote={new} ms=50; c term={term} vote={new} ms=1; {new} role=leader ms=1;"
+            f"{old} term={term} role=follower vote=none ms=20"
+            for term, (new, old) in enumerate(["ab", "ba"] * 3, 1)
+        ),
+    ],
+    ids=["skipped terms", "restarts", "the old leader hears only of the win"],
+)  # fmt: skip
+def test_some_series_of_elections_are_no_sign_of_a_wrong_timer(path, changes):
+    path.write_text(recording(changes))
+
+    assert not any(it.kind == "timer-not-reset" for it in check(path).hints)
+
+
 def test_a_leader_that_has_stepped_down_is_not_disturbed(path):
     assert "has a leader" not in said(
         path, UNREST.replace("role=leader", "role=leader; a role=follower; b role=follower")

@@ -4,7 +4,10 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core.log import Entry, Log
+from raftlab.scene.acts.director import Act, Flight
+from raftlab.scene.beat_acts import _not_before, _with_cuts
 from raftlab.scene.moment import Moments
+from raftlab.scene.picture import Client, Picture, Row
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.scene.story.walk import Commits, Walk
@@ -61,6 +64,29 @@ def test_a_commit_does_not_claim_that_a_majority_is_always_enough() -> None:
     commit = next(it for it in show("healthy-cluster").beats if it.kind == "entry.commit")
 
     assert commit.reason.endswith("have confirmed entry 1.")
+
+
+@pytest.mark.parametrize("change", [Show.hide_terms, lambda it: it.add_detail(lambda act, *_: Act(act.end, act.end))])
+def test_a_change_of_a_show_also_reaches_the_acts_that_it_has_already_made(change) -> None:
+    used, fresh = (Show(tell(show("healthy-cluster").timeline)) for _ in range(2))
+    used.act(1)
+    change(used)
+    change(fresh)
+
+    assert used.act(1) == fresh.act(1)
+
+
+def test_a_leader_that_has_stepped_down_gets_no_crown_and_no_waiting_client_again() -> None:
+    stale = Picture((Row("n1", "leader", term=1),), waiting=(Client("alice", "waits", "n1"),))
+    shown = Picture((Row("n1", "follower", term=2),))
+
+    assert _not_before(stale, shown, shown) == shown
+
+
+def test_no_message_crosses_a_partition_line() -> None:
+    picture, near = Picture((Row("n1"), Row("n2"), Row("n3"))), Flight("ask", "n1", "n2", "")
+
+    assert _with_cuts(Act(picture, picture, (near, Flight("ask", "n1", "n3", ""))), {"n2"}).flights == (near,)
 
 
 def test_a_commit_keeps_its_count_if_the_terms_are_hidden() -> None:

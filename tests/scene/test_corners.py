@@ -42,6 +42,7 @@ APART = "partition: [[n1, n2], [n3]]"
             3, "", "100 members: {voters: [n3, n4, n5], leave: explicit}|400 partition: [[n1, n2, n3], [n4, n5]]",
             "both the old voters", "enough running",
         ),
+        (3, "", "100 members: {voters: [n1, n2], mode: joint}", 'confirms "old+new".', '"old+new", too'),
         (3, "", "100 members: [n2]", "n3 as well as itself", "removes n1"),
         (
             3, "", "100 set: {pre-vote: true, check-quorum: true, noop-on-election: true, separate-heartbeats: true}",

@@ -5,12 +5,17 @@ from pathlib import Path
 
 import pytest
 
+from raftlab.documents.scenario import read_scenario
+from raftlab.scene.acts.director import Act
 from raftlab.scene.colours import DARK
+from raftlab.scene.details.links import with_network, with_working_links
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.drawing.network import draw_network
+from raftlab.scene.picture import Picture, Row
 from raftlab.scene.shapes import Path as Line
 from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
+from raftlab.session import Lane
 from tests.scene.shows import show
 
 RING = "tests/data/stories/ring.yaml"
@@ -32,6 +37,26 @@ def test_each_beat_after_the_fault_has_a_map_only_if_it_needs_one(name: str, lin
         shapes = draw_network(Drawing(DARK).painting(show(name).act(number).end))
 
         assert sorted(it.key[-5:] for it in shapes if isinstance(it, Line)) == (links if number >= fault else [])
+
+
+@pytest.mark.parametrize(
+    ("statuses", "cuts", "detail", "field"),
+    [
+        ("up up up up", "1=2 3=4", with_network, "on_map"),
+        ("up up up up", "1=2 3=4 1>3", with_network, "on_map"),  # The map has no arrows.
+        ("up up crashed", "1=2", with_network, "intact"),
+        ("up up up", "1=2 1=3 2>3", with_working_links, "working"),
+    ],
+)
+def test_working_links_are_not_drawn_where_they_would_mislead(statuses, cuts, detail, field) -> None:
+    rows = tuple(Row(f"n{number}", status=it) for number, it in enumerate(statuses.split(), 1))
+    links = (f"{{from: n{a}, to: n{b}, both: {str(way == '=').lower()}, cut: true}}" for a, way, b in cuts.split())
+    script = ", ".join(f"{{at: 0s, link: {it}}}" for it in links)
+    lane = Lane.begin(read_scenario(f"nodes: {len(rows)}\nscript: [{script}]", "a", "a.yaml"))
+    lane.move_to(1_000)
+    picture = Picture(rows, position=len(lane.timeline) - 1)
+
+    assert not getattr(detail(Act(picture, picture), show(RING).beats[0], lane.timeline).end, field)
 
 
 def test_a_crashed_node_has_no_working_link() -> None:

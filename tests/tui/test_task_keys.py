@@ -8,7 +8,7 @@ from raftlab.core.commands import Crash, Propose, Read
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.learn import LearnScreen
-from raftlab.tui.lesson_keys import why_refused
+from raftlab.tui.lesson_keys import is_possible, label_of, why_refused
 from raftlab.tui.prose import prose
 from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import SMALL, given, press_at_once, showing, watching, words_in, words_on
@@ -32,6 +32,19 @@ async def test_after_a_wrong_line_the_last_line_still_offers_enter() -> None:
         await pilot.press("enter")
 
         assert "enter pick" in words_on(app)
+
+
+async def test_in_the_furthest_task_t_means_retry_and_no_key_skips_ahead() -> None:
+    screen = screen_at("quorum-math", 4)
+    async with showing(lambda: screen):
+        assert label_of(screen, "do('reset')") == ""
+        assert not is_possible(screen, "skip_all", ())
+
+
+async def test_a_task_on_a_board_does_not_call_its_own_key_unused() -> None:
+    screen = screen_at("raft-and-paxos", 6)
+    async with showing(lambda: screen):
+        assert why_refused(screen, "p") == ""
 
 
 async def test_in_a_list_of_some_nodes_3_means_n3() -> None:
