@@ -44,11 +44,11 @@ Mark = Literal[
     "crash_in_pause", "defaults", "defragmented", "elected", "empty", "error", "expelled", "failed", "fatal",
     "first_win", "flags", "follows", "handover", "high_revision", "ignored", "joins", "jwt", "large_read", "last_node",
     "last_restored", "last_start", "last_step_down", "lasting_leader", "late", "leader_again", "leader_down", "leads",
-    "lease_refusal", "link_lost", "listens", "long_timeout", "lookup", "low_revision", "mismatch", "nearby_restart",
-    "new_id_expected", "next_leader", "old_leader", "old_meets_restored", "old_side", "other", "own_election", "owner",
-    "owner_panic", "panic", "promoted", "quiet", "raised", "refusal", "removed", "restored_too", "rival", "second_win",
-    "shut_out", "slow", "snapshot", "start_in_alarm", "start_with_old_data", "starts_alone", "still_logs", "still_slow",
-    "timeout", "unblocked", "update", "vote_request", "voter_crash", "voter_signal", "wakes", "without_tls", "own_id",
-    "costly", "empty_vote", "stuck",
+    "lease_refusal", "link_lost", "listens", "long_timeout", "lookup", "low_revision", "middle_revision", "mismatch",
+    "nearby_restart", "new_id_expected", "next_leader", "old_leader", "old_meets_restored", "old_side", "other",
+    "own_election", "owner", "owner_panic", "panic", "promoted", "quiet", "raised", "refusal", "removed",
+    "restored_too", "rival", "second_win", "shut_out", "slow", "snapshot", "start_in_alarm", "start_with_old_data",
+    "starts_alone", "still_logs", "still_slow", "timeout", "unblocked", "update", "vote_request", "voter_crash",
+    "voter_signal", "wakes", "without_tls", "own_id", "costly", "empty_vote", "stuck",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

@@ -217,6 +217,18 @@ def test_a_question_about_alarms_gets_no_note(tmp_path: Path) -> None:
     assert _commands(wal, tmp_path) == ["etcdctl put -- k v"]
 
 
+@pytest.mark.parametrize(
+    ("name", "words"), [("empty", "etcdctl put -- k v\nnote: raftlab skips"), ("typo", "no WAL in")]
+)
+def test_a_node_that_has_lost_its_wal_does_not_hide_the_other_writes(name: str, words: str, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"k")
+    wal.write(tmp_path / "wal")
+    (tmp_path / "empty").mkdir()
+
+    assert words in CliRunner().invoke(main, ["etcd", "writes", str(tmp_path / name), str(tmp_path)]).output
+
+
 def test_a_directory_without_a_wal_is_refused(tmp_path: Path) -> None:
     (tmp_path / "folder.wal").mkdir()
     result = CliRunner().invoke(main, ["etcd", "writes", str(tmp_path)])

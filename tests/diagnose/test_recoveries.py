@@ -181,7 +181,7 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),
         ("two-backups", "most nodes have the wrong values", "Repair n1, n2 and n3"),
         ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
-        ("stale-survivor", "status DB.*gives no revision.*WAL can still have.*restore DB", "FILE"),
+        ("stale-survivor", "status DB.*gives an error or revision 0.*WAL can still have.*restore DB", "FILE"),
         ("stale-survivor", "two steps once. If there is still no revision", "two steps[.]"),
         ("hanging-starts", "n2 and n3 began to start.*n3 begins a new start.*directories are empty", "are down"),
         ("hanging-starts", "first: Check whether n2 and n3 hang", "or earlier. Too few|Start n2|Enough nodes ran"),

@@ -69,6 +69,9 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("new-addresses", "Then n1, n2 and n3 restarted with new peer URLs."),
         ("new-addresses", "first: If the cluster has no leader, restart n1, n2 and n3 with the addresses that"),
         ("three-crash-together", "which has probably crashed. Without n1, n2, n3 and n5, too few nodes are running."),
+        ("old-leader-starts-too", "Perhaps these keys are still on n3."),
+        ("three-snapshots", "n1, n2 and n3 were restored from at least 3 different snapshots"),
+        ("two-empty-cannot-join", "If n2 works again now, skip the next steps."),
         ("open-files", "If you have raised the limit, restart n1."),
         ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),
     ],
@@ -83,6 +86,8 @@ def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
         ("wrong-directory", "still timed out"),
         ("wrong-directory-stuck", "Also found"),
         ("two-restored-one-running", "Ask your team"),
+        ("two-restored-both-crash", "Enough nodes ran again"),
+        ("restored-after-lost-disks", "are still down, start them with their old data"),
         ("new-addresses-undone", "new peer URL"),
     ],
 )

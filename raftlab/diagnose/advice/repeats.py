@@ -25,12 +25,11 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
     if not (finding.do_first and finding.waits_for(main)):
         return finding
     left = [new for it in finding.do_first if (new := _rest_of(it, main))]
-    is_repaired = main.place_of("new-cluster") is not None and kinds()[main.kind].restore_repairs == finding.kind
+    restores = main.place_of("new-cluster") is not None
+    is_repaired = restores and kinds()[main.kind].restore_repairs == finding.kind
     if is_repaired or all(_is_done(main, it) for it in left):
         return replace(finding, do_first=main.do_first)
-    can_be_repaired = main.kind in kinds_with("loses-data") or any(
-        it.purpose in _REBUILD and _is_in(main, it) for it in left
-    )
+    can_be_repaired = restores or main.kind in kinds_with("loses-data")
     left = _without_second_rebuild(left, main)
     if can_be_repaired and finding.nodes and replace(finding, do_first=tuple(left)).adds_a_node:
         skip = Advice(tr("If {nodes} <nodes:works|work> again now, skip the next steps."))

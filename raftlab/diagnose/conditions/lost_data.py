@@ -26,7 +26,9 @@ def find_empty_majority(case: Case) -> bool:
         return False
     if (start := history.last("started", new.node, case.start_us, new.at_us)) and start.restored:
         return False  # The winner has the data of a snapshot, so its cluster isn't empty.
-    voters = history.voters(at_us=case.start_us - 1) or history.voters()
+    # A starting node reads its voters one by one, so its list can still be too short.
+    first = history.first("started", start_us=case.start_us - SLACK, end_us=case.start_us) or case.first
+    voters = history.voters(at_us=first.at_us - 1) or history.voters()
     case.voters = [it for it in voters if it in history.files or not never_answered(history, it)]
     case.lost_data.empty_nodes = sorted({it.node for it in case.signs})
     case.lost_data.without_file = _empty_without_a_file(case, new)

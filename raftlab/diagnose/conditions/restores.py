@@ -101,6 +101,7 @@ def find_different_revisions(case: Case) -> bool:
     history, starts_us = case.history, {it.node: it.at_us for it in case.signs}
     opened = (history.first("database-opened", it, at_us, at_us + _DATABASE_OPENS) for it, at_us in starts_us.items())
     found = {int(it.logged.revision): it for it in opened if it}
+    case.mark("middle_revision", found[sorted(found)[1]] if len(found) > 2 else None)
     return (
         len(found) > 1
         and case.mark("low_revision", found[min(found)])

@@ -12,6 +12,8 @@ from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
 
+_FIRST_MESSAGE: Final = 10_000
+"""If the leader's first message makes a node crash, the node follows this leader for at most so many microseconds."""
 _SHORTEST_OUTAGE: Final = SECOND // 2
 """In a rolling restart, the times of two real stops can seem to overlap by this much."""
 
@@ -115,11 +117,12 @@ def _until_a_majority_runs(case: Case) -> Sign:
         if len(case.voters) - len(downs) >= case.majority:
             # If no line shows the stop of another voter, this voter can already be down.
             soon = (it for it in history.all("down", ANY_NODE, at_us + 1, at_us + SLACK) if it.node in case.voters)
-            again = next((it for it in soon if (it.how == "fatal" if it.node == needed.node else it.unseen)), None)
+            restarted = {needed.node, *(it.node for it in history.all("started", ANY_NODE, needed.end_us, at_us))}
+            again = next((it for it in soon if (it.how == "fatal" if it.node in restarted else it.unseen)), None)
             again = again or _stop_of_a_silent_voter(case, at_us)
             if not again:
                 return needed
-            short_run = at_us, again.at_us + MOMENT
+            short_run = at_us, again.at_us + (-_FIRST_MESSAGE if again.how == "fatal" else MOMENT)
             if history.first("leads", ANY_NODE, *short_run) or history.first("follows", needed.node, *short_run):
                 return needed  # A short run with a leader is enough to commit entries.
             at_us = again.at_us

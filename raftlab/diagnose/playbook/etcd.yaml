@@ -315,7 +315,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
         risk: "Risk: a file with a higher revision can lack the keys of the other version. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
-    - text: "If a node's database gives no revision, don't restore yet: its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
+    - text: "If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
       reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
     - &restore-chosen
@@ -359,13 +359,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           purpose: repeat-writes
           command: raftlab etcd writes OLD_DIR --after DB
           risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-          reason: If the cluster has several nodes, give the old directories of all nodes. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`.
+          reason: If the cluster has several nodes, give the old directories of all nodes. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. After a crash, the last confirmed write is often such a command. If it is right and you need it, remove its `#`.
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
           risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a node has followed a leader without the old data, its WAL can end with that leader's writes. You can recognize them, because that leader's WAL has them, too."
-          reason: Each WAL can have confirmed writes that no database has. Run the command for one directory at a time. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. A command that begins with `#` doesn't run, and a comment says why. If it is right and you need it, remove its `#`. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+          reason: Each WAL can have confirmed writes that no database has. Run the command for one directory at a time. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. A command that begins with `#` doesn't run, and a comment says why. After a crash, the last confirmed write is often such a command. If it is right and you need it, remove its `#`. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}, because this node has followed the leader without the old data."
       - &same-hashes
@@ -404,7 +404,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: &remove-and-add |-
         etcdctl member remove ID
         etcdctl member add NAME --peer-urls=PEER_URL
-      reason: &add-one-by-one "If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
+      reason: &add-one-by-one "If the list shows a node without a name, recognize it by its peer URL. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
     - text: "{?!high_revision}{?!other_voters}If the cluster now has a leader and your old keys, start the clients."
       skips_through: new-cluster
     - text: "If you haven't got a working cluster with your old keys, make sure that all nodes are stopped. The next steps rebuild the cluster."
@@ -671,7 +671,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Read the keys of each node, and compare the values that differ. Decide which values are right.
       wipes: true
       command: etcdctl --endpoints=CLIENT_URL get "" --prefix --consistency=s
-      reason: It is possible that most nodes have the wrong values.
+      reason: It is possible that most nodes have the wrong values. `raftlab etcd writes DIR --last 100000` shows which values the clients have written recently. DIR is a node's data directory.
     - text: If only one node has wrong values, and all other nodes are running, remove the bad node. Then add it again.
       wipes: true
       purpose: add-node
@@ -684,7 +684,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       skips_through: restart-watchers
       command: etcdctl alarm disarm
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
-    - text: If several nodes have wrong values, stop the clients. Choose a node with the right values, and run `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot.
+    - text: If several nodes have wrong values, stop the clients. Choose the node with the fewest wrong values, and run `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot.
       wipes: true
       purpose: new-cluster
       command: |-
@@ -692,7 +692,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
       risk: "Risk: nobody can read or write until a majority of the restored nodes runs."
-    - {text: "If you have restored the nodes, remove the alarm. The snapshot contains it, too.", command: etcdctl alarm disarm}
+    - {text: "If you have restored the nodes, remove the alarm. The snapshot contains it, too. Then correct each value that is still wrong, with `etcdctl put`.", command: etcdctl alarm disarm}
     - {<<: *watchers, wipes: true}  # If the alarm has ended, this step must disappear together with the restore.
     - {<<: *same-hashes, text: "After the repair, check that all nodes have the same hash. Stop the clients for this check.", wipes: true}
   no-space:

@@ -58,7 +58,7 @@ advice:
   majority-lost:
     - text: "{?commanded}Open this run with `raftlab debug`, and press `f` to go to the next fault."
       reason: "A command in `raftlab etcd up` stopped {commanded}."
-    - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with <still_down:its|their> old data."
+    - text: "{?back}{?!back.restored}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with <still_down:its|their> old data."
       purpose: start-if-down
       starts: [still_down]
     - text: "{?back}If you didn't stop {signalled} yourself, find out who did: a person, an automatic update, or a liveness probe."

@@ -872,10 +872,13 @@ different-snapshots:
   sign: started
   about: cluster
   when: [find_restored_nodes, find_different_revisions, no_cluster_id_differs]
-  headline: "{low_revision} and {high_revision} were restored from different snapshots, so their data differed."
+  headline:
+    - "{?middle_revision}{nodes} were restored from at least 3 different snapshots, so their data differed."
+    - "{low_revision} and {high_revision} were restored from different snapshots, so their data differed."
   effect: "Raft doesn't repair this. The nodes can look healthy, although they give different values to clients."
   steps:
     low_revision: "{low_revision} starts with revision {low_revision.revision}."
+    middle_revision: "{middle_revision} starts with revision {middle_revision.revision}."
     high_revision: "{high_revision} starts with revision {high_revision.revision}."
 not-restored:
   traits: [data-can-differ]

@@ -23,8 +23,15 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
     database = read_database(after) if after else None
     wals: list[Wal] = []
     notes: list[str] = []
-    for directory in dict.fromkeys(directories):
-        segments, file_notes = wal_files(directory)
+    files = {it: wal_files(it) for it in directories}
+    for directory, (segments, file_notes) in files.items():
+        if not segments:
+            text = tr("there is no WAL in {directory}. Name a node's data directory, or its `--wal-dir`")
+            # A node can have lost its WAL. But a missing directory is probably a typing mistake.
+            if not (directory.is_dir() and any(found for found, _ in files.values())):
+                raise RaftlabError(text.format(directory=directory))
+            notes.append(tr("raftlab skips {directory}, because it has no WAL", directory=directory))
+            continue
         wals.append(Wal(segments, has_alarm=bool(database and database.has_alarm)))
         notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
     writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)

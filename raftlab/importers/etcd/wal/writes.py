@@ -94,7 +94,10 @@ class Write(NamedTuple):
 
 
 def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
-    """Return the files of a WAL in their order, and a note for each other file that looks like a part of it."""
+    """Return the files of a WAL in their order, and a note for each other file that looks like a part of it.
+
+    If the directory has no WAL, both lists are empty.
+    """
     if directory.is_file():  # A later file can replace the entries of this one.
         raise RaftlabError(tr("{file} is a file. Give the path of the folder with all `.wal` files", file=directory))
     for folder in (directory / "member/wal", directory / "wal", directory):
@@ -118,9 +121,7 @@ def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
                 )
         if segments:
             return [*segments.values()], notes
-    raise RaftlabError(
-        tr("there is no WAL in {directory}. Name a node's data directory, or its `--wal-dir`", directory=directory)
-    )
+    return [], []
 
 
 class LogEnd(NamedTuple):
