@@ -66,6 +66,7 @@ class Memory(Struct, frozen=True):
     value: str = ""
     last_request: Request | None = None
     is_wrong: bool = False  # If true, the node has applied one request more than once.
+    other: str = ""  # This is the newest of the other keys, such as "z = 4". It ends with "…" if there are more.
 
 
 class Cell(Struct, frozen=True):
@@ -200,7 +201,8 @@ class Row(Struct, frozen=True):
     def memory_line(self) -> str:
         """Return `memory` in one line, or "" if there is nothing to show."""
         memory = self.memory or Memory()
-        return f"{memory.value} · {memory.last_request} {IS_DONE}" if memory.last_request else memory.value
+        done = f"{memory.last_request} {IS_DONE}" if memory.last_request else ""
+        return " · ".join(filter(None, (memory.value, memory.other, done)))
 
     def with_log_of(self, other: Row) -> Row:
         """Return this row with everything that the `other` row shows about its log."""

@@ -56,12 +56,13 @@ def with_repeat(act: Act, repeat: Repeat, timeline: Timeline, *, is_what_if: boo
 
     def memory(node: Node) -> Memory:
         value, last = node.machine.value(key), node.machine.last_result(client)
-        if node.status is CRASHED or value is None:
+        if node.status is CRASHED:
             return Memory()
         applied = (it for it in node.log if it.client == client and it.index <= node.last_applied)
         numbers = [it.sequence for it in applied if outcomes.get(it.index) != "repeated"]
         request = None if last is None else Request(client, last.sequence)
-        return Memory(f"{key} = {value}", request, is_wrong=len(set(numbers)) < len(numbers))
+        is_wrong = len(set(numbers)) < len(numbers)
+        return Memory("" if value is None else f"{key} = {value}", request, is_wrong, _newest_other_value(node, key))
 
     def asked_node(picture: Picture) -> str | None:
         person = timeline.state(picture.position).clients.get(client)
@@ -75,12 +76,30 @@ def with_repeat(act: Act, repeat: Repeat, timeline: Timeline, *, is_what_if: boo
         return Client(client, tr("has the answer"), name, has_left=True) if name and picture.row(name) else None
 
     def detailed(picture: Picture) -> Picture:
-        nodes = timeline.state(picture.position).nodes
-        picture = picture.with_each_row(lambda it: replace(it, memory=memory(nodes[it.name])))
+        def with_memory(row: Row) -> Row:
+            # A picture can keep a node's old log, so that a later beat shows the change. Then the memory waits, too.
+            node = timeline.state(picture.position).nodes[row.name]
+            if not _shows_applied_entries(row, node):
+                node = timeline.state(act.start.position).nodes[row.name]
+            return replace(row, memory=memory(node))
+
+        picture = picture.with_each_row(with_memory)
         is_crowded = len(picture.bars) > (1 if len(picture.rows) <= 3 else 0)
         return picture if picture.client or is_crowded else replace(picture, client=shown_client(picture))
 
     return act.changed(detailed)
+
+
+def _shows_applied_entries(row: Row, node: Node) -> bool:
+    """Return whether the row's log reaches the node's last applied entry, and is committed up to there."""
+    is_short = bool(row.log) and not row.has_newer and row.log[-1].index < node.last_applied
+    return not is_short and all(it.state == "committed" for it in row.log if it.index <= node.last_applied)
+
+
+def _newest_other_value(node: Node, key: str) -> str:
+    """Return `Memory.other` for a node whose memory already shows `key`."""
+    others = sorted((it.mod_revision, f"{name} = {it.value}") for name, it in node.machine.key_values() if name != key)
+    return others[-1][1] + (", …" if len(others) > 1 else "") if others else ""
 
 
 def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:

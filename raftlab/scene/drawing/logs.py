@@ -117,9 +117,10 @@ def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
     width, height = places.right - x, min(172, layout.row_height - 12)
     scale, middle = height / 172, x + width / 2
     found: list[Shape] = [Box(key, 1, x, y - height / 2, width, height, 11, "", theme.muted, 3)]
-    lines = [(row.memory.value, -24, 60)]
+    value, other = row.memory.value, row.memory.other
+    lines = [(value, -46, 40), (other, -6, 40)] if other else [(value, -24, 60)]
     if request := row.memory.last_request:
-        lines += (str(request), 28, 38), (IS_DONE, 68, 38)
+        lines += (str(request), 36 if other else 28, 38), (IS_DONE, 74 if other else 68, 38)
     for at, (line, down, most) in enumerate(lines):
         size = size_to_fit(line, most * scale, width - 20, bold=True)
         found.append(draw_label(f"{key} {at}", middle, y + down * scale, line, size, ink))
