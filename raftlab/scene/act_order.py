@@ -223,6 +223,7 @@ def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
     """If only some vote requests have arrived, stop the others early. Their receivers would seem to ignore them.
 
     If several candidates have many slow requests, their boxes would cover each other. So these requests don't stay.
+    A slow request also doesn't stay if it would cover the label of a request that has arrived.
     """
     sent = messages_on_their_way(cluster)
     slow = {(it.node, it.to) for it in sent if isinstance(it.message, RequestVote) and runs(cluster, it.to)}
@@ -230,9 +231,10 @@ def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
     if not asked - slow or not asked & slow:
         return act
     bars = (replace(it, asked=tuple(to for to in it.asked if (it.node, to) not in slow)) for it in act.end.bars)
-    stays = len(asked & slow) <= 2 or len({node for node, _ in asked & slow}) == 1
+    has_room = len(asked & slow) <= 2 or len({node for node, _ in asked & slow}) == 1
+    staying = {to for _, to in slow if has_room} - {to for _, to in asked - slow}
     flights = (
-        replace(it, is_late=True, stays=stays, is_slow=stays)
+        replace(it, is_late=True, stays=it.target in staying, is_slow=it.target in staying)
         if it.text in (ASK, PRE_ASK) and (it.source, it.target) in slow
         else it
         for it in act.flights

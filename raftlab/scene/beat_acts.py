@@ -25,7 +25,13 @@ from raftlab.scene.details.links import with_network
 from raftlab.scene.details.nodes import with_pre_vote, with_removed_nodes, with_voter_roles
 from raftlab.scene.hiding import without, without_terms
 from raftlab.scene.lecture.acts import LectureActs
-from raftlab.scene.lecture.details import after_timeout, entries_on_their_way, of_real_cluster, with_timers
+from raftlab.scene.lecture.details import (
+    after_timeout,
+    entries_on_their_way,
+    of_real_cluster,
+    with_timers,
+    without_covered_groups,
+)
 from raftlab.scene.stage import Stage
 from raftlab.scene.story.beat import Beat
 from raftlab.trace import Timeline
@@ -139,6 +145,7 @@ class BeatActs:
                 act = act.changed(lambda it: replace(it.with_frames(beat.look.frames), lit=0))
             elif _is_all_joint(act.start) and _is_all_joint(act.end):
                 act = with_voter_roles(act, beat, self._timeline)
+                act = without_covered_groups(act) if any(it.stays for it in act.flights) else act
             elif beat.wording.is_written or (self._is_what_if and not any(it.stays for it in act.flights)):
                 # The arrow of a message that stays would cross these labels.
                 act = with_removed_nodes(act, beat, self._timeline)

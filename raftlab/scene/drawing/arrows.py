@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from math import copysign
+from math import copysign, inf
 from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr
@@ -65,6 +65,7 @@ def draw_arrows(layout: Layout) -> list[Shape]:
         wider = max(map(tag_width, longer), default=0)
         if longer and layout.row_height >= 100 and right - left - wider >= 54:
             labels[voter.name] = draw_tall_tag(key, theme, right - wider / 2, y, longer, colour)
+            lines += _earlier_vote(layout, arrow, left, right)
             right -= wider + 4
         elif arrow.text == NO or right - left - width >= 90:
             height = min(60, layout.cell_height)
@@ -78,6 +79,19 @@ def draw_arrows(layout: Layout) -> list[Shape]:
         x = right - max(map(tag_width, two_lines(text))) / 2
         labels[name] = draw_tall_tag(key, theme, x, layout.y[name], two_lines(text), theme.faint)
     return lines + [shape for label in labels.values() for shape in label]
+
+
+def _earlier_vote(layout: Layout, refusal: Arrow, left: float, right: float) -> list[Shape]:
+    """Draw the vote that a refusing voter has given to a rival. It has room only if this rival is in the next row."""
+    voter, y = refusal.voter, layout.y[refusal.voter]
+    bar = next((it for it in layout.picture.bars if voter in it.counted and not it.has_votes), None)
+    if refusal.text != NO or bar is None or abs(layout.y.get(bar.node, inf) - y) > layout.row_height + 1:
+        return []
+    rival_y, colour, width = layout.y[bar.node], term_line(bar.term, layout.theme), tag_width(YES)
+    y += copysign(80, rival_y - y)
+    key, tag_key = f"arrow {bar.node} {voter} {YES}", f"{voter} {_TAGS[YES]}"  # not translated
+    arrow = arrow_shapes(key, curve(left + 20, rival_y, right - width - 4, y), (left, rival_y), 20, colour)
+    return arrow + draw_tag(tag_key, layout.theme, right - width / 2, y, 56, YES, colour)
 
 
 def _longer_label(layout: Layout, arrow: Arrow) -> list[str]:
