@@ -374,7 +374,7 @@ def test_the_story_of_an_old_answer_shows_both_values_first() -> None:
     assert [it.sentence[:14] for it in earlier if "confirms it" in it.sentence] == ["n1 sends `x=2`", "n2 sends `x=3`"]
     assert answer.sentence.endswith("`x=2`.")
     assert "`x=3`" in answer.reason
-    assert (end.sentence, end.reason) == ("This run breaks Linearizable Read.", "")
+    assert (end.sentence, end.reason) == ("This run breaks the guarantee “Linearizable Read”.", "")
 
 
 def test_a_slow_clock_breaks_the_true_rules_only_with_the_default_drift() -> None:

@@ -31,7 +31,7 @@ def test_the_lecture_has_three_readable_pages_and_one_for_the_extra_scenes(pages
 
     rules = [[number for number, it in enumerate(parts, 1) if it.rule in words(page)] for page in pages]
     assert rules == [[1, 2], [3, 4, 5, 6], [7, 8, 9], [10, 11, 12, 13]]
-    assert "n2 is in both groups." in words(pages[1])  # Only the chosen picture of scene 4 has this label.
+    assert "n2 is in both frames." in words(pages[1])  # Only the chosen picture of scene 4 has this label.
     texts = [it for page in pages for tile, _ in page.tiles for it in tile.frame.moving if isinstance(it, Text)]
     assert min(it.size for it in texts) >= 38  # These are 10 points.
 

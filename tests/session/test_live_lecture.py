@@ -311,7 +311,7 @@ def test_after_a_broken_rule_no_run_ends_as_if_all_is_well() -> None:
     it.player.go(len(it.player.show.beats))
     press(it, "w")
 
-    assert it.player.show.beats[-1].sentence == "Earlier, nodes disagreed about a committed entry."
+    assert it.player.show.beats[-1].sentence == "Earlier, nodes began to disagree about a committed entry."
     assert it.player.show.beats[-1].reason.startswith("Raft must never let this happen.")
 
 
@@ -1064,7 +1064,7 @@ def test_the_picture_and_the_sentence_name_the_nodes_in_both_majorities() -> Non
     labels = [it.text for it in LectureDrawing(DARK).frame(view).still if it.key.startswith("frame n")]
 
     assert view.scene.sentence == "n2 and n3 are in both majorities."
-    assert " ".join(labels) == "n2 is in both groups. n3 is in both groups."
+    assert " ".join(labels) == "n2 is in both frames. n3 is in both frames."
 
 
 def lines_at(scene: str, step: int) -> dict[str, Path]:

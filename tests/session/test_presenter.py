@@ -1325,7 +1325,7 @@ def test_an_old_voter_counts_until_the_new_list_is_committed() -> None:
     press(it, "1", "c")
 
     assert [row.name for row in stored.after.rows if row.is_learner] == ["n1"]
-    assert it.view().scene.reason == "Other nodes still have n1 in their list of voters."
+    assert it.view().scene.reason == "Only some nodes have n1 in their list of voters."
 
 
 def test_the_bars_of_two_candidates_with_different_lists_name_their_nodes() -> None:

@@ -294,3 +294,29 @@ def test_a_node_wins_before_it_drops_the_membership_change() -> None:
     kinds = [it.kind for it in presenter_after("joint-consensus", "get the log", "1 c").player.show.beats]
 
     assert kinds[-3:] == ["elect.win", "conf.lost", "stays"]
+
+
+@pytest.mark.parametrize("keys", ["1 c 2 c", "1 c > > > 2 c"])
+def test_a_second_action_keeps_the_result_of_the_membership_change(keys: str) -> None:
+    assert "The membership change " in captions_after("joint-consensus", "get the log", keys)[-1]
+
+
+def test_a_commit_counts_voters_if_the_picture_has_other_nodes_too() -> None:
+    text = " ".join(captions_after("joint-consensus", "Can n1 commit", "w"))
+
+    assert "2 of 3 voters are a majority." in text
+    assert "of 3 nodes" not in text
+
+
+def test_the_arrows_of_a_step_down_cross_no_label_of_a_voter() -> None:
+    scene = scene_after("joint-consensus", "Can n1 commit", "/ 4 5 6 enter > > x >")
+
+    assert "steps down" in scene.sentence
+    assert not [it for it in Drawing(DARK).frame(scene).still if isinstance(it, Text) and "voter" in it.text]
+
+
+def test_a_slow_vote_request_does_not_cover_one_that_has_arrived() -> None:
+    scene = scene_after("joint-consensus", "are removed", "4 c 5 c > > > >")
+
+    assert scene.sentence == "n2 and n3 ask for votes in the same term."
+    assert {it.flight.target for it in scene.flying}.isdisjoint(it.voter for it in scene.after.arrows())

@@ -97,7 +97,7 @@ def _partition_lines(layout: Layout) -> list[Shape]:
 
 def _voter_lists(layout: Layout) -> list[Shape]:
     """Write the old and the new list of voters at the lower left, beside the sold tickets."""
-    x, y = layout.places.margin, 1002
+    x, y = layout.places.margin, 995
     return [
         Text(f"voters {at}", 1, x + 325 * at, y, text, size_to_fit(text, 34, 305), layout.theme.ink)  # not translated
         for at, text in enumerate(layout.picture.voter_lists if layout.groups else ())
@@ -159,7 +159,7 @@ def _frames(layout: Layout) -> list[Shape]:
     right = layout.places.width - layout.places.margin - 8
     for name, y in layout.y.items():
         if sum(name in nodes for _, nodes in layout.picture.frames) == 2:
-            lines = two_lines(tr("{node} is in both groups.", node=name))
+            lines = two_lines(tr("{node} is in both frames.", node=name))
             room = right - layout.places.log_x - layout.rows[name].filled(layout.columns) * layout.places.column
             size = min(size_to_fit(it, 40, max(1, room), bold=True) for it in lines)
             for at, line in enumerate(lines if size >= 24 else ()):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.events import ClientAnswered, ClientAsked
+from raftlab.core.events import ClientAnswered, ClientAsked, CommandGiven
 from raftlab.core.quorum import configuration, is_quorum
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
@@ -47,9 +47,13 @@ def nothing_missing(hidden: int) -> str:
 
 
 def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
-    """If a membership change is under way at the user's action, say how far it is at the end. Otherwise return ""."""
+    """If a membership change is under way at the user's `action` or at an earlier one, say how far it is at the end.
+
+    Otherwise return "".
+    """
     end = len(timeline) - 1
-    wanted = _wanted_config(timeline.state(action), commits, action)
+    earlier = (at - 1 for at, it in Past(timeline, action + 1).back(CommandGiven) if not it.scripted)
+    wanted = next(filter(None, (_wanted_config(timeline.state(at), commits, at) for at in (action, *earlier))), None)
     if wanted is None or timeline.header.modified:
         return ""
     cluster = timeline.state(end)

@@ -98,6 +98,7 @@ class Commit(EntryBeat, kw_only=True):
     config: Config  # The leader uses these voters at the time of the commit.
     voters: list[str]  # The leader has counted the copies on these nodes.
     resume_position: int | None = None  # If the entry had to wait, the animation begins at this position.
+    has_non_voters: bool = False  # The cluster also has learners, or nodes that aren't in `config`.
     commits_older: bool = False  # The commit includes entries of older terms.
     has_shown_confirmations: bool = False  # An earlier beat has shown how the entry reached a majority.
     has_own_result: bool = False  # If true, the commit gets its own beat, even after similar commits.

@@ -16,7 +16,7 @@ from raftlab.scene.evidence import first_proven
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.reach import has_majority
 from raftlab.scene.story.beat import Beat, Draft
-from raftlab.scene.story.beat_families import Commit
+from raftlab.scene.story.beat_families import ClientBeat, Commit
 from raftlab.scene.story.captions import write_captions
 from raftlab.scene.story.elections.selection import with_rivals_starts, with_whole_elections, without_repeated_elections
 from raftlab.scene.story.ending import damage_in, last_beat
@@ -29,6 +29,7 @@ from raftlab.scene.story.recordings import proof_beats, way_to_proof
 from raftlab.scene.story.searched.beats import is_from_search, searched_beats
 from raftlab.scene.story.status import status
 from raftlab.scene.story.weights import heaviest, lift_causes, weigh, with_stops_and_returns
+from raftlab.scene.words import is_person
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -112,7 +113,7 @@ def tell(
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
         is_complete: If true, the story tells whole elections, every commit and every deletion, even beyond `most`.
-            Outside a lecture, it also tells each step-down for a higher term.
+            Outside a lecture, it also tells each step-down for a higher term, and each answer to a person.
         is_lecture: This implies `is_complete`. But if no majority runs at the end, repeated elections share one beat.
         has_short_commits: If true, one beat shows how a leader sends an entry, gets confirmations and commits it.
     """
@@ -136,7 +137,8 @@ def tell(
         beats = with_whole_elections(possible, beats)
     elif is_complete or is_lecture:
         always = ("entry.more", "log.drop") if is_lecture else ("entry.more", "log.drop", "down.term")
-        kept = [it for it in possible if it in beats or it.is_about(*always)]
+        answers = [it for it in possible if _is_persons_answer(it) and not is_lecture]  # A lecture shows tickets.
+        kept = [it for it in possible if it in beats or it in answers or it.is_about(*always)]
         beats = with_whole_elections(possible, kept)
     elif len(longer := with_rivals_starts(possible, beats)) <= most + 1:
         beats = longer
@@ -149,6 +151,10 @@ def tell(
     if shows_one_variant and damage_in(timeline, observed.end):
         add_timing_mistake(story.beats, *observed.cluster.off)
     return story
+
+
+def _is_persons_answer(beat: Beat) -> bool:
+    return isinstance(beat, ClientBeat) and beat.is_about("client.told") and is_person(beat.client)
 
 
 def _begins_with_forced_election(timeline: Timeline, start: int) -> bool:

@@ -81,13 +81,14 @@ class Clients:
     def answer(self, event: e.ClientAnswered) -> None:
         """Add a beat if a client gets an interesting result, a refusal or no answer."""
         asked = self._asked.get((event.client, event.sequence))
-        if asked is None or event.meaning == "forgotten":
+        # A story can begin while a person waits for an answer.
+        if (asked is None and not (is_person(event.client) and event.outcome == "ok")) or event.meaning == "forgotten":
             return
         if event.outcome != "ok":
             self._failed.add((event.client, event.sequence))
             self._note_refusal(event)
         # The answer to `x=1` is no news. The answer to a command with several words, such as `add x 1`, is.
-        elif (event.answer and " " in asked.text) or is_person(event.client):
+        elif is_person(event.client) or (event.answer and asked and " " in asked.text):
             label = _answer_label(event)
             draft = Draft(_answer_sentence(event, label))
             self.walk.note(self._beat("client.told", event, draft, tr("has the answer"), label))

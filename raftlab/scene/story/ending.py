@@ -6,10 +6,11 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.origin import RANDOM_RUN
-from raftlab.language import sentences, shown, tr
+from raftlab.language import sentences, tr
 from raftlab.scene.kinds import ALWAYS
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.invariants import broken_words
+from raftlab.scene.story.searched.broken import broken_sentence
 from raftlab.scene.story.status import (
     no_majority,
     rival_leaders,
@@ -29,8 +30,9 @@ if TYPE_CHECKING:
 _EARLIER: Final = {
     "Leader Completeness": tr("Earlier, a leader didn't have a committed entry."),
     "Own Term": tr("Earlier, a leader committed an old entry too soon."),
-    "State Machine Safety": tr("Earlier, nodes disagreed about a committed entry."),
+    "State Machine Safety": tr("Earlier, nodes began to disagree about a committed entry."),
     "Linearizable Read": tr("Earlier, a node answered a read with old data."),
+    "At Most Once": tr("Earlier, a request took effect more than once."),
 }
 """A lecture uses these sentences, because its students don't know the names of the guarantees."""
 
@@ -75,10 +77,12 @@ def _damage_draft(timeline: Timeline, observed: Observed, damage: int, *, is_lec
         return Draft(_EARLIER[broken.invariant], tr("Raft must never let this happen. But a rule is off in this run."))
     texts = (it.draft.sentence for it in observed.beats if it.is_about("broken") and it.position == damage)
     what = next(texts, broken_words(broken))
-    verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
+    verdict = broken_sentence(broken)
     if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
         return Draft(verdict)
     if timeline.time_of(observed.end) == broken.at_us:
         first, *rest = first_sentence_and_rest(what)
         return Draft(first, sentences(*rest, verdict))
+    if broken.invariant == "At Most Once":  # As a headline, this name reads like "the run breaks at most once".
+        return Draft(_EARLIER[broken.invariant], verdict)
     return Draft(verdict, tr("This is what went wrong: {sentence}", sentence=what))

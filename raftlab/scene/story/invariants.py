@@ -35,7 +35,12 @@ def name_evidence(timeline: Timeline, beats: list[Beat]) -> None:
     """
     for beat in (it for it in beats if it.kind == "broken" and it.draft.reason.endswith(_RULE_IS_OFF)):
         event = timeline.event(beat.position)
-        if isinstance(event, e.InvariantBroken) and event.invariant in ("Linearizable Read", "Log Matching"):
+        if not isinstance(event, e.InvariantBroken):
+            continue
+        if event.invariant == "State Machine Safety":
+            first, *rest = first_sentence_and_rest(broken_beat(timeline, beat.position, event).reason)
+            beat.draft = Draft(first, sentences(*rest, _RULE_IS_OFF))
+        elif event.invariant in ("Linearizable Read", "Log Matching"):
             evidence = broken_beat(timeline, beat.position, event).reason.removeprefix(beat.draft.sentence)
             beat.draft = Draft(beat.draft.sentence, sentences(evidence.strip(), _RULE_IS_OFF))
 

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
+from raftlab.core.messages import AppendEntriesReply
 from raftlab.core.model import LEADER
 from raftlab.core.quorum import voters_of
 from raftlab.language import listed, sentences, tr, tr_count
@@ -17,6 +18,7 @@ from raftlab.scene.story.beat import Beat, Draft, Look, Wording
 from raftlab.scene.story.beat_families import Commit, WaitingEntries
 from raftlab.scene.story.entries.blocked import NAMED_ENTRIES
 from raftlab.scene.words import commits_older, distinct_names, entry_name, list_or_count
+from raftlab.trace.looking_back import Past
 from raftlab.view.message_words import indices
 from raftlab.view.voter_words import need_words
 
@@ -93,6 +95,7 @@ class NewCommits:
             "entry.commit", *walk.now, node=leader.name, action_start=stored_at, index=entry.index,
             what=entry_name(entry), config=config, voters=self._counted_copies(leader, entry, config),
         )  # fmt: skip
+        commit.has_non_voters = bool(config.learners) or len(voters_of(config)) < len(walk.cluster.nodes)
         # A lesson tells only a part of a run, and each result matters there. A whole run can have too many.
         commit.has_own_result = walk.start > 0 and entry.text.startswith(("if ", "lease revoke"))  # not translated
         blocked = walk.noted("entry.wait", WaitingEntries)
@@ -157,7 +160,15 @@ class NewCommits:
         because = tr("{node} can't reach {nodes} now. But {nodes} had already sent a confirmation.")
         commit.kind = "entry.can" if self.walk.has("entry.commit") else "entry.commit"
         commit.draft = _commit_draft(commit, because.format(node=commit.node, nodes=list_or_count(gone)))
+        if self.walk.cluster.off and all(self._has_confirmed(name, commit) for name in gone):
+            commit.draft = replace(commit.draft, sure_reason=commit.draft.reason)
         self.walk.note(commit)
+
+    def _has_confirmed(self, name: str, commit: Commit) -> bool:
+        """Return whether a follower's last answer was a confirmation. With a rule off, a refusal can count, too."""
+        arrivals = Past(self.walk.timeline, commit.position).back(e.MessageReceived, node=commit.node)
+        messages = (it.message for _, it in arrivals if it.sender == name)
+        return next((it.success for it in messages if isinstance(it, AppendEntriesReply)), False)
 
     def _note_first(self, leader: Node, entry: Entry, commit: Commit) -> None:
         """Add the beats of the story's first commit. If the entry has come straight through, show its whole way."""
@@ -274,26 +285,26 @@ def _whole_commit_draft(commit: Commit) -> Draft:
     return Draft(sentences(sends, confirm), because)
 
 
-# Learners don't count for a majority. So if a cluster has learners, these sentences say "voters" instead of "nodes".
+# Only voters count for a majority. So if there are other nodes, these sentences say "voters" instead of "nodes".
 
 
 def _majority(commit: Commit) -> str:
     if commit.config.outgoing:
         return tr("A majority of each list has confirmed it.")
-    if commit.config.learners:
+    if commit.has_non_voters:
         return tr("{needed_share} voters are a majority.", needed_share=need_words(commit.config))
     return tr("{needed_share} nodes are a majority.", needed_share=need_words(commit.config))
 
 
 def confirmed_copies(commit: Commit) -> str:
     """Say how many nodes have confirmed the entry."""
-    if commit.config.learners or commit.config.outgoing:
+    if commit.has_non_voters or commit.config.outgoing:
         return tr("{share} voters have confirmed entry {index}.", share=commit.share, index=commit.index)
     return tr("{share} nodes have confirmed entry {index}.", share=commit.share, index=commit.index)
 
 
 def _enough_copies(commit: Commit) -> str:
     text = tr("{needed_share} nodes are enough to commit {what}.")
-    if commit.config.learners:
+    if commit.has_non_voters:
         text = tr("{needed_share} voters are enough to commit {what}.")
     return text.format(needed_share=need_words(commit.config), what=commit.what)

@@ -102,7 +102,7 @@ class NodeFaults:
         if is_removal and (needed := [name for name in who if self._still_votes(name, group)]):
             nodes = list_or_count(needed)
             if any(name not in voters_of(config_of(cluster, name)) for name in needed):
-                return tr("Other nodes still have {nodes} in their list of voters.", nodes=nodes)
+                return tr("Only some nodes have {nodes} in their list of voters.", nodes=nodes)
             return tr_count("{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=nodes)
         if set(who).isdisjoint(voters_of(group.config)):
             if set(who) & _voters_in_change(cluster):
@@ -110,7 +110,7 @@ class NodeFaults:
             lists = [voters_of(config_of(cluster, name)) for name in cluster.nodes if runs(cluster, name)]
             known = [name for name in who if any(name in it for it in lists)]
             is_sure = known and self.walk.timeline.header.is_simulation  # Log files don't show each node's list.
-            text = tr("Other nodes still have {nodes} in their list of voters.")
+            text = tr("Only some nodes have {nodes} in their list of voters.")
             return text.format(nodes=list_or_count(known)) if is_sure else ""
         return "" if is_removal else who_is_left(cluster, group.config, has_returns=bool(group.returning))
 

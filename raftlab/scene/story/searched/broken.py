@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-def _broken_sentence(broken: e.InvariantBroken) -> str:
+def broken_sentence(broken: e.InvariantBroken) -> str:
     """Return a sentence that names the broken invariant. Only some invariants are guarantees of Raft."""
     if broken.invariant in GUARANTEES:
         return tr("This run breaks the guarantee “{name}”.", name=shown(broken.invariant))
@@ -36,7 +36,7 @@ def _broken_sentence(broken: e.InvariantBroken) -> str:
 
 def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) -> Beat:
     """Return the beat that explains how an invariant broke. It names no revision, as the picture shows none."""
-    beat = Beat("broken", position, timeline.time_of(position), _broken_sentence(broken), weight=ALWAYS)
+    beat = Beat("broken", position, timeline.time_of(position), broken_sentence(broken), weight=ALWAYS)
     beat.node = broken.node or ""
     if broken.invariant == "Linearizable Read":
         _explain_old_read(timeline, beat)
@@ -135,13 +135,14 @@ def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry,
 def _applied_differences(timeline: Timeline, position: int) -> Iterator[tuple[Entry, str]]:
     """Yield each entry that a node applies, although a different entry was applied at its index. Add a sentence."""
     first: dict[int, tuple[str, Entry]] = {}
+    step_start = timeline.step_start(position)  # Differences from earlier steps have had their own beats.
     for at, event in enumerate(timeline.events(0, position + 1)):
         if not (isinstance(event, e.EntryApplied | e.EntriesApplied) and event.node):
             continue
         old, new = (timeline.state(it).nodes[event.node] for it in (at - 1, at))
         for own in new.log.between(old.last_applied + 1, new.last_applied):
             other, theirs = first.setdefault(own.index, (new.name, own))
-            if own != theirs:
+            if own != theirs and at >= step_start:
                 sentence = tr(
                     "{name} applies {own} (term {term}) as entry {index}. But {other} has already applied {theirs} "
                     "(term {first_term}) as entry {index}.",
