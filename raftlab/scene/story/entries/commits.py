@@ -205,6 +205,10 @@ class NewCommits:
         ]
         if not older:
             return tr("All earlier entries are committed, too.")
+        if older == [entry]:  # A second name would look like a second entry.
+            return tr(
+                "This entry is older. It is safe now, because a majority has a new entry of term {term}.", term=term
+            )
         if len(older) > NAMED_ENTRIES:
             return commits_older(term, indices(older[0].index, older[-1].index))
         with_entry = older if entry in older else [*older, entry]  # The beat's sentence names `entry`.
