@@ -330,3 +330,11 @@ def test_a_single_node_has_no_network_to_cut() -> None:
     it.press("/")
 
     assert "only one node" in words_on(it.view())
+
+
+def test_a_commit_of_one_older_entry_names_this_entry_only_once() -> None:
+    beats = next(it for it in parts_of("etcd-from-zero") if it.name == "recover").open().show.beats
+
+    (commit,) = (it for it in beats if "commits `x=2`" in it.sentence)
+
+    assert commit.reason == "This entry is older. It is safe now, because a majority has a new entry of term 2."
