@@ -92,6 +92,7 @@ def test_a_wheel_has_each_guide_that_a_text_names(installed: Path, tmp_path: Pat
     texts = "\n".join([*lessons, *(f"{key} {text}" for key, text in read().items())])
     assert not re.findall(r"docs/[\w-]+\.md", texts)
     names = set(re.findall(r"raftlab guide ([a-z-]+)", texts))
+    assert names <= {*run(str(installed), "-I", "-m", "raftlab", "guide", cwd=tmp_path).split()}
     assert "real-etcd" in names
 
     for name in names:

@@ -12,10 +12,10 @@ _GUIDES = {it.stem: it for it in sorted(data_path("docs").glob("*.md"))}
 
 
 @click.command(epilog=examples("raftlab guide real-etcd | less", "raftlab guide own-raft > own-raft.md"))
-@click.argument("name", type=click.Choice(list(_GUIDES)), metavar="NAME")
-def command(name: str) -> None:
+@click.argument("name", type=click.Choice(list(_GUIDES)), required=False, metavar="[NAME]")
+def command(name: str | None) -> None:
     """Print one of raftlab's guides.
 
     The guides are in English. Without NAME, raftlab lists their names.
     """
-    say(*_GUIDES[name].read_text("utf-8").splitlines())
+    say(*(_GUIDES[name].read_text("utf-8").splitlines() if name else _GUIDES))

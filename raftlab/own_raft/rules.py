@@ -92,7 +92,7 @@ _SAME_COMMAND: Final = tr(
 )
 _NO_DELETION: Final = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
 _NEW_SNAPSHOT: Final = tr(
-    "{node} breaks the rule in a line with a new snapshot. When the node shortens its log, each remaining entry must "
+    "{node} breaks the rule when it records a new snapshot. When the node shortens its log, each remaining entry must "
     "keep its index. Also check the recorded field `first`."
 )
 _CONFIRMS_CONFLICT: Final = tr(

@@ -171,7 +171,7 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("quick-restart", "Start n2, n3, n4 and n5", "write: n3, n4 and n5 are down"),
         ("forced-alone", "has a leader again", "no sign that|Start the other nodes|Remove `--force|rebuild"),
         ("empty-and-damaged", "Don't start such a node to get a majority", "[Rr]epair n1 (first|before)|Start n1"),
-        ("two-empty", "If n1 is still running, save its snapshot.*merge.txt", "If n3 is still running, save"),
+        ("two-empty", "If n1 is still running, save a snapshot of n1.*merge.txt", "snapshot of n3"),
         ("two-empty", "If n3 works again now, skip the next steps", "Start n1"),
         ("two-empty-restored", "If the old keys are there, don't stop", "can now mix|at once|stop all nodes"),
         ("all-restored", "has the old keys.*`etcdctl put`.*state=existing", "at once|Stop the clients|stop all nodes"),

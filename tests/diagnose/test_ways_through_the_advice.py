@@ -120,11 +120,13 @@ def test_a_restored_node_with_the_old_keys_needs_no_second_restore() -> None:
     text = as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
     (number,) = re.findall(r"If the old keys are there, go to step (\d+)\.", text)
 
-    assert f"  {number}. Do you also need keys from another file" in text
+    assert re.search(
+        f"  {number}. Do you also need keys.*add each node that this cluster lacks.*hashkv", text, re.DOTALL
+    )
 
 
 def test_the_advice_names_the_wal_that_can_mix_two_versions_of_the_data() -> None:
-    assert "Be careful with the WAL of n2, because" in as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
+    assert "Be careful with the WAL of n2." in as_text(diagnosed(OUTAGES / "emptyrepair-35"), 900)
 
 
 def test_if_several_nodes_have_wrong_values_the_advice_restores_them_and_removes_the_alarm() -> None:

@@ -1962,7 +1962,7 @@ def test_a_line_with_several_changes_does_not_show_which_one_is_unsaved(path, vo
 def test_the_advice_names_the_node_that_records_a_snapshot(path):
     text = said(path, f"{ELECTED}; a log=11; b log=1; a commit=1; b commit=1 first=2 before=1 log=11 command=y")
 
-    assert "b breaks the rule in a line with a new snapshot." in text
+    assert "b breaks the rule when it records a new snapshot." in text
 
 
 @pytest.mark.parametrize(("end", "is_named"), [("c term=1", True), ("c term=1 log=1", False), ("c down=true", False)])

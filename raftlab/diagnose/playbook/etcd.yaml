@@ -211,10 +211,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
-      wipes: true
       purpose: check-keys
       skips_through: new-cluster
-      reason: OLD_KEY is one of the last keys that clients created before the trouble. If the old keys are there, let only the restored nodes run. Keep the data directories of the other nodes. After the last step, add each of these nodes again, with `etcdctl member add` and a new, empty directory.
+      reason: OLD_KEY is one of the last keys that clients created before the trouble. If the old keys are there, let only the restored nodes run. Keep the data directories of the other nodes.
     - text: "{?!later_restore}Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data."
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
@@ -364,15 +363,21 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a node has followed a leader without the old data, its WAL can end with that leader's writes. You can recognize them, because that leader's WAL has them, too."
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a leader lacked the old data, its followers' WALs can end with its writes. To find these writes, also list that leader's WAL."
           reason: Each WAL can have confirmed writes that no database has. Run the command for one directory at a time. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. A command that begins with `#` doesn't run, and a comment says why. After a crash, the last confirmed write is often such a command. If it is right and you need it, remove its `#`. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
-          text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}, because this node has followed the leader without the old data."
+          text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
+      - text: "If you have kept the restored cluster of {later_restore}, add each node that this cluster lacks."
+        wipes: true
+        purpose: add-node
+        command: etcdctl member add NAME --peer-urls=PEER_URL
+        risk: &only-one-node "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
+        reason: Start the added node with a new, empty directory, and with the settings that this command prints. Wait until the node runs before you add the next one.
       - &same-hashes
         text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
         purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
-        reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from it. Do this even if all values are equal, because a transaction can also compare revisions.
+        reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from that database (see `raftlab guide real-etcd`). If all values are equal, the revisions can still differ. In that case, restore the database whose revision is highest.
       - &watchers
         purpose: restart-watchers
         text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
@@ -384,7 +389,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
-    - text: "Stop the clients. If {new_leader} is still running, save its snapshot. Perhaps clients have written new keys to this version of the data."
+    - text: "Stop the clients. If {new_leader} is still running, save a snapshot of {new_leader}. Perhaps clients have written new keys to this version of the data."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
       reason: &new-file Use a new file name, because this command overwrites an older snapshot without a warning.
@@ -679,12 +684,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl member remove ID &&
         etcdctl member add NAME --peer-urls=PEER_URL
       risk: "Risk: until this node runs again, another failure can stop the cluster."
-    - text: If you have added the node again, stop it, and move its data directory to another place. Start it with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
+    - text: If you have done the previous step, stop the bad node. Move its data directory to another place. Start the node with an empty directory and `--initial-cluster-state=existing`. Then remove the alarm.
       wipes: true
       skips_through: restart-watchers
       command: etcdctl alarm disarm
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
-    - text: If several nodes have wrong values, stop the clients. Choose the node with the fewest wrong values, and run `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot.
+    - text: If several nodes have wrong values, or if you can't replace the bad node, stop the clients. Choose the node with the fewest wrong values, and run `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot.
       wipes: true
       purpose: new-cluster
       command: |-
@@ -808,7 +813,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       purpose: add-node
       command: *remove-and-add
       reason: *add-one-by-one
-      risk: "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
+      risk: *only-one-node
     - <<: *stop-all
       text: "If the chosen cluster can't get a majority, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
@@ -1177,7 +1182,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: false
     - <<: *same-hashes
       text: "{?several}Check that all nodes have the same hash. Then start the clients."
-      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from it. Do this even if all values are equal, because a transaction can also compare revisions.
+      reason: Nodes that were restored from different files can look healthy, although their data differs. If the hashes stay different while no client writes, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from that database (see `raftlab guide real-etcd`). If all values are equal, the revisions can still differ. In that case, restore the database whose revision is highest.
     - *watchers
   revision-back: [*watchers]
   slow-disk:

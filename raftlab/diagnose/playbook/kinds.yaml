@@ -912,7 +912,7 @@ restored:
   when: [find_restored_nodes]
   headline: "{nodes} started from a restored snapshot."
   effect: "At {time}, {first} starts with restored data. A restored node doesn't have the changes that were made after the snapshot."
-  steps: {first: "{first} starts with the data of the snapshot.", last_restored: "{last_restored} starts with the data of the snapshot. This is the last such start."}
+  steps: {first: "{first} starts with the data of the snapshot.", last_restored: "{last_restored} is the last node that starts with restored data."}
 
 # -- broken rules ------------------------------------------------------------------------------------------------
 broken-rule:

@@ -51,7 +51,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     begin = tr(
         "the last entry of {file} is entry {index}, so the list begins there. "
         "But a restore or a start without data begins the numbers again. "
-        "If that happened between this file and these WALs, the list can lack writes. {advice}",
+        "If only the file or only the WALs are from before such a start, the list can lack writes. {advice}",
         **facts,
     )
     if all(it.end.entry < database.last_entry for it in wals):
