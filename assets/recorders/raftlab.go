@@ -183,18 +183,42 @@ func raftlabText(command interface{}) string {
 
 // raftlabSum returns a checksum that stays the same when JSON or gob carries the command. 0 means no checksum.
 func raftlabSum(command interface{}) uint32 {
-	v := reflect.Indirect(reflect.ValueOf(command))
-	for i := 0; v.Kind() == reflect.Struct && i < v.NumField(); i++ {
-		if f := v.Field(i); !f.CanInterface() && !f.IsZero() && (f.Kind() <= reflect.Float64 || f.Kind() == reflect.String) {
-			return 0 // JSON and gob lose this lower-case field. A checksum would hide the loss.
-		}
-	}
 	var plain interface{}
-	if data, err := json.Marshal(command); err != nil || json.Unmarshal(data, &plain) != nil {
+	if data, err := json.Marshal(command); err != nil || json.Unmarshal(data, &plain) != nil || raftlabLoses(reflect.ValueOf(command)) {
 		return 0
 	}
 	data, _ := json.Marshal(plain) // This sorts the keys.
 	return crc32.ChecksumIEEE(data)
+}
+
+// raftlabLoses returns whether JSON loses a part of a value. A checksum would hide this loss.
+func raftlabLoses(v reflect.Value) (loses bool) {
+	if !v.IsValid() || v.Type().Implements(reflect.TypeOf((*json.Marshaler)(nil)).Elem()) {
+		return false
+	}
+	switch v.Kind() {
+	case reflect.Int, reflect.Int64:
+		return int64(float64(v.Int())) != v.Int()
+	case reflect.Uint, reflect.Uint64:
+		return uint64(float64(v.Uint())) != v.Uint()
+	case reflect.Ptr, reflect.Interface:
+		return raftlabLoses(v.Elem())
+	case reflect.Slice, reflect.Array:
+		for i := 0; i < v.Len() && !loses && v.Type().Elem().Kind() != reflect.Uint8; i++ {
+			loses = raftlabLoses(v.Index(i))
+		}
+	case reflect.Map:
+		for it := v.MapRange(); it.Next() && !loses; {
+			loses = raftlabLoses(it.Value())
+		}
+	case reflect.Struct:
+		for i := 0; i < v.NumField() && !loses; i++ {
+			f, about := v.Field(i), v.Type().Field(i)
+			isSkipped := about.PkgPath != "" || about.Tag.Get("json") == "-" // The name is in lower case, or has this tag.
+			loses = !f.IsZero() && f.Kind() != reflect.Chan && (isSkipped || raftlabLoses(f))
+		}
+	}
+	return loses
 }
 
 func (m *RaftlabMutex) write() {

@@ -103,7 +103,7 @@ def _sum(command):
     """Return a checksum that stays the same when JSON carries the command. 0 means no checksum."""
     try:
         return zlib.crc32(json.dumps(json.loads(json.dumps(command, default=_plain)), sort_keys=True).encode())
-    except (TypeError, ValueError, RuntimeError, AttributeError):  # JSON can't carry this command.
+    except Exception:  # JSON can't carry this command. Its class can raise any error, and that must not stop the node.
         return 0
 
 

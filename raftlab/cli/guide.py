@@ -18,4 +18,4 @@ def command(name: str | None) -> None:
 
     The guides are in English. Without NAME, raftlab lists their names.
     """
-    say(*(_GUIDES[name].read_text("utf-8").splitlines() if name else _GUIDES))
+    say(*(_GUIDES[name].read_text("utf-8").expandtabs(4).splitlines() if name else _GUIDES))

@@ -147,7 +147,7 @@ class BeatActs:
                 act = with_voter_roles(act, beat, self._timeline)
                 act = without_covered_groups(act) if any(it.stays for it in act.flights) else act
             elif beat.wording.is_written or (self._is_what_if and not any(it.stays for it in act.flights)):
-                # The arrow of a message that stays would cross these labels.
+                # A what-if gets no labels while a message stays, because its arrow would cross them.
                 act = with_removed_nodes(act, beat, self._timeline)
             if self._repeat:
                 act = with_request_numbers(act, beat, self._timeline)

@@ -218,13 +218,21 @@ def test_a_question_about_alarms_gets_no_note(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "words"), [("empty", "etcdctl put -- k v\nnote: raftlab skips"), ("typo", "no WAL in")]
+    ("name", "words"),
+    [
+        ("empty", "etcdctl put -- k v\nnote: raftlab skips"),
+        ("typo", "no WAL in"),
+        ("..", "no WAL in"),
+        ("packed", "doesn't read 0-0.wal.xz"),
+    ],
 )
 def test_a_node_that_has_lost_its_wal_does_not_hide_the_other_writes(name: str, words: str, tmp_path: Path) -> None:
     wal = Writer()
     wal.put(1, 1, b"k")
     wal.write(tmp_path / "wal")
     (tmp_path / "empty").mkdir()
+    (tmp_path / "packed").mkdir()
+    (tmp_path / "packed" / "0-0.wal.xz").touch()
 
     assert words in CliRunner().invoke(main, ["etcd", "writes", str(tmp_path / name), str(tmp_path)]).output
 

@@ -283,6 +283,12 @@ def test_entries_with_the_same_command_are_named_by_their_indexes(caption: str, 
     assert any(words in it for it in captions_after("exactly-once", caption, keys))
 
 
+def test_a_removed_leader_that_is_cut_off_ends_as_an_old_leader() -> None:
+    beats = presenter_after("joint-consensus", "", "> " * 8 + "/ 1 6 enter").player.show.beats
+
+    assert beats[-1].sentence == "n1 is an old leader. It hasn't seen the higher term."
+
+
 def test_a_removed_node_has_its_label_in_a_what_if() -> None:
     show = presenter_after("joint-consensus", "So n1 can add", "1 c").player.show
     rows = show.act(len(show.beats) - 1).end.rows

@@ -38,7 +38,7 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
 
 
 def _is_done(main: Finding, action: Action) -> bool:
-    """Return whether the main advice has the same step, for the same nodes and files."""
+    """Return whether the main advice has the same step with the same command, or its own form of this step."""
     return _is_in(main, action) and (action.purpose in _AFTER_A_RESTORE or main.has_command(action.command))
 
 
@@ -56,7 +56,7 @@ def _without_second_rebuild(actions: list[Action], main: Finding) -> list[Action
         return actions
     if actions[place].purpose == "prepare-rebuild" and main.place_of("prepare-restore") is not None:
         # This rebuild is only for a cluster without a majority, and the main advice ends with a majority.
-        last = next(at for at in range(place, len(actions)) if actions[at].purpose == "restart-watchers")
+        last = next((at for at in range(place, len(actions)) if actions[at].purpose == "restart-watchers"), place)
         return [*actions[:place], *(it for it in actions[last + 1 :] if not _is_in(main, it))]
     if not _is_in(main, actions[place]):
         return actions

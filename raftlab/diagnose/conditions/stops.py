@@ -115,15 +115,8 @@ def _until_a_majority_runs(case: Case) -> Sign:
         downs = history.down_at(case.voters, min(at_us, history.end_us))
         downs = [it for it in downs if it.end_us >= at_us or not it.is_back]
         if len(case.voters) - len(downs) >= case.majority:
-            # If no line shows the stop of another voter, this voter can already be down.
-            soon = (it for it in history.all("down", ANY_NODE, at_us + 1, at_us + SLACK) if it.node in case.voters)
-            restarted = {needed.node, *(it.node for it in history.all("started", ANY_NODE, needed.end_us, at_us))}
-            again = next((it for it in soon if (it.how == "fatal" if it.node in restarted else it.unseen)), None)
-            again = again or _stop_of_a_silent_voter(case, at_us)
-            if not again:
-                return needed
-            short_run = at_us, again.at_us + (-_FIRST_MESSAGE if again.how == "fatal" else MOMENT)
-            if history.first("leads", ANY_NODE, *short_run) or history.first("follows", needed.node, *short_run):
+            again = _next_stop(case, needed, at_us)
+            if not again or _has_a_leader(history, needed.node, at_us, again):
                 return needed  # A short run with a leader is enough to commit entries.
             at_us = again.at_us
             continue
@@ -131,6 +124,23 @@ def _until_a_majority_runs(case: Case) -> Sign:
         if not needed.is_back:
             return needed
         at_us = needed.end_us + 1
+
+
+def _next_stop(case: Case, needed: Sign, at_us: int) -> Sign | None:
+    """Return a stop that ends the majority again, soon after `at_us`. The period `needed` has just ended."""
+    history = case.history
+    restarted = {needed.node, *(it.node for it in history.all("started", ANY_NODE, needed.end_us, at_us))}
+    for stop in history.all("down", ANY_NODE, at_us + 1, at_us + SLACK):
+        # A restarted voter can fail at once. If no line shows the stop of another voter, it can already be down.
+        if stop.node in case.voters and (stop.how == "fatal" if stop.node in restarted else stop.unseen):
+            return stop
+    return _stop_of_a_silent_voter(case, at_us)
+
+
+def _has_a_leader(history: ClusterHistory, node: str, from_us: int, stop: Sign) -> bool:
+    """Return whether some node wins, or `node` follows a leader, between this time and the stop."""
+    to_us = stop.at_us - _FIRST_MESSAGE if stop.how == "fatal" else stop.at_us + MOMENT
+    return bool(history.first("leads", ANY_NODE, from_us, to_us) or history.first("follows", node, from_us, to_us))
 
 
 def _stop_of_a_silent_voter(case: Case, at_us: int) -> Sign | None:

@@ -81,9 +81,17 @@ def _print_copies_alike(lines: list[FileLine]) -> None:
     for line in (it.line for it in lines):
         if line.log and len(line.sums) == len(line.log):
             line.log = [
-                (index, term, texts.setdefault((index, term, checksum), text) if checksum else text)
+                (index, term, _alike(texts.setdefault((index, term, checksum), text), text) if checksum else text)
                 for (index, term, text), checksum in zip(line.log, line.sums, strict=True)
             ]
+
+
+def _alike(first: object, text: object) -> object:
+    """Return the first copy's text, unless the texts name different classes. JSON doesn't show a class."""
+    if first == text:
+        return first
+    one, other = (set(re.findall(r"(\w+)\(", str(it))) for it in (first, text))
+    return text if one - other and other - one else first
 
 
 def _empty_state(node: str) -> State:

@@ -52,6 +52,7 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
     Otherwise return "".
     """
     end = len(timeline) - 1
+    # A later action can follow a change that has already stopped. So also look just before each earlier action.
     earlier = (at - 1 for at, it in Past(timeline, action + 1).back(CommandGiven) if not it.scripted)
     wanted = next(filter(None, (_wanted_config(timeline.state(at), commits, at) for at in (action, *earlier))), None)
     if wanted is None or timeline.header.modified:

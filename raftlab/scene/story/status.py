@@ -39,6 +39,8 @@ def status(cluster: Cluster) -> str:
         return tr("{leader} leads term {current_term}.", leader=leader.name, current_term=leader.current_term)
     if voters == (leader.name,):
         return tr("{leader} leads. It is the only voter.", leader=leader.name)
+    if leader.name not in voters and any(cluster.nodes[it].current_term > leader.current_term for it in voters):
+        return tr("{leader} is an old leader. It hasn't seen the higher term.", leader=leader.name)
     return (
         _missing_voters(cluster, leader.name, voters)
         or _different_logs(cluster, leader, voters)

@@ -76,7 +76,7 @@ class DiagnosedRun:
         return () if self.history.simulated else hidden_losses(self.periods, self.timeline)
 
     @cached_property
-    def gaps(self) -> Sequence[Period]:
+    def interruptions(self) -> Sequence[Period]:
         """The periods in which a real cluster has no leader, or a node perhaps doesn't run. The earliest is first."""
         real = () if self.history.simulated else self.periods
         return sorted(

@@ -251,7 +251,7 @@ class DebugScreen(Screen[None]):
         view = self.view
         self.query_one(EventList).show(view)
         self.query_one(SceneView).show(self._scene(view))
-        self.query_one(TimeScale).show(view, run.gaps if (run := self.diagnosing.for_picture) else ())
+        self.query_one(TimeScale).show(view, run.interruptions if (run := self.diagnosing.for_picture) else ())
         self.tabs.show(view)
         title = "" if self._follow and self._follow.warning else self._title  # A long title would hide the warning.
         show_title(self.query_one(TitleLine), title, view, self.opened, self._follow.words if self._follow else "")

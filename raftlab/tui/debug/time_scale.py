@@ -126,6 +126,8 @@ class TimeScale(Cells):
         from_us, to_us = span.from_us, min([span.to_us, *ends])
         names = ("", span.leader, original_name(span.leader or ""))  # A gap of the whole cluster has no node.
         first, last = (bisect_left(self._gaps, it, key=lambda gap: gap.from_us) for it in (from_us, to_us))
+        earlier = (self._gaps[at] for at in reversed(range(first)))  # A pause can begin before such a second span.
+        from_us = max(from_us, next((it.to_us for it in earlier if it.node and it.node in names), from_us))
         for gap in (it for it in self._gaps[first:last] if it.node in names):
             if from_us <= gap.from_us:
                 yield from_us, gap.from_us

@@ -1,5 +1,5 @@
 import sys
-from dataclasses import dataclass
+from dataclasses import dataclass, make_dataclass
 from enum import Enum
 from typing import NamedTuple
 
@@ -24,9 +24,21 @@ class Plain:
         self.key = "x"
 
 
+class Lazy:
+    __slots__ = ()
+
+    def __getattr__(self, name):
+        raise KeyError(name)
+
+    def __repr__(self):
+        return "lazy"
+
+
 # Each pair has the leader's command and the follower's copy.
 SAME = [(Op(Kind.PUT, "x"), {"key": "x", "kind": 1}), (Pair("x", 1), ["x", 1]), (Plain(), {"key": "x"}), (b"x", b"x")]
+SAME.append((Lazy(), Lazy()))
 PAIRS = {"Same": SAME, "OtherValue": [(Op(Kind.PUT, "x"), {"key": "y", "kind": 1})], "LostField": [(b"x", b"")]}
+PAIRS["OtherClass"] = [(make_dataclass("Get", ["key"])("x"), make_dataclass("Delete", ["key"])("x"))]
 for node, role in enumerate(["leader", "follower"]):
     log = [(1, it[node]) for it in PAIRS[sys.argv[1]]]
     Record({"node": node, "term": 1, "role": role, "vote": 0, "commit": 0, "log": log}.copy)

@@ -54,3 +54,13 @@ func TestSame(t *testing.T) {
 func TestOtherValue(t *testing.T) { store([2]interface{}{Op{Key: "x"}, byJSON(Op{Key: "y"})}) }
 
 func TestLostField(t *testing.T) { store([2]interface{}{Op{lost: 7}, byGob(Op{lost: 7})}) }
+
+func TestLostInnerField(t *testing.T) {
+	type Inner struct {
+		Key   string
+		bytes []byte
+	}
+	store([2]interface{}{[]Inner{{"x", []byte{7}}}, []Inner{{"x", nil}}})
+}
+
+func TestRoundedNumber(t *testing.T) { store([2]interface{}{1<<60 + 1, byJSON(1<<60 + 1)}) }

@@ -27,9 +27,10 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
     for directory, (segments, file_notes) in files.items():
         if not segments:
             text = tr("there is no WAL in {directory}. Name a node's data directory, or its `--wal-dir`")
-            # A node can have lost its WAL. But a missing directory is probably a typing mistake.
-            if not (directory.is_dir() and any(found for found, _ in files.values())):
-                raise RaftlabError(text.format(directory=directory))
+            # A node can have lost its WAL. But a missing directory, or a WAL in another place, is the user's mistake.
+            has_lost_wal = directory.is_dir() and not any(directory.rglob("*.wal*"))
+            if not (has_lost_wal and any(found for found, _ in files.values())):
+                raise RaftlabError("\n".join([text.format(directory=directory), *file_notes]))
             notes.append(tr("raftlab skips {directory}, because it has no WAL", directory=directory))
             continue
         wals.append(Wal(segments, has_alarm=bool(database and database.has_alarm)))

@@ -96,14 +96,14 @@ class Write(NamedTuple):
 def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
     """Return the files of a WAL in their order, and a note for each other file that looks like a part of it.
 
-    If the directory has no WAL, both lists are empty.
+    If the directory has no WAL, the first list is empty.
     """
     if directory.is_file():  # A later file can replace the entries of this one.
         raise RaftlabError(tr("{file} is a file. Give the path of the folder with all `.wal` files", file=directory))
+    notes = []
     for folder in (directory / "member/wal", directory / "wal", directory):
         paths = folder.iterdir() if folder.is_dir() else ()  # `glob` would hide a missing permission.
         segments: dict[str, Path] = {}
-        notes = []
         found = (it for it in paths if ".wal" in it.name and (it.is_file() or not it.exists()))
         # When etcd repairs a file, it keeps a copy with the ending `.broken`. Prefer the repaired file.
         for path in sorted(found, key=lambda it: (it.name.partition(".")[0], it.suffix == ".broken", it.name)):
@@ -121,7 +121,7 @@ def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
                 )
         if segments:
             return [*segments.values()], notes
-    return [], []
+    return [], notes
 
 
 class LogEnd(NamedTuple):
