@@ -191,16 +191,12 @@ func raftlabSum(command interface{}) uint32 {
 	return crc32.ChecksumIEEE(data)
 }
 
-// raftlabLoses returns whether JSON loses a part of a value. A checksum would hide this loss.
+// raftlabLoses returns whether JSON loses a field of a value. A checksum would hide this loss.
 func raftlabLoses(v reflect.Value) (loses bool) {
 	if !v.IsValid() || v.Type().Implements(reflect.TypeOf((*json.Marshaler)(nil)).Elem()) {
 		return false
 	}
 	switch v.Kind() {
-	case reflect.Int, reflect.Int64:
-		return int64(float64(v.Int())) != v.Int()
-	case reflect.Uint, reflect.Uint64:
-		return uint64(float64(v.Uint())) != v.Uint()
 	case reflect.Ptr, reflect.Interface:
 		return raftlabLoses(v.Elem())
 	case reflect.Slice, reflect.Array:

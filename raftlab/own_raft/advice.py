@@ -136,8 +136,10 @@ def _only_leaders_commit(facts: Facts) -> str:
 def _stuck_at_snapshot(facts: Facts) -> str:
     """Return advice if a follower installs a snapshot, and then gets none of the leader's later entries."""
     installed = {it.node: it.index for it in facts.since_win if type(it) is e.SnapshotInstalled}
+    log = facts.logs[facts.leader]
     for node in facts.in_leaders_term:
-        if installed.get(node) == facts.logs[node].last_index < facts.logs[facts.leader].last_index:
+        # If the leader has a newer snapshot, the node needs InstallSnapshot again.
+        if log.snapshot_index <= facts.logs[node].last_index == installed.get(node, -1) < log.last_index:
             return tr(
                 "{node} installs a snapshot up to entry {index}, but gets no later entry. After InstallSnapshot, the "
                 "leader must set `nextIndex` to {next}. The follower must compare `prevLogTerm` with the snapshot's "

@@ -76,7 +76,7 @@ class Facts:
         if all(len(it.text) != LONGEST_COMMAND for event in self.events for it in appended_by(event)):
             return ""
         return tr(
-            "raftlab can't compare commands of {count} or more characters, and this run has some. "
+            "The recorder cuts a command after {count} characters. raftlab can't compare such commands. "
             "To check that they arrive unchanged, use shorter commands in your test.",
             count=LONGEST_COMMAND,
         )

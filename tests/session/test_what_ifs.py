@@ -232,11 +232,11 @@ def test_an_entry_that_adds_only_learners_is_not_called_a_new_list_of_voters() -
     ("caption", "keys", "reason"),
     [
         ("We want to replace", "1 c", ""),
-        ("get the log", "1 c", "has stopped. The list of voters still has n1, n2 and n3."),
-        ("get the log", "2 c 1 c", "The membership change isn't finished."),
+        ("get the log", "1 c", "haven't changed: they are still n1, n2 and n3."),
+        ("get the log", "2 c 1 c", "haven't changed: they are still n1, n2 and n3."),
         ("Can n1 commit", "5 c 6 c", "The membership change isn't finished."),
-        ("Can n1 commit", "1 c", "The membership change is finished. The list of voters has n4, n5 and n6."),
-        ("So n1 can add", "1 c", "The membership change is finished. The list of voters has n4, n5 and n6."),
+        ("Can n1 commit", "1 c", "The voters have changed: they are now n4, n5 and n6."),
+        ("So n1 can add", "1 c", "The voters have changed: they are now n4, n5 and n6."),
         ("leader of term 2", "5 c", ""),
     ],
 )
@@ -289,6 +289,23 @@ def test_a_removed_leader_that_is_cut_off_ends_as_an_old_leader() -> None:
     assert beats[-1].sentence == "n1 is an old leader. It hasn't seen the higher term."
 
 
+@pytest.mark.parametrize(
+    ("name", "keys", "words"),
+    [
+        ("joint-consensus", "> > > 1 / enter", "they are now n4, n5 and n6."),
+        ("single-server-change", "> > > 1 / enter > > w > w", "they are still n1, n2 and n3."),
+    ],
+)
+def test_the_end_names_the_committed_voters_and_not_those_of_an_old_leader(name: str, keys: str, words: str) -> None:
+    assert words in presenter_after(name, "", keys).player.show.beats[-1].reason
+
+
+def test_a_commit_of_older_entries_does_not_name_its_own_entry_again() -> None:
+    beats = presenter_after("removed-leader", "", "> 1 z").player.show.beats
+
+    assert ["older `x=11`" in it.reason for it in beats if "commits `x=11`" in it.sentence] == [False]
+
+
 def test_a_removed_node_has_its_label_in_a_what_if() -> None:
     show = presenter_after("joint-consensus", "So n1 can add", "1 c").player.show
     rows = show.act(len(show.beats) - 1).end.rows
@@ -304,7 +321,7 @@ def test_a_node_wins_before_it_drops_the_membership_change() -> None:
 
 @pytest.mark.parametrize("keys", ["1 c 2 c", "1 c > > > 2 c"])
 def test_a_second_action_keeps_the_result_of_the_membership_change(keys: str) -> None:
-    assert "The membership change " in captions_after("joint-consensus", "get the log", keys)[-1]
+    assert "The voters haven't changed" in captions_after("joint-consensus", "get the log", keys)[-1]
 
 
 def test_a_commit_counts_voters_if_the_picture_has_other_nodes_too() -> None:

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.configuration import config_at
 from raftlab.core.events import ClientAnswered, ClientAsked, CommandGiven
-from raftlab.core.quorum import configuration, is_quorum
+from raftlab.core.quorum import is_quorum
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
 from raftlab.scene.story.beat import Beat, Look
@@ -16,7 +17,7 @@ from raftlab.trace.looking_back import Past
 
 if TYPE_CHECKING:
     from raftlab.core.commands import Propose
-    from raftlab.core.model import Cluster, Config
+    from raftlab.core.model import Cluster, Config, Node
     from raftlab.scene.picture import Picture
     from raftlab.scene.story.walk import Commits
     from raftlab.trace import Timeline
@@ -51,33 +52,37 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
 
     Otherwise return "".
     """
-    end = len(timeline) - 1
     # A later action can follow a change that has already stopped. So also look just before each earlier action.
     earlier = (at - 1 for at, it in Past(timeline, action + 1).back(CommandGiven) if not it.scripted)
-    wanted = next(filter(None, (_wanted_config(timeline.state(at), commits, at) for at in (action, *earlier))), None)
-    if wanted is None or timeline.header.modified:
+    states = (_voters_state(timeline, commits, it) for it in (action, *earlier))
+    during = [config for config, is_changing in states if is_changing]
+    if not during or timeline.header.modified:
         return ""
-    cluster = timeline.state(end)
-    config = configuration(cluster)
-    learners = {*wanted.learners, *wanted.learners_next}
-    is_reached = set(config.voters) == set(wanted.voters) and set(config.learners) == learners
-    # Without a leader, a node that has the new list can still win and continue the change.
-    if _wanted_config(cluster, commits, end) or not (is_reached or cluster.leader()):
+    old, (new, is_changing) = during[-1], _voters_state(timeline, commits, len(timeline) - 1)
+    if is_changing:
         return tr("The membership change isn't finished.")
-    voters = list_or_count(config.voters, NAMED_VOTERS)
-    if is_reached:
-        return tr("The membership change is finished. The list of voters has {voters}.", voters=voters)
-    return tr("The membership change has stopped. The list of voters still has {voters}.", voters=voters)
+    voters = list_or_count(new.voters, NAMED_VOTERS)
+    if set(new.voters) == set(old.outgoing or old.voters):
+        return tr("The voters haven't changed: they are still {voters}.", voters=voters)
+    return tr("The voters have changed: they are now {voters}.", voters=voters)
 
 
-def _wanted_config(cluster: Cluster, commits: Commits, position: int) -> Config | None:
-    """Return the configuration of the membership change that is under way at `position`, or None."""
-    leader, config = cluster.leader(), configuration(cluster)
-    if leader and leader.catch_up:
-        return leader.catch_up.target
-    entries = (it.log.entry(it.config_index) for it in cluster.nodes.values() if it.config == config)
-    is_committed = any(it is None or commits.has(it.index, it.term, position) for it in entries)
-    return None if is_committed and not config.outgoing else config
+def _voters_state(timeline: Timeline, commits: Commits, position: int) -> tuple[Config, bool]:
+    """Return the newest committed configuration, and whether a change is under way.
+
+    No single node can tell this: an old leader has an old configuration, and a restarted node has forgotten commits.
+    """
+    cluster = timeline.state(position)
+
+    def last_committed(node: Node) -> int:
+        found = (it.index for it in node.log if commits.has(it.index, it.term, position))
+        return max(found, default=node.log.snapshot_index)
+
+    best, leader = max(cluster.nodes.values(), key=last_committed), cluster.leader()
+    commit = last_committed(best)
+    config, _ = config_at(best, commit)
+    has_open_entry = any(it.config_index > commit for it in cluster.nodes.values())
+    return config, has_open_entry or bool(config.outgoing or (leader and leader.catch_up))
 
 
 def who_caught_up(before: Picture, after: Picture) -> str:

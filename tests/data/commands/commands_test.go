@@ -62,5 +62,3 @@ func TestLostInnerField(t *testing.T) {
 	}
 	store([2]interface{}{[]Inner{{"x", []byte{7}}}, []Inner{{"x", nil}}})
 }
-
-func TestRoundedNumber(t *testing.T) { store([2]interface{}{1<<60 + 1, byJSON(1<<60 + 1)}) }

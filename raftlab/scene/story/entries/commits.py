@@ -205,14 +205,14 @@ class NewCommits:
         ]
         if not older:
             return tr("All earlier entries are committed, too.")
-        if older == [entry]:  # A second name would look like a second entry.
+        if entry in older:  # A second name would look like a second entry.
             return tr(
                 "This entry is older. It is safe now, because a majority has a new entry of term {term}.", term=term
             )
         if len(older) > NAMED_ENTRIES:
             return commits_older(term, indices(older[0].index, older[-1].index))
-        with_entry = older if entry in older else [*older, entry]  # The beat's sentence names `entry`.
-        return commits_older(term, listed(distinct_names(with_entry)[: len(older)]))
+        # The beat's sentence names `entry`, so the older entries need other names.
+        return commits_older(term, listed(distinct_names([*older, entry])[:-1]))
 
     def _is_users_first(self, entry: Entry, commit: Commit) -> bool:
         """Return whether this is the user's new entry, and all commit beats so far are about entries before it."""
