@@ -44,7 +44,7 @@ def test_a_database_that_the_new_cluster_has_used_never_gets_its_old_wal_back() 
     ("folder", "goal"),
     [
         ("wrong-directory", "Do you also need keys from another file, such as a snapshot that you have saved?"),
-        ("no-databases", "Run `journalctl -k`"),
+        ("no-databases", "When the cluster works again, check your newest keys"),
     ],
 )
 def test_a_repair_without_a_restore_names_the_next_step(folder: str, goal: str) -> None:
@@ -72,6 +72,9 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("old-leader-starts-too", "Perhaps these keys are still on n3."),
         ("three-snapshots", "n1, n2 and n3 were restored from at least 3 different snapshots"),
         ("two-empty-cannot-join", "If n2 works again now, skip the next steps."),
+        ("no-databases", "choose a backup, even one with a lower revision"),
+        ("databases-made-from-wals", "check your newest keys, and the oldest keys that no client has changed."),
+        ("damaged-wals-with-users", "export ETCDCTL_USER=root:PASSWORD"),
         ("open-files", "If you have raised the limit, restart n1."),
         ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),
     ],
@@ -88,6 +91,7 @@ def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
         ("two-restored-one-running", "Ask your team"),
         ("two-restored-both-crash", "Enough nodes ran again"),
         ("restored-after-lost-disks", "are still down, start them with their old data"),
+        ("four-down", "ETCDCTL_USER"),
         ("new-addresses-undone", "new peer URL"),
     ],
 )

@@ -19,6 +19,7 @@ _NO_ENDPOINTS: Final = re.compile(r"\betcdctl(?: (?!--endpoints)[^\s;&|>]+)+(?= 
 RUNNING_NODE: Final = tr("RUNNING_NODE is the client URL of a running node, such as `http://HOST:2379`.")
 EACH_NODE: Final = tr("EACH_NODE lists the client URLs of all nodes, with commas between them.")
 TLS_NOTE: Final = tr("If your client URLs begin with `https://`, add your TLS flags.")
+_USER_NOTE: Final = tr("If authentication is still on, first run `export ETCDCTL_USER=root:PASSWORD`.")
 _OLD_TOOL: Final = tr("If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`.")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
@@ -108,7 +109,11 @@ def with_endpoints(known: Evidence, finding: Finding) -> Finding:
 
     def explained(action: Action) -> Action:
         needs_tls_note = action is first_command and not known.timeline.header.plain_clients
-        note = sentences(known.old_etcd if action is first_mention else "", TLS_NOTE if needs_tls_note else "")
+        note = sentences(
+            known.old_etcd if action is first_mention else "",
+            TLS_NOTE if needs_tls_note else "",
+            _USER_NOTE if action is first_command and known.history.first("auth-enabled") else "",
+        )
         reason = sentences(RUNNING_NODE if action is first_placeholder else "", action.reason)
         return replace(action, note=note, reason=reason)
 

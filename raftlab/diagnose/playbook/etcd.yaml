@@ -302,7 +302,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
-      risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. Don't start such a node to get a majority."
+      risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. If a node has lost its `.wal` files, don't start it to get a majority."
       reason: A majority also applies the last entries in the WAL.
     - text: "If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
       reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
@@ -310,6 +310,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - &compare-files
         text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Then choose the file with the highest revision."
         command: etcdutl snapshot status DB -w table
+        risk: "Risk: if etcd has made a new database from a WAL, this database can lack the keys of an earlier restore. If it lacks your oldest unchanged keys, choose a backup, even one with a lower revision."
         reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node with a good database was in the majority until the last writes, prefer its database. Older backups can lack changes, and so can nodes that left the majority earlier.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
@@ -358,7 +359,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           purpose: repeat-writes
           command: raftlab etcd writes OLD_DIR --after DB
           risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-          reason: If the cluster has several nodes, give the old directories of all nodes. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. After a crash, the last confirmed write is often such a command. If it is right and you need it, remove its `#`.
+          reason: If the cluster has several nodes, give the old directories of all nodes. Read raftlab's notes. They say whether entries are missing. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. After a crash, the last confirmed write is often such a command. If it is right and you need it, remove its `#`.
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
@@ -374,7 +375,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: &only-one-node "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
         reason: Start the added node with a new, empty directory, and with the settings that this command prints. Wait until the node runs before you add the next one.
       - &same-hashes
-        text: If you have restored or added nodes, check that all nodes have the same hash. Then start the clients.
+        text: If you have restored or added nodes, check that all nodes have the same hash. Also read your oldest and your newest keys. Then start the clients.
         purpose: compare-hashes
         command: etcdctl endpoint hashkv --cluster
         reason: If the hashes stay different, keep all data. Compare the keys of the nodes to find the complete database. Then restore each node from that database (see `raftlab guide real-etcd`). If all values are equal, the revisions can still differ. In that case, restore the database whose revision is highest.
@@ -581,6 +582,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?is_damaged_alone}If you have restored {node}, list the writes that the restored file can lack. Read the commands, and run them in their order. Then start the clients."
       - <<: *watchers
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
+    - text: "{?!wal}When the cluster works again, check your newest keys, and the oldest keys that no client has changed."
+      reason: If somebody has moved `member/snap`, etcd has made a new database from the WAL. If the cluster was ever restored from a snapshot, this database lacks that snapshot's keys.
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
     - text: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:

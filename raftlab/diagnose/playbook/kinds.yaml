@@ -119,7 +119,7 @@ empty-majority:
     - "{nodes} started without <nodes:its|their> data and formed a new, empty cluster."
   effect:
     - "The databases differed: {high_revision} had revision {high_revision.revision}, but the new leader {low_revision} had only {low_revision.revision}. etcd skips a new entry if its database has already applied this index. So writes can time out."
-    - "{high_revision} still had a database with keys. etcd skips a new entry if its database has already applied this index. So writes can time out."
+    - "At least {high_revision} still had a database with keys. The nodes can have different data now. etcd skips a new entry if its database has already applied this index. So writes can time out."
     - "{?has_unknown_database}From {time} on, writes can time out, or the old keys can be missing. Perhaps these keys are still on {other_voters}."
     - "{?has_unknown_database}From {time} on, writes can time out, or the old keys can be missing."
     - "From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {other_voters}."

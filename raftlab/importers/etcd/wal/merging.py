@@ -50,8 +50,8 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
         raise RaftlabError(text.format(**facts))
     # A restore with an old token keeps the IDs, but begins the indexes again. No file proves that this has happened.
     begin = tr(
-        "the last entry of {file} is entry {index}, so the list begins there. "
-        "But a restore or a start without data begins the numbers again. "
+        "the last entry of {file} is entry {index}, so the list begins there. The file usually has this entry's data. "
+        "A restore or a start without data begins the numbers again. "
         "If only the file or only the WALs are from before such a start, the list can lack writes. {advice}",
         **facts,
     )
