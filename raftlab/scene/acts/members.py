@@ -12,7 +12,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, majority_bars, with_copied_log
 from raftlab.scene.acts.messages import SOON_US, answer_flights
 from raftlab.scene.picture import JOINT, Bar
-from raftlab.scene.reach import commits_lists_first, own_copy
+from raftlab.scene.reach import commits_lists_first, messages_on_their_way, own_copy
 
 if TYPE_CHECKING:
     from raftlab.scene.acts.director import Director
@@ -46,9 +46,14 @@ def show_send_joint(director: Director, beat: ConfigEntry) -> Act:
     last = director.timeline.index_at(beat.at_us + SOON_US)
     events = enumerate(director.timeline.events(position, last), position)
     confirmed = (at for at, it in events if isinstance(it, ProgressChanged) and (it.match_index or 0) >= index)
-    soon = director.state(next(confirmed, last)).nodes
-    have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
-    flights = tuple(Flight("entry", node, name, JOINT, term, is_late=name not in have) for name in others)
+    soon = director.state(next(confirmed, last))
+    have = [name for name in others if name in soon.nodes and soon.nodes[name].log.term_at(index) == term]
+    # A slow message that vanishes at its receiver would seem to have arrived.
+    slow = {it.to for it in messages_on_their_way(soon) if it.node == node and it.fate == "deliver"} - {*have}
+    flights = tuple(
+        Flight("entry", node, it, JOINT, term, is_late=it not in have, stays=it in slow, is_slow=it in slow)
+        for it in others
+    )
     return Act(start, with_copied_log(start, node, have), flights)
 
 
