@@ -531,7 +531,7 @@ def test_nobody_sends_an_entry_before_leading() -> None:
         (1, 1000, "", "n1 leads. It is the only voter."),
         (3, 400, "", "n1 leads."),
         (3, 1000, "", "n1 leads, and all 3 nodes have the same log."),
-        (3, 505, "", "n1 leads. n2 and n3 do not have the leader's log yet."),
+        (3, 505, "", "n1 leads. n2 and n3 do not have its newest entry yet."),
         (3, 505, "{at: 400ms, partition: [[n1, n2], [n3]]}", "n1 leads. It gets no answers from n3."),
         (3, 505, "{at: 400ms, crash: n3}", "n1 leads. n3 is not running."),
         (3, 505, "{at: 400ms, pause: n3}", "n1 leads. n3 is not running."),
@@ -578,7 +578,7 @@ script:
         ("promoted-learner", "conf.learn", []),
         ("one-change-at-a-time", "conf.learn", []),
         ("both-halves", "conf.learn", []),
-        ("single-server-change", "conf.learn", ["n1 first sends the log to n4."]),
+        ("learner-promotion", "conf.learn", ["n1 first sends the log to n4."]),
     ],
 )
 def test_a_sentence_tells_what_is_new_since_the_last_one(name: str, kind: str, sentences: list[str]) -> None:

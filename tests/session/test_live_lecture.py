@@ -1722,3 +1722,10 @@ def test_the_scenario_stale_read_shows_a_stale_read_without_its_rule() -> None:
 
     assert part is not None
     assert "n1 answers with the old value `x=1`." in [it.sentence for it in part.begin().show.beats]
+
+
+def test_the_last_caption_names_the_waiting_reader_whom_the_picture_shows() -> None:
+    it = at_first("old-read", "read.ask")
+    press(it, "4", "c")
+
+    assert it.player.show.beats[-1].reason.endswith("majority. Dan still waits.")

@@ -343,3 +343,55 @@ def test_a_slow_vote_request_does_not_cover_one_that_has_arrived() -> None:
 
     assert scene.sentence == "n2 and n3 ask for votes in the same term."
     assert {it.flight.target for it in scene.flying}.isdisjoint(it.voter for it in scene.after.arrows())
+
+
+SINGLE, JOINT = "single-server-change", "joint-consensus"
+HALVES = "/ 1 2 3 enter"
+
+
+@pytest.mark.parametrize(
+    ("name", "caption", "keys", "words"),
+    [
+        (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches no majority"),
+        (SINGLE, "counts n4", "2 c 1 c", "No running node uses n1's new list of voters. Too few voters still run."),
+        (SINGLE, "removes n3", "1 c", "No running node uses n1's new list of voters. A majority still runs."),
+        (JOINT, "So n1 can add", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
+        (JOINT, "So n1 can add", HALVES, "n1 has no votes. It isn't in its own list of voters."),
+        (JOINT, "no longer counts itself", "1 c", "A majority still runs."),
+        (SINGLE, "commits the new list", "1 c", "3 of 4 nodes still run. That is a majority."),
+        (SINGLE, "starts to send", "4 c", "n2 and n3 do not have its newest entry yet."),
+    ],
+)
+def test_a_what_if_says_which_voters_count(name: str, caption: str, keys: str, words: str) -> None:
+    assert any(words in it for it in captions_after(name, caption, keys))
+
+
+def test_a_crash_gets_no_verdict_if_a_list_on_its_way_can_change_the_majority() -> None:
+    crash, *later = captions_after(SINGLE, "removes n3", "3 c 1 c")
+
+    assert crash == "Leader n1 crashes. No running node uses n1's new list of voters."
+    assert any("becomes the leader" in it for it in later)
+
+
+def test_a_caption_names_the_lost_terms_only_once() -> None:
+    beats = presenter_after(JOINT, "So n1 can add", HALVES).player.show.beats
+
+    assert [fits_one_line("", it.reason) for it in beats if "terms in a row" in it.reason] == [True]
+
+
+def test_an_older_term_is_not_the_reason_if_too_few_nodes_run() -> None:
+    beats = presenter_after("exactly-once", "", "> " * 6 + "3 c").player.show.beats
+
+    assert [it.kind for it in beats if it.is_about("entry.")] == ["entry.wait"]
+
+
+def test_a_joint_entry_reaches_only_the_nodes_that_store_it() -> None:
+    scene = scene_after(JOINT, "So entry 3", "")
+
+    assert [it.name for it in scene.after.rows if len(it.log) == 2] == ["n5", "n6"]
+    assert [it.flight.target for it in scene.flying if it.flight.is_slow] == ["n5", "n6"]
+
+
+def test_a_change_of_one_voter_begins_with_its_goal_and_shows_the_copied_log() -> None:
+    assert captions_after(SINGLE, "", "")[0].startswith("We want to replace n3 with n4.")
+    assert scene_after(SINGLE, "has copied the log", "").after.rows[-1].log

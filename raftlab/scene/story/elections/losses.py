@@ -63,6 +63,8 @@ def add_loss(walk: Walk, election: Election, position: int, cause: str = "", end
         needs = tr("It needs a majority of each list.")
     elif not yes and title in _NO_VOTE:
         text = _NO_VOTE[title].format(node=election.node)
+    elif not yes and election.node not in election.config.voters:
+        text = tr("{node} has no votes. It isn't in its own list of voters.", node=election.node)
     then = tr("Later, it can ask again in a new term.")
     if _is_open(election, walk.cluster):
         then = tr("Requests or answers are still on their way.")
@@ -123,7 +125,8 @@ def add_split_vote(walk: Walk, group: list[Election]) -> None:
     cause = _newer_logs(refusers, behind) if no else ""
     is_tie = len({weakest(it.config, it.yes) for it in group}) == 1
     if not is_tie:
-        add_loss(walk, max(group, key=lambda it: len(it.yes)), last_answer, cause)
+        best = max(group, key=lambda it: len(it.yes))
+        add_loss(walk, best, last_answer, cause if best.node in behind else "")
         return
     yes, total, title = weakest(first.config, first.yes)
     text = _SPLIT[title].format(yes=yes, total=total, need=majority(total))

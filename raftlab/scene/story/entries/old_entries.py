@@ -10,7 +10,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.core.quorum import is_quorum, voters_of
 from raftlab.language import listed, sentences, tr
-from raftlab.scene.reach import config_of, confirmed_by
+from raftlab.scene.reach import config_of, confirmed_by, runs
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import CatchUp, Deletion, OldEntry, OldEntryCopy
 from raftlab.scene.words import distinct_names, entry_name, list_or_count
@@ -75,6 +75,8 @@ class OldEntries:
         has_beat = any((it.index, it.node) == (index, leader.name) for it in walk.noted("entry.old", OldEntry))
         if has_beat or not is_quorum(config, have) or walk.commits.has(index, entry.term):
             return
+        if not is_quorum(config, [name for name in voters_of(config) if runs(walk.cluster, name)]):
+            return  # The entry's term would hide the simpler cause: too few nodes run.
         # Some nodes may have the entry although the leader doesn't know this yet.
         have += [name for name, log in self._known_logs(config).items() if name not in have and _has(log, entry)]
         self._note_copy(leader, event.peer, index)

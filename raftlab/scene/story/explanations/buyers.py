@@ -99,8 +99,8 @@ def _just_answered(timeline: Timeline, before: int, fault: Fault) -> str:
 
 
 def _who_still_waits(cluster: Cluster) -> str:
-    """Name the first buyers who wait for a leader's answer. Return "" if nobody waits."""
-    people = [person for leader in cluster.leaders() for person in _buyers(leader).values()][:_NAMED_PEOPLE]
-    if not people:
+    """Name the first people who wait for a leader's answer, or return "". As in the picture, a reader hides buyers."""
+    groups = ([reader] if (reader := _first_reader(it)) else _buyers(it).values() for it in cluster.leaders())
+    if not (people := [person for group in groups for person in group][:_NAMED_PEOPLE]):
         return ""
     return tr_count("{people} still waits.", "{people} still wait.", len(people), people=listed(people))

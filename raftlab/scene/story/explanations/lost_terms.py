@@ -9,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE, CRASHED
 from raftlab.core.quorum import counted_voters, uncounted_voters, voters_of
-from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.reach import commits_lists_first, config_of, has_majority, members, messages_on_their_way, runs
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult, StepDown
@@ -23,6 +23,8 @@ if TYPE_CHECKING:
 
 _NAMED_TERMS: Final = 3
 """A sentence lists at most this many terms. For more, it names the first and the last one."""
+_MOST_SENTENCES: Final = 3
+"""A reason has room for this many sentences."""
 
 
 def _term_at(timeline: Timeline, position: int) -> int:
@@ -223,7 +225,8 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
         # The terms `first` to `last` have had no beat and no winner.
         first, last = max([shown_term, *(it for it in won if it < beat.term)]) + 1, beat.term - 1
         losers = {str(timeline.event(at).node) for at, term in earlier.items() if first <= term <= last}
-        if losers and beat.is_about("elect.start", "elect.two", "elect.win"):
+        has_room = sentence_count(beat.reason) < _MOST_SENTENCES
+        if losers and has_room and beat.is_about("elect.start", "elect.two", "elect.win"):
             text = tr("In term {first}, {nodes} tried and didn't win.")
             if first < last:
                 text = tr("In terms {first} to {last}, {nodes} tried and didn't win.")

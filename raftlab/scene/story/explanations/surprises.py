@@ -209,7 +209,8 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
     nodes = _nodes_before(timeline, fault)
     node = nodes[str(crash.node)]
     others = [it.commit_index for it in nodes.values() if it.name != node.name]
-    if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
+    # During a membership change, it matters more whether enough voters still run.
+    if others and node.commit_index > max(others) >= node.config_index and (entry := node.log.entry(node.commit_index)):
         cluster = timeline.state(fault.position)
         # If the cluster has a problem now, the old reason names it, and must stay.
         problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.log import UNKNOWN
 from raftlab.core.quorum import configuration, is_quorum, voters_of
 from raftlab.language import sentences, tr, tr_as, tr_count
-from raftlab.scene.reach import is_voter, loses_all, reached, runs, share_in_words, sides, weakest
+from raftlab.scene.reach import has_majority, is_voter, loses_all, reached, runs, share_in_words, sides, weakest
 from raftlab.scene.words import list_or_count
 from raftlab.view.voter_words import count_words
 
@@ -74,6 +74,23 @@ def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
     return sentences(
         running, tr("That is a majority.") if has_returns else tr_as("after a crash", "That is a majority.")
     )
+
+
+def unused_list(cluster: Cluster, name: str) -> str:
+    """If a leader has crashed, and no running node uses its new list of voters, say so. Otherwise return "".
+
+    The list can still be on its way. So the text counts no voters, and its verdict must be true for both lists.
+    """
+    leader = cluster.nodes[name]
+    old, new, live = configuration(cluster), leader.config, [it for it in cluster.nodes if runs(cluster, it)]
+    is_newest = all(cluster.nodes[it].config_index < leader.config_index for it in live)
+    if not is_newest or {*voters_of(old)} == {*voters_of(new)}:
+        return ""
+    text = tr("No running node uses {node}'s new list of voters.", node=name)
+    if is_quorum(old, live) and is_quorum(new, live):
+        return sentences(text, tr("A majority still runs.") if len(sides(cluster, only_running=True)) == 1 else "")
+    is_enough = has_majority(cluster) or is_quorum(old, live) or is_quorum(new, live)
+    return sentences(text, "" if is_enough else tr("Too few voters still run."))
 
 
 def _running_voters(cluster: Cluster, config: Config, live: list[str], *, has_returns: bool) -> str:

@@ -11,7 +11,7 @@ from raftlab.core.quorum import configuration, is_quorum, majority, voters_of
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, has_majority, loses_all, members, reached, runs, share_in_words, sides
 from raftlab.scene.story.beat import Beat, Draft
-from raftlab.scene.story.faults.majority import can_reach_majority, no_part
+from raftlab.scene.story.faults.majority import can_reach_majority, no_part, weak_leader
 from raftlab.scene.words import list_or_count
 from raftlab.view.voter_words import count_words
 
@@ -113,9 +113,11 @@ def _side_of_leader(cluster: Cluster, away: list[str]) -> str:
     leader = leaders[0]
     config, reachable = config_of(cluster, leader), reached(cluster, leader)
     if set(reachable) == {leader} and not is_quorum(config, reachable):
+        if [leader] not in sides(cluster):  # The other nodes on its side don't run, or aren't in its list.
+            return weak_leader(cluster)
         return tr("Leader {leader} is alone on its side, so it has no majority.", leader=leader)
     side = tr("Leader {leader} has {count} nodes on its side.")
-    if config.learners or leader not in voters_of(config):
+    if config.learners or not set(away) <= set(voters_of(config)):
         side = tr("Leader {leader} has {count} voters on its side.")
     verdict = tr("That is a majority.") if is_quorum(config, reachable) else tr("That is not a majority.")
     return sentences(side.format(leader=leader, count=count_words(config, reachable)), verdict)

@@ -11,7 +11,7 @@ from raftlab.core.quorum import voters_of
 from raftlab.language import tr, tr_count
 from raftlab.scene.reach import config_of, runs
 from raftlab.scene.story.faults.group import RETURNS, STOPS
-from raftlab.scene.story.faults.majority import who_is_left
+from raftlab.scene.story.faults.majority import unused_list, who_is_left
 from raftlab.scene.words import list_or_count
 
 if TYPE_CHECKING:
@@ -104,6 +104,9 @@ class NodeFaults:
             if any(name not in voters_of(config_of(cluster, name)) for name in needed):
                 return tr("Only some nodes have {nodes} in their list of voters.", nodes=nodes)
             return tr_count("{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=nodes)
+        leaders = [str(it.node) for it in group.on_leaders if isinstance(it, e.NodeCrashed) and it.node in who]
+        if leaders and self.walk.timeline.header.is_simulation and (text := unused_list(cluster, leaders[0])):
+            return text
         if set(who).isdisjoint(voters_of(group.config)):
             if set(who) & _voters_in_change(cluster):
                 return tr("The membership change isn't finished yet.")
