@@ -159,6 +159,8 @@ def _lines_after_log(painting: Painting, row: Row, label: str) -> list[str]:
 
 def _group_after_log(painting: Painting, row: Row) -> str:
     """Return a node's group in brackets, or "" if the log leaves no room. A bare word would look like an entry."""
+    if row.last and not row.log:  # The words about the last entry use this place.
+        return ""
     room = painting.places.width - painting.places.log_x - row.filled(painting.columns) * painting.places.entry_width
     return f"({row.group})" if row.group and cells(row.group) + 2 <= room else ""
 
