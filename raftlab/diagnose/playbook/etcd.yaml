@@ -1059,7 +1059,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?unknown_flag}{?!other_error}Before you restart another node with this flag, check that its version of etcd knows the flag."
       command: etcd --version; etcd --help
   not-added:
-    - text: "Run `etcdctl member list`. If it still shows {node}, or a node that will never run again, remove that node. Add {node} to the cluster with the command below."
+    - text: "When the cluster has a leader, run `etcdctl member list`. If it still shows {node}, or a node that will never run again, remove that node. Add {node} to the cluster with the command below."
       wipes: true
       purpose: add-node
       command: "etcdctl member add {name} --peer-urls={peer_url}"
