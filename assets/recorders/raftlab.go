@@ -33,6 +33,7 @@ package raft
 // The recorder writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it is off.
 
 import (
+	"encoding"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -184,7 +185,7 @@ func raftlabText(command interface{}) string {
 // raftlabSum returns a checksum that stays the same when JSON or gob carries the command. 0 means no checksum.
 func raftlabSum(command interface{}) uint32 {
 	var plain interface{}
-	if data, err := json.Marshal(command); err != nil || json.Unmarshal(data, &plain) != nil || raftlabLoses(reflect.ValueOf(command)) {
+	if data, err := json.Marshal(command); err != nil || json.Unmarshal(data, &plain) != nil || raftlabLoses(reflect.ValueOf(command), 20) {
 		return 0
 	}
 	data, _ := json.Marshal(plain) // This sorts the keys.
@@ -192,26 +193,32 @@ func raftlabSum(command interface{}) uint32 {
 }
 
 // raftlabLoses returns whether JSON loses a field of a value. A checksum would hide this loss.
-func raftlabLoses(v reflect.Value) (loses bool) {
-	if !v.IsValid() || v.Type().Implements(reflect.TypeOf((*json.Marshaler)(nil)).Elem()) {
+// A value with more levels than depth counts as a loss, because it can be a cycle.
+func raftlabLoses(v reflect.Value, depth int) (loses bool) {
+	if !v.IsValid() || depth == 0 {
+		return v.IsValid()
+	}
+	switch reflect.New(v.Type()).Interface().(type) {
+	case json.Marshaler, encoding.TextMarshaler: // Such a type writes its lower-case fields itself.
 		return false
 	}
 	switch v.Kind() {
 	case reflect.Ptr, reflect.Interface:
-		return raftlabLoses(v.Elem())
+		return raftlabLoses(v.Elem(), depth-1)
 	case reflect.Slice, reflect.Array:
 		for i := 0; i < v.Len() && !loses && v.Type().Elem().Kind() != reflect.Uint8; i++ {
-			loses = raftlabLoses(v.Index(i))
+			loses = raftlabLoses(v.Index(i), depth-1)
 		}
 	case reflect.Map:
 		for it := v.MapRange(); it.Next() && !loses; {
-			loses = raftlabLoses(it.Value())
+			loses = raftlabLoses(it.Value(), depth-1)
 		}
 	case reflect.Struct:
 		for i := 0; i < v.NumField() && !loses; i++ {
 			f, about := v.Field(i), v.Type().Field(i)
-			isSkipped := about.PkgPath != "" || about.Tag.Get("json") == "-" // The name is in lower case, or has this tag.
-			loses = !f.IsZero() && f.Kind() != reflect.Chan && (isSkipped || raftlabLoses(f))
+			isEmbedded := about.Anonymous && reflect.Indirect(f).Kind() == reflect.Struct
+			isSkipped := about.PkgPath != "" && !isEmbedded || about.Tag.Get("json") == "-" // PkgPath marks a lower-case name.
+			loses = !f.IsZero() && f.Kind() != reflect.Chan && (isSkipped || raftlabLoses(f, depth-1))
 		}
 	}
 	return loses

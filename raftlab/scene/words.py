@@ -73,6 +73,11 @@ def commits_older(term: int, entries: str) -> str:
     return sentences(text, tr("This also commits the older {entries}.", entries=entries))
 
 
+def older_is_safe(term: int) -> str:
+    """Say why the older entry that the caption has just named is committed. `term` is the leader's term."""
+    return tr("This entry is older. It is safe now, because a majority has a new entry of term {term}.", term=term)
+
+
 def off_screen(hidden: int) -> str:
     """Say that the first `hidden` entries don't fit into the picture."""
     return tr_count("Entry {count} is off screen.", "Entries 1 to {count} are off screen.", hidden)

@@ -170,7 +170,11 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("empty-voter-restarted", "first: Copy the old data", " start n2 with this data|mount, and start n2"),
         ("quick-restart", "Start n2, n3, n4 and n5", "write: n3, n4 and n5 are down"),
         ("forced-alone", "has a leader again", "no sign that|Start the other nodes|Remove `--force|rebuild"),
-        ("empty-and-damaged", "don't start it to get a majority", "[Rr]epair n1 (first|before)|Start n1"),
+        (
+            "empty-and-damaged",
+            "don't start a node with such a WAL to get a majority",
+            "[Rr]epair n1 (first|before)|Start n1",
+        ),
         ("two-empty", "If n1 is still running, save a snapshot of n1.*merge.txt", "snapshot of n3"),
         ("two-empty", "If n3 works again now, skip the next steps", "Start n1"),
         ("two-empty-restored", "If the old keys are there, don't stop", "can now mix|at once|stop all nodes"),
@@ -188,7 +192,7 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("rolled-back", "database can lack the last confirmed writes", "one at a time"),
         (
             "lost-disk",
-            "first: If n3 has run before.*don't start it to get a majority.*member list",
+            "first: If n3 has run before.*don't start a node with such a WAL to get a majority.*member list",
             "first: If n3 still",
         ),
         ("lost-disk-voted", "old data of n2 and n3.*any voter except n1", "n3 and n4 to a safe place"),

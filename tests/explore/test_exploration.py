@@ -584,7 +584,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach n2.commit_index>1", 2, "Did you mean `commit`?"),
         ("--reach n2.currentTerm>1", 2, "Did you mean `term`?"),
         ("--reach n2.trem>1", 2, "Did you mean `term`?"),
-        ("--off same-timeout --limit terms=1", 0, "no clocks"),
+        ("--off same-timeout --limit terms=1", 0, "This search ignores time"),
         ("--off vote-twice --off same-timeout", 1, "The harm of `same-timeout` depends on time"),
         ("--off vote-twice --property liveness", 2, "has no clocks, so it can't check Liveness"),
         ("--reach len(leaders)==2", 0, "The run has 2 steps."),

@@ -316,6 +316,7 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
     for step in (
         "see what n5 asks",
         "compare the logs",
+        "see which node wins",
         "n4 check first",
         "It refuses the message",
         "I check entry 3",

@@ -302,7 +302,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
-      risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. If a node has lost its `.wal` files, don't start it to get a majority."
+      risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       reason: A majority also applies the last entries in the WAL.
     - text: "If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
       reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
@@ -712,7 +712,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
     - {text: "{?!back}{?start_in_alarm}If each node's limit is now far above the size of its database, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
-    - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save backup.db}
+    - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save FILE, reason: *new-file}
     - text: "{?!back}Look up the current revision."
       command: etcdctl endpoint status -w json
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.

@@ -19,6 +19,21 @@ type Op struct {
 	lost  int
 }
 
+type base struct{ Client int }
+
+type Ring struct{ Next *Ring }
+
+func (*Ring) MarshalText() ([]byte, error) { return []byte("ring"), nil }
+
+type Address struct{ host string }
+
+func (a Address) MarshalText() ([]byte, error) { return []byte(a.host), nil }
+
+type Request struct {
+	base
+	Key string
+}
+
 func byJSON(command interface{}) (got interface{}) {
 	data, _ := json.Marshal(command)
 	json.Unmarshal(data, &got)
@@ -46,6 +61,11 @@ func TestSame(t *testing.T) {
 	late := Op{Value: time.Unix(0, 0).In(time.FixedZone("Mars", 3660))}
 	pairs := [][2]interface{}{{late, byGob(late)}, {Op{Value: Op{}}, Op{Value: byJSON(Op{})}}}
 	for _, it := range []interface{}{Op{Key: "x", Value: 1 << 60}, &Op{Value: []byte{1}}, Kind(1), []byte("x"), struct{}{}} {
+		pairs = append(pairs, [2]interface{}{it, byJSON(it)})
+	}
+	ring := &Ring{}
+	ring.Next = ring
+	for _, it := range []interface{}{Request{base{7}, "x"}, Op{Value: Address{"x"}}, Op{Value: ring}} {
 		pairs = append(pairs, [2]interface{}{it, byJSON(it)})
 	}
 	store(pairs...)

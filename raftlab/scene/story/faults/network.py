@@ -117,7 +117,7 @@ def _side_of_leader(cluster: Cluster, away: list[str]) -> str:
             return weak_leader(cluster)
         return tr("Leader {leader} is alone on its side, so it has no majority.", leader=leader)
     side = tr("Leader {leader} has {count} nodes on its side.")
-    if config.learners or not set(away) <= set(voters_of(config)):
+    if config.learners or not {*away, *members(cluster)} <= set(voters_of(config)):
         side = tr("Leader {leader} has {count} voters on its side.")
     verdict = tr("That is a majority.") if is_quorum(config, reachable) else tr("That is not a majority.")
     return sentences(side.format(leader=leader, count=count_words(config, reachable)), verdict)

@@ -15,7 +15,7 @@ from raftlab.scene.reach import commits_lists_first, confirmed_by, is_list_commi
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.beat_families import ConfigEntry
 from raftlab.scene.story.members.joint import JointEntry
-from raftlab.scene.words import NAMED_VOTERS, commits_older, list_or_count
+from raftlab.scene.words import NAMED_VOTERS, list_or_count, older_is_safe
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -159,7 +159,7 @@ class Members:
             have = [it for it in (*own_copy(leader, index), *others) if it in voters]
             because = tr("{share} have confirmed it.", share=share_in_words(len(have), len(voters), "voters"))
             if term != leader.current_term:  # For an entry of an older term, a majority isn't enough (5.4.2).
-                because = commits_older(leader.current_term, tr("entry {index}", index=index))
+                because = older_is_safe(leader.current_term)
             draft = Draft(tr("{node} commits the new list of voters.", node=name), because)
             walk.note(
                 ConfigEntry("conf.done", *walk.now, node=name, index=index, entry_term=term, voters=have, draft=draft)

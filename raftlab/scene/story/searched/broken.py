@@ -135,14 +135,14 @@ def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry,
 def _applied_differences(timeline: Timeline, position: int) -> Iterator[tuple[Entry, str]]:
     """Yield each entry that a node applies, although a different entry was applied at its index. Add a sentence."""
     first: dict[int, tuple[str, Entry]] = {}
-    step_start = timeline.step_start(position)  # Differences from earlier steps have had their own beats.
+    found: list[tuple[int, Entry, str]] = []
     for at, event in enumerate(timeline.events(0, position + 1)):
         if not (isinstance(event, e.EntryApplied | e.EntriesApplied) and event.node):
             continue
         old, new = (timeline.state(it).nodes[event.node] for it in (at - 1, at))
         for own in new.log.between(old.last_applied + 1, new.last_applied):
             other, theirs = first.setdefault(own.index, (new.name, own))
-            if own != theirs and at >= step_start:
+            if own != theirs:
                 sentence = tr(
                     "{name} applies {own} (term {term}) as entry {index}. But {other} has already applied {theirs} "
                     "(term {first_term}) as entry {index}.",
@@ -154,7 +154,10 @@ def _applied_differences(timeline: Timeline, position: int) -> Iterator[tuple[En
                     theirs=entry_content(theirs),
                     first_term=theirs.term,
                 )
-                yield own, sentence
+                found.append((at, own, sentence))
+    # Differences from earlier steps have had their own beats. But a search reports a difference after its step.
+    newest = [it for it in found if it[0] >= timeline.step_start(position)]
+    yield from ((own, sentence) for _, own, sentence in newest or found)
 
 
 def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
