@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.language import LANGUAGE, listed, sentences, tr, tr_count
+from raftlab.language import LANGUAGE, listed, tr, tr_count
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -65,12 +65,6 @@ def distinct_names(entries: Sequence[Entry]) -> list[str]:
     """Return the name of each entry. If two entries have the same command, name all entries by their indexes."""
     names = [entry_name(it) for it in entries]
     return names if len(set(names)) == len(names) else [tr("entry {index}", index=it.index) for it in entries]
-
-
-def commits_older(term: int, entries: str) -> str:
-    """Say that an entry of the leader's `term` also commits these older entries."""
-    text = tr("A majority has a new entry of term {term}.", term=term)
-    return sentences(text, tr("This also commits the older {entries}.", entries=entries))
 
 
 def older_is_safe(term: int) -> str:

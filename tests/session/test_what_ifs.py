@@ -272,17 +272,6 @@ def test_the_remark_about_colours_does_not_make_a_reason_too_long() -> None:
     assert all(fits_one_line(it.sentence, it.reason) for it in beats)
 
 
-@pytest.mark.parametrize(
-    ("caption", "keys", "words"),
-    [
-        ("Now entries 2 and 3", "w", "This also commits the older entry 2."),
-        ("Now entries 2 and 3", "2 c > > > > > > 1 r", "This also commits the older entry 2 and entry 3."),
-    ],
-)
-def test_entries_with_the_same_command_are_named_by_their_indexes(caption: str, keys: str, words: str) -> None:
-    assert any(words in it for it in captions_after("exactly-once", caption, keys))
-
-
 def test_a_removed_leader_that_is_cut_off_ends_as_an_old_leader() -> None:
     beats = presenter_after("joint-consensus", "", "> " * 8 + "/ 1 6 enter").player.show.beats
 
@@ -362,6 +351,8 @@ HALVES = "/ 1 2 3 enter"
 @pytest.mark.parametrize(
     ("name", "caption", "keys", "words"),
     [
+        ("exactly-once", "Now entries 2 and 3", "w", "This also commits the older entry 2."),
+        ("exactly-once", "Now entries 2 and 3", "2 c > > > > > > 1 r", "commits the older entry 2 and entry 3."),
         (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches no majority"),
         (SINGLE, "counts n4", "2 c 1 c", "No running node uses n1's new list of voters. Too few voters still run."),
         (SINGLE, "removes n3", "1 c", "No running node uses n1's new list of voters. A majority still runs."),

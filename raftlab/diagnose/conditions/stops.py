@@ -12,7 +12,7 @@ from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
 
-_FIRST_MESSAGE: Final = 10_000
+_FIRST_MESSAGE_US: Final = 10_000
 """If the leader's first message makes a node crash, the node follows this leader for at most so many microseconds."""
 _SHORTEST_OUTAGE: Final = SECOND // 2
 """In a rolling restart, the times of two real stops can seem to overlap by this much."""
@@ -139,7 +139,7 @@ def _next_stop(case: Case, needed: Sign, at_us: int) -> Sign | None:
 
 def _has_a_leader(history: ClusterHistory, node: str, from_us: int, stop: Sign) -> bool:
     """Return whether some node wins, or `node` follows a leader, between this time and the stop."""
-    to_us = stop.at_us - _FIRST_MESSAGE if stop.how == "fatal" else stop.at_us + MOMENT
+    to_us = stop.at_us - _FIRST_MESSAGE_US if stop.how == "fatal" else stop.at_us + MOMENT
     return bool(history.first("leads", ANY_NODE, from_us, to_us) or history.first("follows", node, from_us, to_us))
 
 

@@ -28,7 +28,7 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
     `boot` is higher for each new process of a node. A process that has stopped or was replaced can still write lines.
     Such a line gets a `dead` state, and the node's next state doesn't build on it.
     """
-    _print_copies_alike(lines)
+    _use_first_texts(lines)
     states = []
     latest = {name: _empty_state(name) for name in names.values()}
     boots: dict[str, float] = {}
@@ -75,18 +75,18 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
     return states
 
 
-def _print_copies_alike(lines: list[FileLine]) -> None:
+def _use_first_texts(lines: list[FileLine]) -> None:
     """Give each copy of an entry the text of the first copy with the same checksum. JSON can change a text."""
     texts: dict[tuple[int, int, int], object] = {}
     for line in (it.line for it in lines):
         if line.log and len(line.sums) == len(line.log):
             line.log = [
-                (index, term, _alike(texts.setdefault((index, term, checksum), text), text) if checksum else text)
+                (index, term, _shared_text(texts.setdefault((index, term, checksum), text), text) if checksum else text)
                 for (index, term, text), checksum in zip(line.log, line.sums, strict=True)
             ]
 
 
-def _alike(first: object, text: object) -> object:
+def _shared_text(first: object, text: object) -> object:
     """Return the first copy's text, unless the texts name different classes. JSON doesn't show a class."""
     if first == text:
         return first

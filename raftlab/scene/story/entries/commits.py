@@ -17,7 +17,7 @@ from raftlab.scene.reach import config_of, confirmed_by, enough, own_copy, reach
 from raftlab.scene.story.beat import Beat, Draft, Look, Wording
 from raftlab.scene.story.beat_families import Commit, WaitingEntries
 from raftlab.scene.story.entries.blocked import NAMED_ENTRIES
-from raftlab.scene.words import commits_older, distinct_names, entry_name, list_or_count, older_is_safe
+from raftlab.scene.words import distinct_names, entry_name, list_or_count, older_is_safe
 from raftlab.trace.looking_back import Past
 from raftlab.view.message_words import indices
 from raftlab.view.voter_words import need_words
@@ -207,10 +207,11 @@ class NewCommits:
             return tr("All earlier entries are committed, too.")
         if entry in older:  # A second name would look like a second entry.
             return older_is_safe(term)
-        if len(older) > NAMED_ENTRIES:
-            return commits_older(term, indices(older[0].index, older[-1].index))
-        # The beat's sentence names `entry`, so the older entries need other names.
-        return commits_older(term, listed(distinct_names([*older, entry])[:-1]))
+        names = indices(older[0].index, older[-1].index)
+        if len(older) <= NAMED_ENTRIES:  # The beat's sentence names `entry`, so the older entries need other names.
+            names = listed(distinct_names([*older, entry])[:-1])
+        text = tr("A majority has a new entry of term {term}.", term=term)
+        return sentences(text, tr("This also commits the older {entries}.", entries=names))
 
     def _is_users_first(self, entry: Entry, commit: Commit) -> bool:
         """Return whether this is the user's new entry, and all commit beats so far are about entries before it."""
