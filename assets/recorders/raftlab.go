@@ -184,26 +184,33 @@ func raftlabText(command interface{}) string {
 
 // raftlabSum returns a checksum that stays the same when JSON or gob carries the command. 0 means no checksum.
 func raftlabSum(command interface{}) uint32 {
+	defer func() { recover() }() // The command's own methods can panic, and that must not stop the node.
+	if raftlabLoses(reflect.Indirect(reflect.ValueOf(command)), 20) {
+		return 0
+	}
 	var plain interface{}
-	if data, err := json.Marshal(command); err != nil || json.Unmarshal(data, &plain) != nil || raftlabLoses(reflect.ValueOf(command), 20) {
+	if data, err := json.Marshal(command); err != nil || json.Unmarshal(data, &plain) != nil {
 		return 0
 	}
 	data, _ := json.Marshal(plain) // This sorts the keys.
 	return crc32.ChecksumIEEE(data)
 }
 
-// raftlabLoses returns whether JSON loses a field of a value. A checksum would hide this loss.
+// raftlabLoses returns whether JSON can lose a field of a value. A checksum would hide this loss.
 // A value with more levels than depth counts as a loss, because it can be a cycle.
 func raftlabLoses(v reflect.Value, depth int) (loses bool) {
 	if !v.IsValid() || depth == 0 {
 		return v.IsValid()
 	}
-	switch reflect.New(v.Type()).Interface().(type) {
+	if v.Kind() == reflect.Ptr {
+		return !v.IsNil() // Don't follow a pointer: another goroutine can be changing the data behind it.
+	}
+	switch reflect.Zero(v.Type()).Interface().(type) {
 	case json.Marshaler, encoding.TextMarshaler: // Such a type writes its lower-case fields itself.
 		return false
 	}
 	switch v.Kind() {
-	case reflect.Ptr, reflect.Interface:
+	case reflect.Interface:
 		return raftlabLoses(v.Elem(), depth-1)
 	case reflect.Slice, reflect.Array:
 		for i := 0; i < v.Len() && !loses && v.Type().Elem().Kind() != reflect.Uint8; i++ {
@@ -216,7 +223,7 @@ func raftlabLoses(v reflect.Value, depth int) (loses bool) {
 	case reflect.Struct:
 		for i := 0; i < v.NumField() && !loses; i++ {
 			f, about := v.Field(i), v.Type().Field(i)
-			isEmbedded := about.Anonymous && reflect.Indirect(f).Kind() == reflect.Struct
+			isEmbedded := about.Anonymous && f.Kind() == reflect.Struct
 			isSkipped := about.PkgPath != "" && !isEmbedded || about.Tag.Get("json") == "-" // PkgPath marks a lower-case name.
 			loses = !f.IsZero() && f.Kind() != reflect.Chan && (isSkipped || raftlabLoses(f, depth-1))
 		}

@@ -531,7 +531,7 @@ def test_nobody_sends_an_entry_before_leading() -> None:
         (1, 1000, "", "n1 leads. It is the only voter."),
         (3, 400, "", "n1 leads."),
         (3, 1000, "", "n1 leads, and all 3 nodes have the same log."),
-        (3, 505, "", "n1 leads. n2 and n3 do not have its newest entry yet."),
+        (3, 505, "", "n1 leads. n2 and n3 do not have the leader's newest entry yet."),
         (3, 505, "{at: 400ms, partition: [[n1, n2], [n3]]}", "n1 leads. It gets no answers from n3."),
         (3, 505, "{at: 400ms, crash: n3}", "n1 leads. n3 is not running."),
         (3, 505, "{at: 400ms, pause: n3}", "n1 leads. n3 is not running."),

@@ -360,10 +360,10 @@ HALVES = "/ 1 2 3 enter"
         (JOINT, "So n1 can add", HALVES, "n1 has no votes. It isn't in its own list of voters."),
         (JOINT, "no longer counts itself", "1 c", "A majority still runs."),
         (SINGLE, "commits the new list", "1 c", "3 of 4 nodes still run. That is a majority."),
-        (SINGLE, "starts to send", "4 c", "n2 and n3 do not have its newest entry yet."),
+        (SINGLE, "starts to send", "4 c", "n2 and n3 do not have the leader's newest entry yet."),
     ],
 )
-def test_a_what_if_says_which_voters_count(name: str, caption: str, keys: str, words: str) -> None:
+def test_a_what_if_says_which_voters_and_entries_count(name: str, caption: str, keys: str, words: str) -> None:
     assert any(words in it for it in captions_after(name, caption, keys))
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
@@ -17,6 +18,8 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from raftlab.importers.own_raft.lines import FileLine, Line
 
+_CLASS: Final = re.compile(r"\b(?!(?:namespace|OrderedDict|defaultdict)\()(\w+)\(")
+"""Matches a class in Python's text for a command, except the classes that can hold any JSON object."""
 _ROLES: Final = {it.value.replace("_", ""): it for it in Role}
 _STOPPED: Final = ("dead", "down", "shutdown", "stopped", "killed")
 _LONGEST_ROLE: Final = 100
@@ -90,7 +93,7 @@ def _shared_text(first: object, text: object) -> object:
     """Return the first copy's text, unless the texts name different classes. JSON doesn't show a class."""
     if first == text:
         return first
-    one, other = (set(re.findall(r"(\w+)\(", str(it))) for it in (first, text))
+    one, other = (Counter(_CLASS.findall(str(it))) for it in (first, text))
     return text if one - other and other - one else first
 
 

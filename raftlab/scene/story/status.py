@@ -78,8 +78,8 @@ def _different_logs(cluster: Cluster, leader: Node, voters: tuple[str, ...]) -> 
         )
     if behind := [it.name for it in nodes if (it.log.last_index, it.log.last_term) != end]:
         return tr_count(
-            "{leader} leads. {nodes} does not have its newest entry yet.",
-            "{leader} leads. {nodes} do not have its newest entry yet.",
+            "{leader} leads. {nodes} does not have the leader's newest entry yet.",
+            "{leader} leads. {nodes} do not have the leader's newest entry yet.",
             len(behind),
             leader=leader.name,
             nodes=list_or_count(behind),

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/gob"
 	"encoding/json"
+	"math/big"
 	"testing"
 	"time"
 )
@@ -65,10 +66,11 @@ func TestSame(t *testing.T) {
 	}
 	ring := &Ring{}
 	ring.Next = ring
-	for _, it := range []interface{}{Request{base{7}, "x"}, Op{Value: Address{"x"}}, Op{Value: ring}} {
+	for _, it := range []interface{}{Request{base{7}, "x"}, Op{Value: Address{"x"}}} {
 		pairs = append(pairs, [2]interface{}{it, byJSON(it)})
 	}
-	store(pairs...)
+	empty := struct{ *time.Time }{} // JSON panics for this value.
+	store(append(pairs, [2]interface{}{empty, empty}, [2]interface{}{Op{Value: ring}, Op{Value: ring}})...)
 }
 
 func TestOtherValue(t *testing.T) { store([2]interface{}{Op{Key: "x"}, byJSON(Op{Key: "y"})}) }
@@ -81,4 +83,9 @@ func TestLostInnerField(t *testing.T) {
 		bytes []byte
 	}
 	store([2]interface{}{[]Inner{{"x", []byte{7}}}, []Inner{{"x", nil}}})
+}
+
+func TestOtherAmount(t *testing.T) {
+	type Pay struct{ Amount big.Int }
+	store([2]interface{}{Pay{*big.NewInt(5)}, Pay{*big.NewInt(7)}})
 }

@@ -51,8 +51,8 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     # A restore with an old token keeps the IDs, but begins the indexes again. No file proves that this has happened.
     begin = tr(
         "the last entry of {file} is entry {index}, so the list begins there. The file usually has this entry's data. "
-        "A restore or a start without data begins the numbers again. "
-        "If only the file or only the WALs are from before such a start, the list can lack writes. {advice}",
+        "Was the old cluster restored during the outage, or after you saved this file? Or did it start without data? "
+        "Then the entries' numbers began again, and the list can lack writes. {advice}",
         **facts,
     )
     if all(it.end.entry < database.last_entry for it in wals):
