@@ -69,7 +69,7 @@ class Record:
         old = self.log[gone : gone + len(log)] if gone >= 0 else []
         same = len(old) if old == log[: len(old)] else next(i for i, it in enumerate(old) if it != log[i])
         new = enumerate(log[same:], line["first"] + same)
-        entries = [(index, term, ADDRESS.sub("", str(command))[:60]) for index, (term, command) in new]
+        entries = [(index, term, _text(command)) for index, (term, command) in new]
         role = getattr(line["role"], "name", line["role"])  # An Enum has a name.
         names = {"node": _name(line["node"]), "vote": _name(line.get("vote")), "role": role}
         start = {"t": self.clock(), "n": next(NUMBERS), "boot": self.boot}
@@ -99,11 +99,18 @@ class Record:
             self.lock.release()
 
 
+def _text(command):
+    try:
+        return ADDRESS.sub("", str(command))[:60]
+    except Exception:  # The command's class can raise any error, and that must not stop the node.
+        return "_"
+
+
 def _sum(command):
     """Return a checksum that stays the same when JSON carries the command. 0 means no checksum."""
     try:
         return zlib.crc32(json.dumps(json.loads(json.dumps(command, default=_plain)), sort_keys=True).encode())
-    except Exception:  # JSON can't carry this command. Its class can raise any error, and that must not stop the node.
+    except Exception:  # JSON can't carry this command.
         return 0
 
 

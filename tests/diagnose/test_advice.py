@@ -141,7 +141,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once."),
         ("emptyrepair-35", "2. Keep n2 stopped."),
         ("forcenew-35", "Restore each node from this snapshot, including n3.\n"),
-        ("forcenew-35", " snapshot restore chosen.db "),
+        ("forcenew-35", " snapshot restore FILE "),
         ("swaponefile-35", "are swapped. Then stop both nodes, start each with its own data, and skip all later"),
         ("forcenew-35", "still look healthy.\n  5b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
@@ -696,7 +696,7 @@ def test_each_restore_compares_all_nodes_first_and_keeps_the_hash_check() -> Non
             is_alone = "{?was_only_voter}" in action.text or "{?is_damaged_alone}" in action.text
             is_only_file = is_alone and "/member/snap/db " in action.command
             assert ("--skip-hash-check" in action.command) == is_only_file
-            is_chosen = "snapshot save chosen.db" in action.text or all(it in advice[kind][:place] for it in rule)
+            is_chosen = "snapshot save FILE" in action.text or all(it in advice[kind][:place] for it in rule)
             has_only_backups = is_alone and "{?with_bad_database}" in action.text
             assert "snapshot restore" not in action.command or is_chosen or is_only_file or has_only_backups, kind
 

@@ -72,7 +72,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("old-leader-starts-too", "Perhaps these keys are still on n3."),
         ("three-snapshots", "n1, n2 and n3 were restored from at least 3 different snapshots"),
         ("two-empty-cannot-join", "If n2 works again now, skip the next steps."),
-        ("no-databases", "choose a backup, even one with a lower revision"),
+        ("no-databases", "Find the files that have your oldest unchanged keys"),
         ("databases-made-from-wals", "check your newest keys, and the oldest keys that no client has changed."),
         ("damaged-wals-with-users", "export ETCDCTL_USER=root:PASSWORD"),
         ("open-files", "If you have raised the limit, restart n1."),
@@ -136,7 +136,7 @@ def test_the_advice_names_the_wal_that_can_mix_two_versions_of_the_data() -> Non
 def test_if_several_nodes_have_wrong_values_the_advice_restores_them_and_removes_the_alarm() -> None:
     text = as_text(diagnosed(OUTAGES / "corrupt-35"), 900)
 
-    assert re.search("several nodes have wrong values.*etcdutl snapshot restore chosen.*alarm disarm", text, re.DOTALL)
+    assert re.search("several nodes have wrong values.*etcdutl snapshot restore FILE.*alarm disarm", text, re.DOTALL)
 
 
 def test_a_restored_node_that_follows_the_old_leader_gets_a_rebuild_although_it_has_not_crashed() -> None:

@@ -1,14 +1,16 @@
 """raftlab must read the last entry of a bbolt file with any shape. tests/lab reads the files of a real etcd."""
 
 import struct
+from contextlib import nullcontext
 from functools import reduce
 from pathlib import Path
 
 import pytest
 
+from raftlab.core.errors import RaftlabError
 from raftlab.importers.etcd.database import Database, read_database
 from raftlab.importers.etcd.wal.merging import read_writes
-from tests.importers.wals import Writer
+from tests.importers.wals import Writer, octets
 
 PAGE = 4096
 
@@ -28,9 +30,11 @@ def buckets(last_entry: int, *, node: int = 1, alarm: bool = False, members_page
 
     members = struct.pack("<Q8x", members_page) if members_page else inline({b"%x" % node: b""})
     meta = inline({b"consistent_index": struct.pack(">Q", last_entry)})
-    return leaf(
-        {b"alarm": inline({b"full": b""} if alarm else {}), b"key": bytes(gap), b"members": members, b"meta": meta}
+    keys = inline(
+        {struct.pack(">Q", at): octets(1, key) + octets(5, b"v") for at, key in enumerate([b"a", b"b", b"c"])}
     )
+    alarms = inline({b"full": b""} if alarm else {})
+    return leaf({b"alarm": alarms, b"key": keys + bytes(gap), b"members": members, b"meta": meta})
 
 
 def meta(transaction: int, root: int) -> bytes:
@@ -62,7 +66,8 @@ def test_a_bucket_can_have_branches_and_a_page_can_be_long(tmp_path: Path) -> No
     branch = struct.pack("<8xHHI8xQ8xQ", 1, 2, 0, 3, 4)
     pages = branch, leaf({b"a": b""}), leaf({b"b": b""}), buckets(20, members_page=2, gap=2 * PAGE)
 
-    assert read_database(written(tmp_path, meta(1, 5), b"?", *pages)) == Database(20, {10, 11}, has_alarm=False)
+    expected = Database(20, {10, 11}, has_alarm=False, newest=(b"c", b"v"))
+    assert read_database(written(tmp_path, meta(1, 5), b"?", *pages)) == expected
 
 
 @pytest.mark.parametrize("alarm", [True, False])
@@ -85,3 +90,25 @@ def test_wals_that_end_before_the_database_get_a_note(last_entry: int, has_note:
     _, notes = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(last_entry, node=0xA)))
 
     assert any("these WALs end before" in it for it in notes) == has_note
+
+
+@pytest.mark.parametrize(
+    ("puts", "commit", "fits"),
+    [
+        ({19: b"x", 20: b"c"}, 20, True),
+        ({19: b"c", 20: b"x"}, 20, True),  # A database can lack the data of its last entry.
+        ({19: b"a", 20: b"b", 21: b"c"}, 21, False),
+        ({19: b"a", 20: b"b"}, 19, True),  # Perhaps a leader has replaced entry 20.
+        ({18: b"a", 19: b"b"}, 19, True),  # Entry 20 is unknown.
+        ({19: b"\0", 20: b"b"}, 20, True),  # raftlab has no command for entry 19.
+    ],
+)
+def test_a_file_from_another_version_of_the_data_is_refused(puts, commit, fits, tmp_path: Path) -> None:
+    wal = Writer()
+    for index, key in puts.items():
+        wal.put(index, 1, key)
+    wal.state(1, 0, commit)
+    wal.write(tmp_path / "wal")
+
+    with nullcontext() if fits else pytest.raises(RaftlabError, match="other writes at this place"):
+        read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA)))

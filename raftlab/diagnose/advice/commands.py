@@ -45,8 +45,8 @@ _PLACEHOLDERS: Final = {
     ),
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
     "OLD_DIR": tr(
-        "OLD_DIR is a node's data directory from before the repair. If you have moved or changed it, also try its "
-        "copy. If the trouble began with a restore, first use the directory from before that restore."
+        "OLD_DIR is a data directory that a node used before the repair, or its copy. "
+        "If a node has several old directories or copies, each one can have other writes. Begin with the oldest one."
     ),
     "OLD_WAL": tr("OLD_WAL is the earlier value of `--wal-dir`."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),

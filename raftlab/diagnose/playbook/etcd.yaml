@@ -308,10 +308,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
     - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
       - &compare-files
-        text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Then choose the file with the highest revision."
+        text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Find the files that have your oldest unchanged keys. Among these files, choose the one with the highest revision."
         command: etcdutl snapshot status DB -w table
-        risk: "Risk: if etcd has made a new database from a WAL, this database can lack the keys of an earlier restore. If it lacks your oldest unchanged keys, choose a backup, even one with a lower revision."
-        reason: Run this command for each file. After `del` and `compact`, it can show a revision that is too low. So if a node with a good database was in the majority until the last writes, prefer its database. Older backups can lack changes, and so can nodes that left the majority earlier.
+        risk: "Risk: if etcd has made a new database from a WAL, this database can lack the keys of an earlier restore. So the revision alone isn't enough."
+        reason: Run this command for each file. To look for an old key, run `grep -cF OLD_KEY DB`. The result 0 means that the file lacks this key. After `del` and `compact`, the table can show a revision that is too low. So if a node with a good database was in the majority until the last writes, prefer its database. Older backups can lack changes, and so can nodes that left the majority earlier.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
         risk: "Risk: a file with a higher revision can lack the keys of the other version. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
@@ -692,11 +692,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       skips_through: restart-watchers
       command: etcdctl alarm disarm
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
-    - text: If several nodes have wrong values, or if you can't replace the bad node, stop the clients. Choose the node with the fewest wrong values, and run `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot.
+    - text: If several nodes have wrong values, or if you can't replace the bad node, stop the clients. Choose the node with the fewest wrong values, and run `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot.
       wipes: true
       purpose: new-cluster
       command: |-
-        etcdutl snapshot restore chosen.db --name NAME --data-dir NEW_DIR \
+        etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
       risk: "Risk: nobody can read or write until a majority of the restored nodes runs."
@@ -847,15 +847,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *save-keys
       reason: To read a copy, run `etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir separate` in its directory. Then start one etcd with `--data-dir separate` and its own ports.
     - &restore-forced
-      text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
+      text: "{?only_one}{?!old_side}{?!empty}If you choose {node}'s cluster, make sure that {node} runs and still has your keys. Save one snapshot of {node} with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot, including {node}."
       wipes: true
       purpose: new-cluster
       command: |-
-        etcdutl snapshot restore chosen.db --name NAME --data-dir NEW_DIR \
+        etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
-      reason: HOST:PORT is the client address of the chosen cluster. Copy `chosen.db` to each node before the restore. Don't add the nodes to the cluster instead. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
+      reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't add the nodes to the cluster instead. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
     - text: "{?only_one}{?!old_side}{?!empty}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
@@ -882,7 +882,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *save-other-keys
       text: "{?!only_one}Choose the cluster whose data you want to keep. Save the keys of the other clusters. Use a new folder for each `keys.json`. If a cluster doesn't answer, read a copy of its newest data directory."
     - <<: *restore-forced
-      text: "{?!only_one}Save one snapshot of the chosen cluster with `etcdctl --endpoints=HOST:PORT snapshot save chosen.db`. Then stop all nodes, and keep their data. Restore each node from this snapshot."
+      text: "{?!only_one}Save one snapshot of the chosen cluster with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot."
       risk: *other-keys
     - <<: *put-keys
       text: "{?!only_one}Copy the missing keys from each `keys.json` to the repaired cluster. This script never overwrites or deletes a key."

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import BinaryIO, Final, NamedTuple
 
 from raftlab.core.errors import RaftlabError
+from raftlab.importers.etcd.wal.proto import message, octets
 from raftlab.language import tr
 
 _META: Final = struct.Struct("<16xI4xI4xQ24xQQ")
@@ -39,11 +40,13 @@ class Database(NamedTuple):
         last_entry: The database has all older entries. etcd 3.5.0 to 3.5.2 can save this index before the entry's data.
         nodes: The IDs of the cluster's nodes.
         has_alarm: An alarm was on at the last entry.
+        newest: The key and the value of the last change. Both are empty if there is no change.
     """
 
     last_entry: int
     nodes: set[int]
     has_alarm: bool
+    newest: tuple[bytes, bytes]
 
 
 def read_database(path: Path) -> Database:
@@ -59,7 +62,8 @@ def read_database(path: Path) -> Database:
             index = dict(pages.bucket(buckets[b"meta"])).get(b"consistent_index", struct.pack(">Q", 1))
             nodes = {int(key, 16) for key, _ in pages.bucket(buckets[b"members"])}
             has_alarm = b"alarm" in buckets and any(pages.bucket(buckets[b"alarm"]))
-            return Database(struct.unpack(">Q", index)[0], nodes, has_alarm)
+            change = message(next((data for _, data in pages.bucket(buckets[b"key"])), b""))
+            return Database(struct.unpack(">Q", index)[0], nodes, has_alarm, (octets(change, 1), octets(change, 5)))
         except (KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error):
             text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None
@@ -103,9 +107,9 @@ class _Pages:
         return self.items(self._page(root) if root else value[_BUCKET.size :])
 
     def items(self, page: bytes) -> Iterator[tuple[bytes, bytes]]:
-        """Yield the keys and values in the tree that begins at this page."""
+        """Yield the keys and values in the tree that begins at this page, from the last key to the first."""
         flags, count, _ = _HEADER.unpack_from(page)
-        for at in range(_HEADER.size, _HEADER.size + count * _LEAF.size, _LEAF.size):
+        for at in reversed(range(_HEADER.size, _HEADER.size + count * _LEAF.size, _LEAF.size)):
             if flags & _IS_BRANCH:
                 yield from self.items(self._page(*_BRANCH.unpack_from(page, at)))
             else:

@@ -32,7 +32,7 @@ class Lazy:
         raise KeyError(name)
 
     def __repr__(self):
-        return "lazy"
+        return self.missing
 
 
 # Each pair has the leader's command and the follower's copy.

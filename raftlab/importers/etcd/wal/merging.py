@@ -40,7 +40,7 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
 
 
 def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str]:
-    """Say which entries the file has. Raise an error if the file is from a cluster with other nodes."""
+    """Say which entries the file has. Raise an error if the file doesn't fit the WALs."""
     facts = {"file": file, "index": database.last_entry, "advice": _WITHOUT_AFTER}
     if database.nodes.isdisjoint(it.node for it in wals):
         text = tr(
@@ -48,7 +48,13 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
             "Or the old cluster was restored after you saved this file. {advice}"
         )
         raise RaftlabError(text.format(**facts))
-    # A restore with an old token keeps the IDs, but begins the indexes again. No file proves that this has happened.
+    # A restore with an old token keeps the IDs, but begins the indexes again. Only the data can show this.
+    if _has_other_data(database, wals):
+        text = tr(
+            "{file} ends at entry {index}, but these WALs have other writes at this place. "
+            "Perhaps the old cluster was restored after you saved this file, or it started without data. {advice}"
+        )
+        raise RaftlabError(text.format(**facts))
     begin = tr(
         "the last entry of {file} is entry {index}, so the list begins there. The file usually has this entry's data. "
         "Was the old cluster restored during the outage, or after you saved this file? Or did it start without data? "
@@ -58,6 +64,19 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     if all(it.end.entry < database.last_entry for it in wals):
         return [begin, tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts)]
     return [begin]
+
+
+def _has_other_data(database: Database, wals: Sequence[Wal]) -> bool:
+    """Return whether the WALs prove that the database's last change is wrong. Only puts can prove this.
+
+    A database can lack the data of its last entry. So its last change is one of the last two writes.
+    """
+    writes = [it for it in merged_writes(wals)[0] if it.entry <= database.last_entry][-2:]
+    puts = [put for it in writes if (put := it.certain_put())]
+    if len(puts) < 2 or database.newest in puts:
+        return False
+    committed = _committed(wals)  # A missing entry can be another write.
+    return all(it in committed for it in range(writes[0].entry, database.last_entry + 1))
 
 
 def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:

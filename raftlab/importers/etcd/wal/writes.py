@@ -62,6 +62,12 @@ class Write(NamedTuple):
             commands = [f"# {it}" for it in (*doubts, *commands)]
         return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
 
+    def certain_put(self) -> tuple[bytes, bytes] | None:
+        """Return the key and the value if this write is a put that raftlab has no doubts about."""
+        if self.lines()[-1].startswith("#"):
+            return None
+        return next(((octets(it, 1), octets(it, 2)) for it in messages(message(self.data), _PUT)), None)
+
     def _doubts(self, request: Fields, *, has_commands: bool) -> Iterator[str]:
         """Yield the reasons why a command can do something else than this write did."""
         if self.has_damaged_wal:
