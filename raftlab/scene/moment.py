@@ -164,10 +164,23 @@ class Moments:
             known = (node for node in cluster.nodes.values() if node.config is not UNKNOWN)
             learners |= {node.name for node in known if node.name not in voters_of(node.config)}
         rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
+        rows = tuple(row for row in rows if not self._has_other_id_now(row.name, cluster, position))
         gone, drawn = {*removed, *self._removed_and_down(cluster, position)}, [row.name for row in rows]
         return tuple(
             replace(row, is_removed=row.name in gone, identity=id_label(row.name, drawn, self.restored)) for row in rows
         )
+
+    def _has_other_id_now(self, name: str, cluster: Cluster, position: int) -> bool:
+        """Return whether a node is down, and has started with another ID since then. A restore keeps both rows."""
+        same = [it for it in cluster.nodes.values() if original_name(it.name) == original_name(name)]
+        if len(same) < 2 or cluster.nodes[name].status is not CRASHED or any(it.name in self.restored for it in same):
+            return False
+        if any(it.status is UP for it in same):
+            return True
+        crashed = (
+            self.timeline.event(it).node for it in reversed(self.timeline.postings("NodeCrashed")) if it <= position
+        )
+        return next((it for it in crashed if it and original_name(it) == original_name(name)), name) != name
 
     def _removed_and_down(self, cluster: Cluster, position: int) -> set[str]:
         """Return the removed nodes that are down, such as after a failed start. Leave out a node that has rejoined."""

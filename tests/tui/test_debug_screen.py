@@ -527,14 +527,30 @@ async def test_an_old_leader_that_has_crashed_gets_no_second_bar() -> None:
         assert words_in(app, "#scale").count("n3") == 2  # n3 leads term 2, and later term 3.
 
 
+async def test_an_old_leader_that_is_still_paused_gets_no_second_bar() -> None:
+    """n1 replaces the paused leader n3. Then n1 is killed, long before n3 continues."""
+    opened = open_traces([str(ETCD[0].parents[2] / "during-repairs" / "paused-while-replaced")])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, _):
+        assert words_in(app, "#scale").count("n3") == 1
+
+
 @pytest.mark.parametrize(("folder", "node"), [("during-repairs/foreign-directory", "n3"), ("outages/cid-34", "n1")])
-async def test_a_node_with_the_data_of_another_cluster_keeps_its_name_and_stops_once(folder, node) -> None:
+async def test_a_node_with_the_data_of_another_cluster_keeps_its_name_and_has_one_row(folder, node) -> None:
     opened = open_traces([str(ETCD[0].parents[2] / folder)])
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
         await pilot.press("end")
 
         assert f"{node} (new ID)" in words_in(app, "#scene")
-        assert words_in(app, "#scene").count("×") == words_in(app, "#scale").count("×") == 1
+        assert "old ID" not in words_in(app, "#scene")
+        assert (words_in(app, "#scene").count("×"), words_in(app, "#scale").count("×")) == (0, 1)
+
+
+async def test_a_node_gets_no_second_row_for_its_id_in_another_cluster() -> None:
+    opened = open_traces([str(ETCD[0].parents[2] / "outages" / "token-35")])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
+        await pilot.press("end")
+
+        assert "87a" not in words_in(app, "#scene")  # The new cluster of n2 and n3 has this ID for n1.
 
 
 def test_a_time_without_a_fraction_leads_to_the_first_event_in_that_second() -> None:

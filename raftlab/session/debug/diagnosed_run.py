@@ -23,7 +23,6 @@ from raftlab.diagnose.periods import (
     shown_at,
     without_untimed_crashes,
 )
-from raftlab.diagnose.playbook import kinds
 from raftlab.session.clock import short_time
 
 if TYPE_CHECKING:
@@ -96,8 +95,8 @@ class DiagnosedRun:
 
     @cached_property
     def has_two_clusters(self) -> bool:
-        """Whether a finding says that a node belongs to another cluster."""
-        return any(kinds()[it.kind].sign == "other-cluster" for it in self.diagnosis.findings if it.kind in kinds())
+        """Whether a node logs that another node belongs to another cluster."""
+        return bool(self.history.first("other-cluster"))
 
     # -- the site's time scale ----------------------------------------------------------------------------------------
 
