@@ -24,15 +24,24 @@ NO_PLACEHOLDERS = {"SRV", "DEV"}  # `dig SRV` and `sar -n DEV` need these words.
 
 
 @pytest.mark.parametrize("source", ["etcd", "hashicorp", "raft-rs", "kafka", "rabbitmq", "dragonboat", "simulator"])
-@pytest.mark.parametrize("directory", ["DATA_DIR", "a b"])
+@pytest.mark.parametrize("directory", ["", "a b"])
 def test_each_placeholder_in_a_command_is_explained(source: str, directory: str) -> None:
     for advice in (it for actions in system_of(source).advice.values() for it in actions):
         # A command gets a placeholder instead of a value with a space.
         values = dict.fromkeys(re.findall(r"\{\??([a-z_.]+)\}", advice.command + advice.reason), "a b")
-        action = filled(advice, values | {"directory": directory, "tested": "n1"})
+        action = filled(advice, values | {"data_dir": directory, "tested": "n1"})
 
         for name in set(re.findall(r"\b[A-Z][A-Z_]+\b", action.command)) - NO_PLACEHOLDERS:
             assert re.search(rf"\b{name}\b", action.reason), action.command
+
+
+@pytest.mark.parametrize(("directory", "words"), [("", "directory to"), ("/data", "directory `/data` to")])
+def test_a_text_names_the_data_directory_only_if_the_files_show_it(directory: str, words: str) -> None:
+    actions = system_of("etcd").advice["new-instead-of-join"]
+
+    texts = [filled(it, {"node": "n1", "data_dir": directory}).text for it in actions]
+
+    assert [words in it for it in texts if "move its data" in it] == [True]
 
 
 @pytest.mark.parametrize(

@@ -29,7 +29,6 @@ _PLACEHOLDERS: Final = {
     "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
     "DATA_DIR": tr("DATA_DIR is the node's data directory."),
     "DB": tr("DB is a backup, or `member/snap/db` in a data directory."),
-    "DIRECTORY": tr("DIRECTORY is the node's data directory."),
     "DISCOVERY_URL": tr("DISCOVERY_URL is the value of `--discovery`."),
     "EACH_NODE": EACH_NODE,
     "FILE": tr("FILE is the snapshot file."),
@@ -70,7 +69,7 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
     # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
     words = {key: it if re.fullmatch(r"(?!-)[\w./:@-]+", str(it)) else key.upper() for key, it in needed.items()}
     return Action(
-        fill(advice.text, values).replace(" `DATA_DIR`", ""),  # An unknown directory needs a name only in a command.
+        fill(advice.text, values),
         fill(advice.command, words),
         sentences(*(fill(it, values) for it in _placeholder_notes(advice.command, words)), fill(advice.reason, values)),
         advice.is_fallback,

@@ -535,9 +535,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *replace-node
         text: "{?enough}{?!is_needed}{?several}{?!shows_majority}If the other nodes have a leader, remove {node} from the cluster, and add it again."
         reason: Without a leader, skip the next steps, and keep all data. Give raftlab the complete log files of all nodes.
-      - text: "{?enough}{?!is_needed}{?several}Move {node}'s data directory `{directory}` to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`."
+      - &move-and-start
+        text: "{?enough}{?!is_needed}{?several}Move {node}'s data directory `{data_dir}` to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
         reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
+      - <<: *move-and-start
+        text: "{?!data_dir}{?enough}{?!is_needed}{?several}Move {node}'s data directory to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`."
     - text: "Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
@@ -546,7 +549,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [node]
     - *repair
   damaged-files:
-    - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
+    - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {data_dir} BACKUP_DIR"}
     - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If {node} can start then, skip the next steps."
       stops: [node]
       reason: You can overwrite the empty `db` that etcd has made in its place.
@@ -597,7 +600,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [node]
       reason: etcd also reads these variables if their names are in lower case. If your nodes need the proxy, repair the proxy instead.
   files-gone:
-    - {text: "Look for {node}'s data. If somebody only moved or unmounted the data, put it back, start {node}, and skip the next steps.", command: "ls -lR {directory}; findmnt"}
+    - {text: "Look for {node}'s data. If somebody only moved or unmounted the data, put it back, start {node}, and skip the next steps.", command: "ls -lR {data_dir}; findmnt"}
     - *repair
     - *who-removed
   inconsistent-data:
@@ -668,7 +671,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "ls -la {old_wal}"
     - text: *undo-directory
     - text: "{?!old_wal}Look for {node}'s data. If you find it, correct `--data-dir` or the mount, start {node}, and skip the next steps."
-      command: "ls -la {directory}/member/wal; findmnt -T {directory}"
+      command: "ls -la {data_dir}/member/wal; findmnt -T {data_dir}"
       reason: "The node needs its `.wal` files. If they are gone, still keep `member/snap/db`: it can have the newest keys."
     - *repair
   corrupt-alarm:
@@ -787,10 +790,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
     - *restore
   new-instead-of-join:
-    - text: "Stop {node}, and move its data directory `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
+    - &stop-and-move
+      text: "Stop {node}, and move its data directory `{data_dir}` to another place. Start {node} with `--initial-cluster-state=existing`."
       stops: [node]
       wipes: true
       reason: "Set `--initial-cluster` to the value that `etcdctl member add` printed. Don't change {added}'s data."
+    - <<: *stop-and-move
+      text: "{?!data_dir}Stop {node}, and move its data directory to another place. Start {node} with `--initial-cluster-state=existing`."
   cluster-id-mismatch: &two-clusters
     - &compare-clusters
       text: "{?token}Compare the data of the nodes before you delete anything."
@@ -1101,14 +1107,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check {node}'s setting `--data-dir`. {node} used `{old_directory}` before, but the error names `{directory}`."
       reason: If this change was a mistake, undo it and start the node. If a command line has a flag twice, etcd uses the last value.
     - text: "{?wrong_type}Check each part of the path in the error. One part is a file instead of a directory, or a directory instead of a file."
-      command: "namei -l {directory}"
+      command: "namei -l {data_dir}"
       reason: Also check the mount. Don't delete any data.
     - text: "{?!wrong_type}Check that the directory and its files belong to the user who runs etcd."
-      command: "namei -l {directory}; ls -lR {directory}"
+      command: "namei -l {data_dir}; ls -lR {data_dir}"
       reason: Also check the mount. Don't delete any data.
-    - text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that the directory `{directory}` contains only {node}'s data. If so, run this command as root. Then start {node}."
+    - &change-owner
+      text: "{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that the directory `{data_dir}` contains only {node}'s data. If so, run this command as root. Then start {node}."
       command: chown -R ETCD_USER DATA_DIR  # A wrong path from a log file, such as /usr, would ruin the machine.
       reason: ETCD_USER is the user who runs etcd.
+    - <<: *change-owner
+      text: "{?!data_dir}{?!wrong_type}If etcd runs as the wrong user, correct its service. If the files have the wrong owner, check that the data directory contains only {node}'s data. If so, run this command as root. Then start {node}."
   no-memory:
     - text: "Check {node}'s free memory and its memory limits."
       command: free -m; cat /sys/fs/cgroup/memory.max

@@ -82,10 +82,10 @@ class RepairFacts:
         return "NAME" if node in ("", self._known_id) or node.startswith(UNNAMED) else node
 
     @property
-    def directory(self) -> str:
-        """The data directory in the error, or else the one that the node has used."""
+    def data_dir(self) -> str:
+        """The data directory in the error, or else the one that the node has used, or ""."""
         logged = (self._case.logged, *(it.logged for it in (self._flags, self._place) if it))
-        return next((it.directory for it in logged if it.directory), "DATA_DIR")
+        return next((it.directory for it in logged if it.directory), "")
 
     @cached_property
     def _own_url(self) -> str:
