@@ -97,15 +97,15 @@ def _can_cause(known: Evidence, change: Change, finding: Finding, case: Case) ->
 def _can_affect_the_nodes(change: Change, finding: Finding, case: Case) -> bool:
     """Return whether the change is about a node that matters for this trouble."""
     is_own, is_stop = change.node in finding.nodes, case.first.name == "down"
-    if is_stop and not change.node:
-        return False  # Changes without a node are about authentication, and stop no node.
+    if not change.node:  # Such a change is about authentication.
+        return case.kind in kinds_with("authentication-matters") or case.logged.error.startswith("auth: ")
     if (is_stop or case.kind == "wrong-flags") and change.is_new_flag and not is_own:
         return False  # The flag of another node can't stop this one.
     if case.kind == "already-running" and not case.has("stop"):
         return change.node != case.node  # A second process is no restart.
     if case.kind in kinds_with("only-own-settings"):
         return is_own and bool(change.flag or change.is_membership)
-    return is_own or not change.node or case.kind not in kinds_with("ignores-other-nodes")
+    return is_own or case.kind not in kinds_with("ignores-other-nodes")
 
 
 def _fits_the_kind(change: Change, case: Case) -> bool:

@@ -42,6 +42,7 @@ Trait = Literal[
     "reads-old-requests",  # When the node continues, it reads the vote requests that have waited for it.
     "still-connects",  # Only the connections to the node fail, and not those that it opens itself.
     # Which recent changes can be the cause
+    "authentication-matters",  # A change of users, roles or authentication can cause this trouble.
     "cleanup-matters",  # A flag for snapshots or compaction can cause this fatal error.
     "ignores-other-nodes",  # A change of another node doesn't matter.
     "only-own-settings",  # Only the node's own settings and its membership matter.

@@ -1631,7 +1631,7 @@ send-buffer-full:
   headline: "{node} dropped messages, because its buffer for messages to {peer} was full."
   steps: *line-steps
 token-signature:
-  traits: [refuses-clients, explained]
+  traits: [authentication-matters, refuses-clients, explained]
   about: cluster
   least: 3
   headline: "{others} refused login tokens, probably because the tokens were signed with a different key."
@@ -1639,7 +1639,7 @@ token-signature:
   steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{?one_moment}{last} logs this error: `{last.error}`.", "{last} refuses another request: `{last.error}`.", *again]}
 access-denied:
   unless: [token-signature]
-  traits: [refuses-clients]
+  traits: [authentication-matters, refuses-clients]
   symptom: true
   about: cluster
   least: 3
