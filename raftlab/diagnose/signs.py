@@ -61,6 +61,7 @@ class Sign(Struct, eq=False):
     id: str = ""  # "started": the node's ID.
     restored: bool = False  # "started": the data comes from a restored snapshot.
     commit: int = 0  # "started": the commit index, or 0 if it is unknown.
+    applied: int = 0  # "started": the index of the node's snapshot, or 0 if it has none.
     had_data: bool = True  # "wiped": false if only a broken connection shows that the node ran before.
     already_leads: bool = False  # "follows": the node names itself as the leader, but its win is not in the files.
     real: bool = False  # "election": false for a PreVote round.
@@ -125,7 +126,8 @@ def _observed(event: e.NodeObserved) -> Sign | None:
     if UNKNOWN not in (event.id, event.role, event.applied, event.last_term, event.term) and event.leader is None:
         # If a node has applied entries before the first election, it was restored from a snapshot.
         restored = event.term <= 1 and event.applied > 0
-        return Sign("started", id=event.id, term=event.term, restored=restored, commit=event.commit or 0)
+        commit = event.commit or 0
+        return Sign("started", id=event.id, term=event.term, restored=restored, commit=commit, applied=event.applied)
     if event.role is LEADER:
         return Sign("follows", peer=event.node or "", term=event.term, already_leads=True)
     if event.leader and event.leader is not UNKNOWN:

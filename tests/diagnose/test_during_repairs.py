@@ -46,6 +46,12 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("foreign-directory", "start it with its own newest data", "To copy their old keys"),
         ("old-copies", "also copy its earlier directory", "only on n1."),
         ("own-cluster-repaired", "n3 seems to be the leader", "whether the cluster has a leader at the end"),
+        ("restored-after-lost-disks", "n1, n2 and n3 started from a restored snapshot", "(restored)"),
+        ("damaged-wals-with-users", "1  12:51:46  n2 fails to start", "turns on authentication"),
+        ("two-voters-silent-follower", "nobody can write: no leader has a majority", "can't tell whether"),
+        ("two-voters-silent-leader", "nobody can write: no leader has a majority", "can't tell whether"),
+        ("databases-made-from-wals", "n1, n2 and n3 seem to have made a new database", "seems to be over"),
+        ("restored-then-new-database", "n3 seems to have made a new database", "one cluster, with restored data"),
     ],
 )
 def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:
@@ -62,3 +68,12 @@ def test_less_than_a_second_without_refusals_does_not_show_a_repair(tmp_path: Pa
         (tmp_path / file.stem).write_text("".join(early))
 
     assert "Check the certificates" in as_text(diagnosed(*sorted(tmp_path.glob("*.log"))), 900)
+
+
+def test_one_of_two_voters_steps_down_so_nobody_can_write_even_before_its_first_election(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "two-voters-silent-follower").iterdir():
+        with gzip.open(file, "rt") as lines:
+            early = [it for it in lines if it.partition('"ts":"')[2] < "2027-01-04T14:31:14"]
+        (tmp_path / file.stem).write_text("".join(early))
+
+    assert "nobody can write: no leader has a majority" in diagnosed(*sorted(tmp_path.glob("*.log"))).ending

@@ -13,7 +13,7 @@ from raftlab.diagnose.ending.support import Support, support_of, unreached_voter
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import comeback, reconnections
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
+from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK, START_TIME
 
 _AT_THE_END: Final = 3 * SECOND
 """An error that nodes repeat all the time still goes on if they log it this shortly before the end of the files."""
@@ -42,6 +42,7 @@ class Ending(Struct, frozen=True, kw_only=True):
         cannot_commit: Without `down` and `searching`, the voters are no majority.
         too_many_down: Without `down`, the voters are no majority.
         all_restored: All voters have started from a restored snapshot.
+        new_databases: These nodes seem to have made a database from their WAL, and can lack the keys of a restore.
         support: This says which nodes follow the leader.
     """
 
@@ -62,6 +63,7 @@ class Ending(Struct, frozen=True, kw_only=True):
     cannot_commit: bool
     too_many_down: bool
     all_restored: bool
+    new_databases: list[str]
     support: Support
 
     @property
@@ -97,13 +99,15 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     # One or two failed elections are normal, unless there is no leader and the candidate can reach too few voters.
     is_hopeless = not leader and _reach_too_few(searches, voters, running, unreached)
     searching = [it.node for it in searches if is_hopeless or it.tries >= OFTEN]
+    if len(voters) == 2:  # A majority needs both voters, so it is enough that one of them has no leader.
+        searching = sorted({*searching, *(it for it in running if _has_just_lost_its_leader(history, it, leader))})
     able_to_confirm = voters.difference(down, searching)
 
     # If the leader has no log file, searching nodes are the only news about it.
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
-    starts = (it for it in history.all("started") if it.restored)
-    # If etcd makes a new database from the WAL, this database lacks the keys of the snapshot.
+    new_databases = [it for it in nodes if _can_lack_restored_keys(history, it)]
+    starts = (it for it in history.all("started") if it.restored and it.node not in new_databases)
     restored = {it.node for it in starts if not history.first("damaged-files", it.node, it.at_us)}
     all_lost = nodes if not (down or is_split) and _all_have_lost_their_leader(history, nodes) else []
     return Ending(
@@ -124,8 +128,24 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         cannot_commit=bool(voters) and not is_majority(able_to_confirm, voters),
         too_many_down=bool(voters) and not is_majority(running, voters),
         all_restored=bool(voters) and voters <= restored,
+        new_databases=new_databases,
         support=support_of(history, leader, voters, able_to_confirm) if leader and not is_split else Support(),
     )
+
+
+def _can_lack_restored_keys(history: ClusterHistory, node: str) -> bool:
+    """Return whether an etcd node had a snapshot, which can be from a restore, and then starts with only its WAL."""
+    starts = history.all("started", node) if history.is_etcd else []
+    origin = next((it for it in reversed(starts) if it.restored or it.has_no_data), None)
+    if origin and origin.has_no_data:
+        return False  # This node's data doesn't come from a restore.
+    starts = [it for it in starts if it.id == starts[-1].id and (not origin or it.at_us >= origin.at_us)]
+    # etcd compares its database with a snapshot only if it has a snapshot.
+    errors = (it for it in history.all("damaged-files", node) if it.logged.behind)
+    snapshot = origin or next((it for it in starts if it.applied), None) or next(errors, None)
+    start = snapshot and next((it for it in starts if it.at_us > snapshot.at_us and not it.applied), None)
+    opened = start and history.first("database-opened", node, start.at_us, start.at_us + START_TIME)
+    return bool(start) and (not opened or opened.logged.revision == "1")  # etcd 3.4 logs no revision.
 
 
 def _last_win(history: ClusterHistory) -> Sign | None:
@@ -215,6 +235,12 @@ def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
     news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election", "follower"))
     last = max(filter(None, news), key=lambda it: it.position, default=None)
     return last is not None and (_has_lost_its_role(history, last) if last.name == "leads" else last.name != "follows")
+
+
+def _has_just_lost_its_leader(history: ClusterHistory, node: str, leader: Sign | None) -> bool:
+    """Return whether an etcd node has no leader, and its log file goes on until the end, and beyond the last win."""
+    since_us = max(history.end_us - ELECTION_TIME, leader.at_us + SLACK if leader else 0)
+    return history.is_etcd and bool(history.first("line", node, since_us)) and _has_lost_its_leader(history, node)
 
 
 def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:
