@@ -94,11 +94,9 @@ def test_a_restored_node_lacks_the_keys_that_came_after_its_file(file: str, kept
 @pytest.mark.parametrize(
     ("step", "keys", "words"),
     [
-        (11, "", ["Thursday's backup Thursday 504", "Your shop writes", "Goal:"]),
-        (11, "r", ["n1's database (revision 501)"]),
-        (12, "", ["cluster id", "Thursday's backup lacks", "Start the clients."]),
-        (12, "s", ["cluster id", "raftlab guide real-etcd"]),
-        (13, "", ["connection refused", "At its first start", "This lesson is done."]),
+        (9, "", ["Thursday's backup Thursday 504", "Your shop writes", "Goal:"]),
+        (9, "r", ["n1's database (revision 501)"]),
+        (10, "", ["connection refused", "At its first start", "This lesson is done."]),
     ],
 )
 async def test_the_last_steps_show_their_table_and_their_text_together(step: int, keys: str, words: list[str]) -> None:
@@ -125,21 +123,21 @@ def test_the_explanation_below_an_error_says_that_it_is_about_the_selected_line(
 
 @pytest.mark.parametrize("go_on", ["enter", "n"])
 async def test_a_key_shows_the_rest_of_a_long_explanation_before_it_leaves_the_step(go_on: str) -> None:
-    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "quota")
+    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "recover")
     screen = LearnScreen(play)
 
     async with showing(lambda: screen, SMALL) as (app, pilot):
-        for key in "xcfap":
+        for key in "s":
             await pilot.press(key)
             if screen.show.is_playing:
                 await pilot.press("n")
         screen.pause.end()
         screen.update_views()
         await pilot.pause()
-        assert "etcdctl alarm disarm" not in words_on(app)
+        assert "promote it" not in words_on(app)
         assert "read on" in words_on(app)
         await pilot.press(go_on)
-        assert "etcdctl alarm disarm" in words_on(app)
+        assert "promote it" in words_on(app)
         await pilot.press(go_on)
 
-    assert play.step.id != "quota"
+    assert play.step.id != "recover"

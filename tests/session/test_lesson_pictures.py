@@ -1070,7 +1070,7 @@ def test_a_later_lesson_tells_a_commit_in_one_beat(name: str, step: int) -> None
 
 
 def test_the_learner_can_start_an_election_in_the_task_about_a_short_log() -> None:
-    assert "timer" in at("vote-rule", 3).play.allowed
+    assert "timer" in at("vote-rule", 2).play.allowed
 
 
 @pytest.mark.parametrize(
@@ -1146,7 +1146,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
 
 
 def test_the_hard_question_about_figure_8_ends_with_the_logs_that_its_answer_explains() -> None:
-    rows = last_scenes("figure-8", 9)[0].after.rows
+    rows = last_scenes("figure-8", 8)[0].after.rows
 
     assert [(len(it.log), it.role == "leader") for it in rows[2:]] == [(4, False), (3, False), (3, True)]
 
@@ -1268,7 +1268,7 @@ def test_a_question_about_commit_indices_shows_them_only_after_the_answer() -> N
 
 
 def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -> None:
-    next(results(show := at("vote-rule", 6)))
+    next(results(show := at("vote-rule", 4)))
 
     assert tell(show.play.session.timeline).beats[-1].reason == "n1, n2 and n5 still have entries that n4 doesn't have."
 
@@ -1283,7 +1283,7 @@ def test_the_caption_does_not_give_away_an_open_task() -> None:
 
 
 def test_the_last_picture_shows_the_committed_entry_that_is_lost() -> None:
-    assert [name for name, _ in last_scenes("figure-8", 7)[0].after.deleted] == ["n2", "n3", "n4"]
+    assert [name for name, _ in last_scenes("vote-rule", 3)[0].after.deleted] == ["n3"]
 
 
 def test_a_timers_label_beside_a_log_is_as_large_as_the_other_labels() -> None:
@@ -1426,7 +1426,7 @@ def test_a_vote_that_is_still_on_its_way_gets_a_label() -> None:
 
 
 def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
-    picture = last_scenes("figure-8", 8)[0].after
+    picture = last_scenes("figure-8", 7)[0].after
 
     assert (picture.lit, picture.bars[0].term) == (3, 4)
 
@@ -1478,13 +1478,13 @@ def test_the_last_picture_highlights_two_different_committed_entries() -> None:
     assert last_scenes("joint-consensus", 4)[0].after.lit == 2
 
 
-@pytest.mark.parametrize(("name", "step"), [("disks", 8), ("vote-rule", 5), ("vote-rule", 6)])
+@pytest.mark.parametrize(("name", "step"), [("disks", 8), ("vote-rule", 4)])
 def test_a_question_about_logs_fills_the_committed_entries(name: str, step: int) -> None:
     assert last_committed(at(name, step).players[0]) == 2
 
 
 def test_logs_from_the_lessons_file_explain_their_dashes() -> None:
-    assert "dashed" in at("vote-rule", 7).players[0].scene().reason
+    assert "dashed" in at("vote-rule", 5).players[0].scene().reason
 
 
 def test_a_step_without_an_animation_can_have_its_own_caption() -> None:
@@ -1616,14 +1616,14 @@ def test_a_vote_request_to_the_leader_has_an_arrow_too() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "step", "label"), [("commit", 10, "2 of 5 confirmed"), ("vote-rule", 6, "3 of 5 votes")]
+    ("name", "step", "label"), [("commit", 10, "2 of 5 confirmed"), ("vote-rule", 4, "3 of 5 votes")]
 )
 def test_a_step_that_counts_nodes_ends_with_a_majority_bar(name: str, step: int, label: str) -> None:
     assert all(label in it for it in texts_in(replace(last_scenes(name, step)[0], reason="")))
 
 
 def test_the_loser_with_the_long_log_has_as_many_votes_as_the_explanation_says() -> None:
-    show = at("vote-rule", 6)
+    show = at("vote-rule", 4)
 
     show.do(SetTimer("n1", after_us=0))
     show.finish()

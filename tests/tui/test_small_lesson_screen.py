@@ -34,7 +34,7 @@ async def test_n_stops_at_the_explanation(lesson: str, step: int) -> None:
 @pytest.mark.parametrize("key", ["n", "enter"])
 @pytest.mark.parametrize(
     ("lesson", "step", "keys"),
-    [("partition-recovery", 8, "2 enter"), ("etcd-from-zero", 12, "s"), ("cost", 2, "2 enter n")],
+    [("partition-recovery", 8, "2 enter"), ("raft-and-paxos", 5, "s"), ("cost", 2, "2 enter n")],
 )
 async def test_a_quick_key_does_not_skip_an_explanation_that_has_just_appeared(
     monkeypatch: pytest.MonkeyPatch, lesson: str, step: int, keys: str, key: str
@@ -55,7 +55,7 @@ async def test_a_quick_key_does_not_skip_an_explanation_that_has_just_appeared(
 async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytest.MonkeyPatch) -> None:
     now_s = 0.0
     monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
-    screen = screen_at("vote-rule", 1)
+    screen = screen_at("figure-8", 1)
     async with showing(lambda: screen, SMALL) as (app, pilot):
         await pilot.press(*["enter"] * 30)
         assert "enter" not in words_in(app, "#keys")
@@ -94,9 +94,9 @@ async def test_a_result_begins_with_its_question_or_goal(lesson: str, step: int,
 
 
 async def test_a_short_table_stays_visible_above_a_long_text() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 12), SMALL) as (app, _):
-        assert "mon tue wed thu fri" in words_on(app)
-        assert "Thursday's backup lacks" in words_on(app)
+    async with showing(lambda: screen_at("uses", 2), SMALL) as (app, _):
+        assert "machine B" in words_on(app)
+        assert "The best-known user" in words_on(app)
 
 
 async def test_a_restarted_node_shows_its_old_list_of_voters_and_becomes_a_second_leader() -> None:
@@ -149,7 +149,7 @@ async def test_the_help_lists_no_tab_if_nothing_is_hidden() -> None:
 
 
 async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
-    async with showing(lambda: screen_at("vote-rule", 3), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("vote-rule", 2), SMALL) as (app, pilot):
         await pilot.press("slash", "1", "enter", "n")
 
         assert "x repair" in words_in(app, "#keys")
@@ -357,7 +357,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
         ("etcd-from-zero", 2, "e n 7 enter", "ETCD_NAME=n7"),
         ("etcd-from-zero", 2, "e right 7 enter", "ETCD_NAME=n17"),
-        ("etcd-from-zero", 7, "s n", "x=1 +n2 x=2"),
+        ("etcd-from-zero", 6, "s n", "x=1 +n2 x=2"),
         ("log-replication", 11, "s n", "node entry 1 2 3 4"),
         ("snapshots", 3, "", "node …entry 3 4"),
         ("why-logs", 5, "c 1 p enter n", "n2 leads now. Send your value again."),
@@ -400,7 +400,7 @@ async def test_an_accepted_ballot_is_inside_its_box() -> None:
 
 
 async def test_only_one_key_offers_to_start_an_animation() -> None:
-    async with showing(lambda: screen_at("vote-rule", 11), SMALL) as (app, _):
+    async with showing(lambda: screen_at("vote-rule", 9), SMALL) as (app, _):
         assert "enter watch" in words_in(app, "KeyLine")
         assert "space" not in words_in(app, "KeyLine")
 
@@ -457,7 +457,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
 @pytest.mark.parametrize(
     ("lesson", "step", "keys", "texts"),
     [
-        ("vote-rule", 3, "h p enter n", ["crash n2 (c)", "Hint:", "It is your turn."]),
+        ("vote-rule", 2, "h p enter n", ["crash n2 (c)", "Hint:", "It is your turn."]),
         ("partition-recovery", 4, "r enter space", ["The animation is paused."]),
         ("partition-recovery", 3, "1 enter", ["s solution", "b back", "q quit"]),
         ("partition-recovery", 3, "1 enter 2 enter", ["1  ✗", "2  ✗"]),
@@ -547,7 +547,7 @@ async def test_a_long_text_beside_the_picture_scrolls_from_its_first_line_to_its
 
 
 async def test_the_list_of_commands_leaves_out_what_the_step_does_not_allow() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 4), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("etcd-from-zero", 3), SMALL) as (app, pilot):
         await pilot.press("ctrl+p")
 
         assert "get a hint" in words_on(app)

@@ -172,7 +172,7 @@ async def test_the_list_of_nodes_has_room_for_why_a_crashed_node_takes_no_snapsh
 
 
 async def test_enter_offers_space_if_the_simulation_waits() -> None:
-    screen = screen_at("vote-rule", 3)
+    screen = screen_at("vote-rule", 2)
     async with showing(lambda: screen) as (_, pilot):
         await pilot.press("c", "2", "n", "enter")
 
@@ -209,7 +209,7 @@ async def test_a_read_asks_for_no_key_if_the_task_shows_only_one() -> None:
 
 
 async def test_backspace_deletes_one_character_of_a_setting() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 4)) as (app, pilot):
+    async with showing(lambda: screen_at("etcd-from-zero", 3)) as (app, pilot):
         await pilot.press("e", "backspace", "7", "enter")
 
         assert "ETCD_NAME=n7" in words_on(app)
@@ -255,7 +255,7 @@ async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, 
 
 @pytest.mark.parametrize("key", ["enter", "space"])
 async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
-    screen = screen_at("vote-rule", 11)
+    screen = screen_at("vote-rule", 9)
     async with showing(lambda: screen) as (_, pilot):
         for page in range(1, 5):
             await pilot.press(key)
@@ -268,14 +268,14 @@ async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
 
 
 async def test_backspace_deletes_the_character_before_the_cursor() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 4)) as (app, pilot):
+    async with showing(lambda: screen_at("etcd-from-zero", 3)) as (app, pilot):
         await pilot.press("e", "right", "left", "backspace", "m", "enter")
 
         assert "ETCD_NAME=m1" in words_on(app)
 
 
 async def test_backspace_keeps_its_place_among_fast_keys() -> None:
-    async with showing(lambda: screen_at("etcd-from-zero", 4)) as (app, pilot):
+    async with showing(lambda: screen_at("etcd-from-zero", 3)) as (app, pilot):
         await press_at_once(app, pilot, *"eabc", "backspace", "7", "enter")
 
         assert "ETCD_NAME=ab7" in words_on(app)
