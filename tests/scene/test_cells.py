@@ -534,4 +534,8 @@ def test_the_terms_below_the_heading_entry_have_their_own_label() -> None:
     log = tuple(Cell(it, 1, "", "committed") for it in range(1, 13))
     picture = Picture(tuple(Row(name, log=log) for name in "abcdefg"), columns=tuple(range(1, 13)))
 
-    assert any("node term" in it for it in CellDrawing(80, 13, DARK).draw(still(picture)).lines())
+    lines = CellDrawing(80, 13, DARK).draw(still(picture)).lines()
+    row, labels = next(it for it in pairwise(lines) if "term" in it[1])
+
+    assert labels.split() == ["node", "↑", "↑", "term"]
+    assert [above for above, it in zip(row, labels, strict=False) if it == "↑"] == ["g", "0"]
