@@ -338,3 +338,14 @@ def test_a_commit_of_one_older_entry_names_this_entry_only_once() -> None:
     (commit,) = (it for it in beats if "commits `x=2`" in it.sentence)
 
     assert commit.reason == "This entry is older. It is safe now, because a majority has a new entry of term 2."
+
+
+@pytest.mark.parametrize(
+    ("lesson", "words"), [("etcd-from-zero", "cluster ID mismatch"), ("uses", "distributed queue")]
+)
+def test_a_hall_sees_the_table_of_a_summary(lesson: str, words: str) -> None:
+    assert words in words_on(LectureScreen(first_scene(lesson, "summary")))
+
+
+def test_a_summary_does_not_repeat_the_table_of_the_last_question() -> None:
+    assert len(parts_of("commit")[-1].open().show.slides) == 1
