@@ -73,6 +73,8 @@ def build(out: Path) -> None:
         shutil.copytree(parts, out / version, copy_function=shutil.copyfile)
     for name in _AT_THE_TOP:
         (out / version / name).replace(out / name)
+    for guide in data_path("docs").glob("*.md"):  # Without the mark of "utf-8-sig", a browser guesses the encoding.
+        (out / f"guide-{guide.stem}.txt").write_text(guide.read_text("utf-8"), "utf-8-sig")
     page = (out / "index.html").read_text("utf-8")
     (out / "index.html").write_text(page.replace("VERSION", version).replace("RECORDED", " ".join(RECORDED)), "utf-8")
 

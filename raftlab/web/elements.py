@@ -76,7 +76,13 @@ def _flat(children: Iterable[Child]) -> Iterator[Element | str]:
 
 def marked(text: str) -> list[Child]:
     """Split a text into plain parts and `<code>` elements. Backticks mark the code."""
-    return [tag("code", part) if place % 2 else part for place, part in enumerate(text.split("`"))]
+    return [linked(tag("code", part)) if place % 2 else part for place, part in enumerate(text.split("`"))]
+
+
+def linked(element: Element) -> Element:
+    """Turn the command `raftlab guide NAME` into a link to the site's copy of this guide. Keep all other elements."""
+    guide = re.fullmatch(r"raftlab guide ([a-z-]+)", element.text)
+    return tag("a", element, href=f"guide-{guide[1]}.txt", target="_blank") if guide else element
 
 
 def highlighted(element: Element, text: str) -> Element:

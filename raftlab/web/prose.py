@@ -8,7 +8,7 @@ from itertools import groupby
 
 from raftlab.core.widths import UNIT_SPACE
 from raftlab.view.markdown import blocks, spans
-from raftlab.web.elements import Child, Element, marked, tag
+from raftlab.web.elements import Child, Element, linked, marked, tag
 
 
 def prose(text: str) -> Iterator[Element]:
@@ -37,7 +37,10 @@ def needs_keys(text: str) -> bool:
 def inline(line: str) -> list[Child]:
     """Convert the Markdown inside one paragraph, such as **bold** text, into elements."""
     line = re.sub(UNIT_SPACE, "\N{NO-BREAK SPACE}", line.replace("\n", " "))
-    return [tag(style, (_flags if style == "code" else marked)(text)) if style else text for style, text in spans(line)]
+    return [
+        linked(tag(style, (_flags if style == "code" else marked)(text))) if style else text
+        for style, text in spans(line)
+    ]
 
 
 def _flags(code: str) -> list[Child]:

@@ -6,6 +6,8 @@ import pytest
 
 from raftlab.core.errors import RaftlabError
 from raftlab.web import build
+from raftlab.web.elements import marked, tag
+from raftlab.web.prose import inline
 
 
 def test_a_folder_with_other_files_is_not_replaced(tmp_path):
@@ -43,3 +45,13 @@ def test_another_site_with_pyodide_is_not_replaced(tmp_path):
 
     with pytest.raises(RaftlabError, match="earlier output"):
         build.build(tmp_path)
+
+
+def test_the_name_of_a_guide_is_a_link_to_its_text(tmp_path, monkeypatch):
+    for slow in ("_write_languages", "_write_python", "_write_licences"):
+        monkeypatch.setattr(build, slow, lambda *_: None)
+    build.build(tmp_path)
+
+    for convert in (inline, marked):  # Lessons use the first function, and the diagnosis uses the second.
+        (link,) = (it for it in tag("p", convert("Read `raftlab guide real-etcd`.")).walk() if it.tag == "a")
+        assert "## Restore a cluster" in (tmp_path / link.attributes["href"]).read_text("utf-8")

@@ -20,7 +20,7 @@ _MOST_NAMES: Final = 5
 _SYSTEMS: Final = tr("raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat.")
 _OWN_FORMAT: Final = tr(
     "You can also describe your log lines in a YAML file. Drop this file here together with your log files."
-    " If you have installed raftlab, `raftlab guide patterns` explains the YAML file."
+    " `raftlab guide patterns` explains the YAML file."
 )
 
 TakeFiles = Callable[[Sequence[str]], None]
