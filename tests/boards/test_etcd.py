@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core.errors import CommandError
 from raftlab.session.lesson.play import LessonPlay
@@ -123,21 +124,23 @@ def test_the_explanation_below_an_error_says_that_it_is_about_the_selected_line(
 
 @pytest.mark.parametrize("go_on", ["enter", "n"])
 async def test_a_key_shows_the_rest_of_a_long_explanation_before_it_leaves_the_step(go_on: str) -> None:
-    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "recover")
+    lesson, words = open_lesson("etcd-from-zero")
+    long = replace(words.steps["quota"], right="- Read this line.\n" * 10 + "- etcdctl alarm disarm")
+    play = LessonPlay(lesson, replace(words, steps=words.steps | {"quota": long}), Progress(), "quota")
     screen = LearnScreen(play)
 
     async with showing(lambda: screen, SMALL) as (app, pilot):
-        for key in "s":
+        for key in "xcfap":
             await pilot.press(key)
             if screen.show.is_playing:
                 await pilot.press("n")
         screen.pause.end()
         screen.update_views()
         await pilot.pause()
-        assert "promote it" not in words_on(app)
+        assert "etcdctl alarm disarm" not in words_on(app)
         assert "read on" in words_on(app)
         await pilot.press(go_on)
-        assert "promote it" in words_on(app)
+        assert "etcdctl alarm disarm" in words_on(app)
         await pilot.press(go_on)
 
-    assert play.step.id != "recover"
+    assert play.step.id != "quota"
