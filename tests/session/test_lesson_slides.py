@@ -344,7 +344,10 @@ def test_a_commit_of_one_older_entry_names_this_entry_only_once() -> None:
     ("lesson", "words"), [("etcd-from-zero", "cluster ID mismatch"), ("uses", "distributed queue")]
 )
 def test_a_hall_sees_the_table_of_a_summary(lesson: str, words: str) -> None:
-    assert words in words_on(LectureScreen(first_scene(lesson, "summary")))
+    scene = first_scene(lesson, "summary")
+
+    assert words in words_on(LectureScreen(scene))
+    assert words_on(LectureScreen(scene)).count(scene.sentence) == 1
 
 
 def test_a_summary_does_not_repeat_the_table_of_the_last_question() -> None:

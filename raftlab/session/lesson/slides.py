@@ -49,7 +49,7 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     page, title = Slide(Sheet()) if is_only_text else _page(show), plain(words.goal)
     slides = _text_slides(page, words.text, title=play.words.title) or [_with_caption(page, play.words.title)]
     if is_only_text and show.board and step.board not in (it.board for it in play.lesson.steps[:-1]):
-        slides.insert(0, _page(show))  # The summary has a table of its own.
+        slides.insert(0, replace(_page(show), title=play.label))  # The summary has a table of its own.
     if step is play.lesson.steps[0]:
         slides.insert(0, _with_caption(page, play.words.title, plain(play.words.summary)))
     task = _task(play, len(slides)) if step.allow else None
