@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core.errors import CommandError
 from raftlab.session.lesson.play import LessonPlay
@@ -94,11 +95,9 @@ def test_a_restored_node_lacks_the_keys_that_came_after_its_file(file: str, kept
 @pytest.mark.parametrize(
     ("step", "keys", "words"),
     [
-        (11, "", ["Thursday's backup Thursday 504", "Your shop writes", "Goal:"]),
-        (11, "r", ["n1's database (revision 501)"]),
-        (12, "", ["cluster id", "Thursday's backup lacks", "Start the clients."]),
-        (12, "s", ["cluster id", "raftlab guide real-etcd"]),
-        (13, "", ["connection refused", "At its first start", "This lesson is done."]),
+        (9, "", ["Thursday's backup Thursday 504", "Your shop writes", "Goal:"]),
+        (9, "r", ["n1's database (revision 501)"]),
+        (10, "", ["connection refused", "At its first start", "This lesson is done."]),
     ],
 )
 async def test_the_last_steps_show_their_table_and_their_text_together(step: int, keys: str, words: list[str]) -> None:
@@ -125,7 +124,9 @@ def test_the_explanation_below_an_error_says_that_it_is_about_the_selected_line(
 
 @pytest.mark.parametrize("go_on", ["enter", "n"])
 async def test_a_key_shows_the_rest_of_a_long_explanation_before_it_leaves_the_step(go_on: str) -> None:
-    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "quota")
+    lesson, words = open_lesson("etcd-from-zero")
+    long = replace(words.steps["quota"], right="- Read this line.\n" * 10 + "- etcdctl alarm disarm")
+    play = LessonPlay(lesson, replace(words, steps=words.steps | {"quota": long}), Progress(), "quota")
     screen = LearnScreen(play)
 
     async with showing(lambda: screen, SMALL) as (app, pilot):
