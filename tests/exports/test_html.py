@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 from click.testing import CliRunner
+from playwright.sync_api import Browser, Page, sync_playwright
 
 import raftlab.exports
 from raftlab.cli import main
@@ -20,10 +21,12 @@ from raftlab.exports.html import page
 from raftlab.scene.measure import width_of
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
-from tests.exports.browser import CHROMIUM, NO_BROWSER, Browser
+from raftlab.web.serve import CHROMIUM
 from tests.exports.ranges import real, told
 from tests.own_raft.lines import DOUBLE_VOTE, recording
 from tests.scene.test_story import show
+
+PAINTER = Path(raftlab.exports.__file__).parent / "page" / "painter.js"
 
 
 @cache
@@ -78,12 +81,24 @@ def test_a_page_is_small_and_needs_nothing_from_anywhere() -> None:
 
 
 @pytest.fixture(scope="module")
-def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
+def chromium() -> Iterator[Browser]:
     if CHROMIUM is None:
-        pytest.skip(NO_BROWSER)
-    found = Browser(tmp_path_factory.mktemp("profile"))
-    yield found
-    found.close()
+        pytest.skip("Chromium is not installed")
+    with sync_playwright() as playwright:
+        yield playwright.chromium.launch(executable_path=CHROMIUM)
+
+
+@pytest.fixture
+def tab(chromium: Browser) -> Iterator[Page]:
+    """Yield an empty tab. If its page has an error or uses the network, the test fails."""
+    errors, addresses = [], []
+    with chromium.new_page() as tab:
+        tab.on("pageerror", lambda error: errors.append(str(error)))
+        tab.on("console", lambda line: line.type == "error" and errors.append(line.text))
+        tab.on("request", lambda request: addresses.append(request.url))
+        yield tab
+    assert errors == []
+    assert [it for it in addresses if not it.startswith(("file:", "data:"))] == []
 
 
 @pytest.fixture
@@ -92,15 +107,10 @@ def address(tmp_path: Path) -> str:
     return (tmp_path / "story.html").as_uri()
 
 
-def sentence(browser: Browser) -> str:
-    return str(browser.value("document.getElementById('sentence').textContent"))
+def test_a_text_fits_its_box_without_our_font(tab: Page) -> None:
+    tab.add_script_tag(path=PAINTER)
 
-
-def test_a_text_fits_its_box_without_our_font(browser: Browser) -> None:
-    browser.open("about:blank")
-    browser.value((Path(raftlab.exports.__file__).parent / "page" / "painter.js").read_text("utf-8"))
-
-    right_edge = browser.value("""(() => {
+    right_edge = tab.evaluate("""(() => {
       const pen = new OffscreenCanvas(600, 100).getContext("2d");
       write(pen, { text: "term 20", x: 0, y: 90, size: 100, colour: "red", align: "start", bold: true });
       return pen.getImageData(0, 60, 600, 1).data.findLastIndex(Boolean) / 4;
@@ -109,78 +119,76 @@ def test_a_text_fits_its_box_without_our_font(browser: Browser) -> None:
     assert 300 < right_edge <= width_of("term 20", 100, bold=True)
 
 
-def test_keys_and_links_go_from_beat_to_beat(browser: Browser, address: str) -> None:
+def test_keys_and_links_go_from_beat_to_beat(tab: Page, address: str) -> None:
     said = [beat.caption.replace("`", "") for beat in show("figure-8").beats]
-    browser.open(f"{address}#beat=3")
-    assert sentence(browser) == said[2]
+    tab.goto(f"{address}#beat=3")
+    assert tab.text_content("#sentence") == said[2]
 
     for key, number in (("ArrowRight", 3), ("PageDown", 4), ("PageUp", 3), ("End", len(said) - 1), ("Home", 0)):
-        browser.press(key)
-        assert sentence(browser) == said[number]
-        assert browser.value("location.hash") == f"#beat={number + 1}"
-    assert browser.complaints() == []
+        tab.keyboard.press(key)
+        assert tab.text_content("#sentence") == said[number]
+        assert tab.evaluate("location.hash") == f"#beat={number + 1}"
 
 
-def test_the_page_of_a_check_opens_at_the_broken_rule(browser: Browser, tmp_path: Path) -> None:
+def test_the_page_of_a_check_opens_at_the_broken_rule(tab: Page, tmp_path: Path) -> None:
     (tmp_path / "run.jsonl").write_text(recording(DOUBLE_VOTE))
     CliRunner().invoke(main, ["check", str(tmp_path / "run.jsonl"), "--html", str(tmp_path / "bug.html")])
 
-    browser.open((tmp_path / "bug.html").as_uri())
+    tab.goto((tmp_path / "bug.html").as_uri())
 
-    assert sentence(browser) == "a votes twice in term 1."
+    assert tab.text_content("#sentence") == "a votes twice in term 1."
 
 
-def test_a_question_is_answered_with_a_reason(browser: Browser, address: str) -> None:
+def test_a_question_is_answered_with_a_reason(tab: Page, address: str) -> None:
     number, beat = next((at, it) for at, it in enumerate(show("figure-8").beats, 1) if it.question is not None)
     assert beat.question is not None
-    browser.open(f"{address}#beat={number}")
+    tab.goto(f"{address}#beat={number}")
 
-    browser.value("document.querySelectorAll('#options button')[0].click()")
+    tab.evaluate("document.querySelectorAll('#options button')[0].click()")
 
     reason = beat.question.because.replace("`", "")
-    assert browser.value("document.getElementById('reason').textContent") == f"Not quite. {reason}"
+    assert tab.evaluate("document.getElementById('reason').textContent") == f"Not quite. {reason}"
 
 
-def test_a_seventh_option_has_a_letter(browser: Browser, tmp_path: Path) -> None:
+def test_a_seventh_option_has_a_letter(tab: Page, tmp_path: Path) -> None:
     number = next(at for at, it in enumerate(show("figure-8").beats, 1) if it.question is not None)
     text = re.sub(r'"options": ?\[', '"options":[' + '"more",' * 7, text_of("figure-8"))
     (tmp_path / "more.html").write_text(text, "utf-8")
 
-    browser.open(f"{(tmp_path / 'more.html').as_uri()}#beat={number}")
+    tab.goto(f"{(tmp_path / 'more.html').as_uri()}#beat={number}")
 
-    assert browser.value("document.querySelectorAll('#options button')[6].textContent").split() == ["G", "more"]
+    assert tab.evaluate("document.querySelectorAll('#options button')[6].textContent").split() == ["G", "more"]
 
 
-def test_a_line_changes_its_style_in_one_step(browser: Browser) -> None:
-    painter = (Path(raftlab.exports.__file__).parent / "page" / "painter.js").read_text("utf-8")
+def test_a_line_changes_its_style_in_one_step(tab: Page) -> None:
+    tab.add_script_tag(path=PAINTER)
     styles = "[0.25, 0.75].map((part) => between([{ style: 0 }], [{ style: 2 }], part)[0].style)"
 
-    assert browser.value(f"(() => {{ {painter}; return {styles}; }})()") == [0, 2]
+    assert tab.evaluate(styles) == [0, 2]
 
 
 @pytest.mark.parametrize(
     ("width", "height", "least"), [(360, 800, 320), (820, 1180, 700), (1366, 660, 600), (1920, 980, 1100)]
 )
-def test_the_picture_fits_on_every_screen(browser: Browser, address: str, width: int, height: int, least: int) -> None:
-    browser.resize(width, height)
-    browser.open(address)
+def test_the_picture_fits_on_every_screen(tab: Page, address: str, width: int, height: int, least: int) -> None:
+    tab.set_viewport_size({"width": width, "height": height})
+    tab.goto(address)
 
-    assert browser.value("document.documentElement.scrollWidth") <= width
-    assert browser.value("document.getElementById('picture').clientWidth") >= least
-    assert browser.value("document.getElementById('picture').getBoundingClientRect().bottom") < height - 60
-    assert browser.complaints() == []
+    assert tab.evaluate("document.documentElement.scrollWidth") <= width
+    assert tab.evaluate("document.getElementById('picture').clientWidth") >= least
+    assert tab.evaluate("document.getElementById('picture').getBoundingClientRect().bottom") < height - 60
 
 
-def test_a_clicker_fills_the_screen_and_makes_it_black(browser: Browser, address: str) -> None:
-    browser.resize(1280, 720)
-    browser.open(f"{address}#beat=3")
+def test_a_clicker_fills_the_screen_and_makes_it_black(tab: Page, address: str) -> None:
+    tab.set_viewport_size({"width": 1280, "height": 720})
+    tab.goto(f"{address}#beat=3")
 
-    browser.press("F5")
-    assert browser.value("document.getElementById('picture').clientWidth") > 1100
+    tab.keyboard.press("F5")
+    assert tab.evaluate("document.getElementById('picture').clientWidth") > 1100
     for key, seen in ((".", "hidden"), ("PageDown", "visible")):
-        browser.press(key)
-        assert browser.value("getComputedStyle(document.querySelector('main')).visibility") == seen
-    browser.press("Escape")
+        tab.keyboard.press(key)
+        assert tab.evaluate("getComputedStyle(document.querySelector('main')).visibility") == seen
+    tab.keyboard.press("Escape")
 
-    assert browser.value("document.getElementById('picture').clientWidth") < 1100
-    assert browser.value("location.hash") == "#beat=3"
+    assert tab.evaluate("document.getElementById('picture').clientWidth") < 1100
+    assert tab.evaluate("location.hash") == "#beat=3"
