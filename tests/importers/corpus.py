@@ -1,4 +1,4 @@
-"""Small files of every kind, to be mutated: slices of our own recordings, and made-up ones in tests/data/corpus."""
+"""Small files of every kind: slices of our own recordings, and made-up ones in tests/data/corpus."""
 
 from __future__ import annotations
 
@@ -36,6 +36,11 @@ def sample(name: str) -> bytes:
     """The bytes of one file of the corpus; "wal" is made here."""
     folder = SCRIPTS[0].parent if name in FAMILIES["script"] else FOLDER
     return _wal() if name == "wal" else (folder / name).read_bytes()
+
+
+def text_of(name: str, start: int = 0, stop: int | None = None) -> str:
+    """Return the lines of a file from `start` up to `stop`, counted from 0."""
+    return "".join(sample(name).decode().splitlines(keepends=True)[start:stop])
 
 
 def _wal() -> bytes:

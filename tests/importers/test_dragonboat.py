@@ -11,6 +11,7 @@ import pytest
 from raftlab.core.events import AppendRefused, SnapshotInstalled, VoteGranted, VoteRefused
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
 from raftlab.importers import detect
+from tests.importers.corpus import text_of
 from tests.importers.looking import accounted, broken, import_of, state_of
 
 if TYPE_CHECKING:
@@ -24,45 +25,10 @@ def says(
     return f"2023-05-04 10:00:{second:09.6f} I | raft: {where} {text}\n"
 
 
-ONE = "".join(
-    [
-        "2023-05-04 10:00:00.000001 I | raft: [00040:00001] raft log rate limit enabled: false, 0\n",
-        says(0.1, 1, 2, "became follower"),
-        says(1.0, 1, 2, "became PreVote candidate"),
-        says(1.1, 1, 2, "received RequestPreVoteResp from n00001"),
-        says(1.1, 1, 2, "sent RequestPreVote to n00002"),
-        says(1.2, 1, 2, "received RequestPreVoteResp from n00002"),
-        says(1.2, 1, 2, "received 2 preVotes and 0 rejections, quorum is 2"),
-        says(1.3, 1, 3, "became candidate"),
-        says(1.3, 1, 3, "received RequestVoteResp from n00001"),
-        says(1.6, 1, 3, "received RequestVoteResp rejection from n00003"),
-        says(1.6, 1, 3, "received RequestVoteResp from n00002"),
-        says(1.6, 1, 3, "received 2 votes and 1 rejections, quorum is 2"),
-        says(1.6, 1, 3, "became leader"),
-        "2023-05-04 10:00:01.700000 I | dragonboat: something of the host\n",
-        says(1.8, 1, 3, "set remote n00003, match 0, next 8", last=8, last_term=3, commit=8),
-    ]
-)
+ONE = text_of("dragonboat-1.log")
 # This node's clock is behind: it votes, by its stamps, before anybody has asked.
-TWO = "".join(
-    [
-        says(0.2, 2, 2, "became follower"),
-        says(0.5, 2, 2, "cast preVote from n00001 index 7 term 3, log term: 2"),
-        says(0.6, 2, 2, "received RequestVote with higher term (3) from n00001"),
-        says(0.6, 2, 3, "became follower"),
-        says(0.7, 2, 3, "cast vote from n00001 index 7 term 3, log term: 2"),
-    ]
-)
-THREE = "".join(
-    [
-        says(0.2, 3, 2, "became follower", last=8),
-        says(1.4, 3, 2, "rejected preVote n00001 index 7 term 3,logterm 2, utd false", last=8),
-        says(1.5, 3, 2, "received RequestVote with higher term (3) from n00001", last=8),
-        says(1.5, 3, 3, "became follower", last=8),
-        says(1.55, 3, 3, "rejected vote n00001 index7 term3,logterm2,granttrue,utdfalse", last=8),
-        says(1.9, 3, 3, "rejected Replicate index 9 term 3 from n00001", last=8),
-    ]
-)
+TWO = text_of("dragonboat-2.log", 0, 5)
+THREE = text_of("dragonboat-2.log", 5)
 
 
 def as_zap(text: str) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from typing import TYPE_CHECKING
 
@@ -11,67 +10,27 @@ import pytest
 from raftlab.core.events import BecameLeader, ConfigChanged, LogTruncated, SourceNoted, VoteRefused
 from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN
 from raftlab.importers import detect
+from tests.importers.corpus import text_of
 from tests.importers.looking import broken, import_of, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
 
 
-SERVERS = "[" + " ".join(f"{{Suffrage:Voter ID:s{n} Address:10.0.0.{n}:8300}}" for n in (1, 2, 3)) + "]"
-
-OLD = f"""\
-    2018/04/24 23:22:20 [INFO] raft: Initial configuration (index=1): {SERVERS}
-    2018/04/24 23:22:20 [INFO] raft: Node at 10.0.0.1:8300 [Follower] entering Follower state (Leader: "")
-    2018/04/24 23:22:24 [WARN] raft: Heartbeat timeout from "10.0.0.3:8300" reached, starting election
-    2018/04/24 23:22:24 [INFO] raft: Node at 10.0.0.1:8300 [Candidate] entering Candidate state in term 7
-    2018/04/24 23:22:24 [DEBUG] raft: Votes needed: 2
-    2018/04/24 23:22:24 [DEBUG] raft: Vote granted from 10.0.0.1:8300 in term 7. Tally: 1
-    2018/04/24 23:22:24 [DEBUG] raft: Vote granted from 10.0.0.2:8300 in term 7. Tally: 2
-    2018/04/24 23:22:24 [INFO] raft: Election won. Tally: 2
-    2018/04/24 23:22:24 [INFO] raft: Node at 10.0.0.1:8300 [Leader] entering Leader state
-    2018/04/24 23:22:25 [INFO] consul: cluster leadership acquired
-    2018/04/24 23:22:30 [WARN] raft: Failed to contact 10.0.0.3:8300 in 500.180874ms
-    2018/04/24 23:22:31 [WARN] raft: Failed to contact quorum of nodes, stepping down
-    2018/04/24 23:22:31 [INFO] raft: Node at 10.0.0.1:8300 [Follower] entering Follower state (Leader: "")
-"""
+OLD, NEW, JSON = (text_of(f"hashicorp-{form}.log") for form in ("old", "new", "json"))
 
 RAFT = "agent.server.raft"
-LAST = "last-leader-addr=10.0.0.3:8300 last-leader-id=s3"
 SHORTER = "last-index=9 last-candidate-index=4"
 A = "10.0.0.1:8300"
 C = "10.0.0.3:8300"
 REJECTED = "rejecting vote request since"
 NOBODY = "leader-address= leader-id="
 
-NEW = f"""\
-2018-04-24T23:22:20.000Z [INFO]  {RAFT}: initial configuration: index=1 servers="{SERVERS}"
-2018-04-24T23:22:20.000Z [INFO]  {RAFT}: entering follower state: follower="Node at 10.0.0.1:8300 [Follower]" {NOBODY}
-2018-04-24T23:22:24.000Z [WARN]  {RAFT}: heartbeat timeout reached, starting election: {LAST}
-2018-04-24T23:22:24.000Z [INFO]  {RAFT}: entering candidate state: node="Node at 10.0.0.1:8300 [Candidate]" term=7
-2018-04-24T23:22:24.000Z [DEBUG] {RAFT}: calculated votes needed: needed=2 term=7
-2018-04-24T23:22:24.000Z [DEBUG] {RAFT}: vote granted: from=s1 term=7 tally=1
-2018-04-24T23:22:24.000Z [DEBUG] {RAFT}: vote granted: from=s2 term=7 tally=2
-2018-04-24T23:22:24.000Z [INFO]  {RAFT}: election won: term=7 tally=2
-2018-04-24T23:22:24.000Z [INFO]  {RAFT}: entering leader state: leader="Node at 10.0.0.1:8300 [Leader]"
-2018-04-24T23:22:25.000Z [INFO]  agent.server: cluster leadership acquired
-2018-04-24T23:22:30.000Z [WARN]  {RAFT}: failed to contact: server-id=s3 time=500.180874ms
-2018-04-24T23:22:31.000Z [WARN]  {RAFT}: failed to contact quorum of nodes, stepping down
-2018-04-24T23:22:31.000Z [INFO]  {RAFT}: entering follower state: follower="Node at 10.0.0.1:8300 [Follower]" {NOBODY}
-"""
 
 SYSLOG = re.sub(r"^ +2018/04/24 (\S+) \[\w+\]", r"Apr 24 \1 prod-27 consul[17203]:", OLD, flags=re.MULTILINE)
 COMPOSE = "".join(f"consul1_1   | {line}" for line in OLD.splitlines(keepends=True))
 
 
-def as_json(line: str) -> str:
-    stamp, level, module, text = re.match(r"(\S+) \[(\w+)\]\s+(\S+): (.*)", line).groups()  # type: ignore[union-attr]
-    message, _, fields = text.partition(": ")
-    found = {name: value.strip('"') for name, value in re.findall(r'([\w-]+)=("[^"]*"|\S*)', fields)}
-    whole: dict[str, object] = {"@level": level.lower(), "@message": message, "@module": module, "@timestamp": stamp}
-    return json.dumps({**whole, **{k: int(v) if v.isdigit() else v for k, v in found.items()}}) + "\n"
-
-
-JSON = "".join(as_json(line) for line in NEW.splitlines())
 FORMS = {"old": OLD, "new": NEW, "syslog": SYSLOG, "compose": COMPOSE, "json": JSON}
 
 

@@ -11,6 +11,7 @@ from raftlab.core.events import ConfigChanged, SourceNoted, VoteCounted
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
 from raftlab.importers import detect
 from raftlab.importers.stamps import micros
+from tests.importers.corpus import text_of
 from tests.importers.looking import accounted, broken, import_of, state_of
 
 if TYPE_CHECKING:
@@ -35,7 +36,6 @@ UNATTACHED = f"Unattached(epoch=4, {V}, electionTimeoutMs=1500)"
 CANDIDATE_5 = "CandidateState(localId=1, epoch=5, retries=1, voteStates={{1=GRANTED, 2={}, 3={}}}, {})"
 TAIL = f"highWatermark={NONE}, electionTimeoutMs=1234"
 STANDS = CANDIDATE_5.format("UNRECORDED", "UNRECORDED", TAIL)
-WON = CANDIDATE_5.format("GRANTED", "REJECTED", TAIL)
 FETCHED = "endOffset=Optional.empty, lastFetchTimestamp=-1, lastCaughtUpTimestamp=-1, hasAcknowledgedLeader=false"
 REPLICAS = ", ".join(f"{n}=ReplicaState(nodeId={n}, {FETCHED})" for n in (1, 2, 3))
 LEADS = f"Leader(localId=1, epoch=5, epochStartOffset=40, highWatermark={NONE}, voterStates={{{REPLICAS}}})"
@@ -44,27 +44,10 @@ FOLLOWS = (
     f"FollowerState(fetchTimeoutMs=2000, epoch=5, leaderId=1, {V}, highWatermark={WATERMARK}, fetchingSnapshot={NONE})"
 )
 
-ONE = "".join(
-    [
-        stamped(0, "Loading producer state till offset 0 (kafka.log.Log)"),
-        enters(0.1, 1, UNATTACHED),
-        stamped(
-            0.9,
-            "[RaftManager id=1] Election has timed out, backing off for 0ms (org.apache.kafka.raft.KafkaRaftClient)",
-        ),
-        enters(1, 1, STANDS, UNATTACHED),
-        stamped(1.1, "[RaftManager id=1] Node 3 disconnected. (org.apache.kafka.clients.NetworkClient)"),
-        enters(1.2, 1, LEADS, WON),
-        stamped(
-            1.5,
-            "[RaftManager id=1] High watermark set to LogOffsetMetadata(offset=41, metadata=Optional[(x=0,y=91)]) for "
-            "the first time for epoch 5 based on indexOfHw 1 and voters [] (org.apache.kafka.raft.LeaderState)",
-        ),
-    ]
-)
+ONE = text_of("kafka-1.log")
 # This node's clock is behind: it votes, by its stamps, before anybody stands.
-TWO = "".join([enters(0.1, 2, UNATTACHED), enters(0.3, 2, VOTED, UNATTACHED), enters(0.4, 2, FOLLOWS, VOTED)])
-THREE = enters(1.3, 3, FOLLOWS)
+TWO = text_of("kafka-2.log", 0, 3)
+THREE = text_of("kafka-2.log", 3)
 
 
 def older(text: str) -> str:

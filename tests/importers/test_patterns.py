@@ -13,68 +13,18 @@ from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, RequestVot
 from raftlab.core.model import LEADER
 from raftlab.importers import read
 from raftlab.importers.regexes import patience
+from tests.importers.corpus import FOLDER, text_of
 from tests.importers.looking import broken, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-PATTERNS = r"""
-patterns: shop-raft
-line: '^(?<time>\S+) \[(?<node>[\w.]+)\] (?<text>.*)$'
-names: {10.0.0.1: n1, 10.0.0.2: n2, 10.0.0.3: n3}
-events:
-  - match: '^timeout, candidate in term (?<term>\d+)'
-    event: BecameCandidate
-  - match: '^ask (?<to>\S+) for a vote #(?<id>\d+) term=(?<term>\d+) last=(?<last_log_index>\d+)/(?<last_log_term>\d+)'
-    event: MessageSent
-    message: RequestVote
-  - match: '^(?<sender>\S+) asks for a vote #(?<id>\d+)'
-    event: MessageReceived
-  - match: '^vote for (?<candidate>\S+) in term (?<term>\d+)'
-    event: VoteGranted
-  - match: '^no vote for (?<candidate>\S+)'
-    event: VoteRefused
-    with: {reason: log}
-  - match: '^answer (?<to>\S+) #(?<id>\d+) term=(?<term>\d+) granted=(?<granted>\w+)'
-    event: MessageSent
-    message: RequestVoteReply
-  - match: '^elected in term (?<term>\d+)'
-    event: BecameLeader
-  - match: '^append (?<entry_index>\d+)@(?<entry_term>\d+): (?<entry_text>.*)'
-    event: EntryAppended
-  - match: '^commit (?<index>\d+)'
-    event: CommitAdvanced
-  - match: '^GET '
-    skip: a request of a client
-"""
+PATTERNS = text_of("patterns.yaml")
 
 TIME = "2026-11-23T10:00:00.000Z"
 
-LOG_1 = """\
-2026-11-23T10:00:00.000Z [10.0.0.1] timeout, candidate in term 2
-2026-11-23T10:00:00.001Z [10.0.0.1] ask 10.0.0.2 for a vote #7 term=2 last=3/1
-2026-11-23T10:00:00.002Z [10.0.0.1] ask 10.0.0.3 for a vote #8 term=2 last=3/1
-2026-11-23T10:00:00.009Z [10.0.0.1] elected in term 2
-2026-11-23T10:00:00.010Z [10.0.0.1] append 4@2: x=1
-2026-11-23T10:00:00.020Z [10.0.0.1] commit 4
-2026-11-23T10:00:00.021Z [10.0.0.1] GET /metrics
-2026-11-23T10:00:00.022Z [10.0.0.1] something else
-    a stack trace
-"""
-LOG_2 = """\
-2026-11-23T09:59:59.900Z [10.0.0.2] 10.0.0.1 asks for a vote #7
-2026-11-23T09:59:59.901Z [10.0.0.2] vote for 10.0.0.1 in term 2
-2026-11-23T09:59:59.902Z [10.0.0.2] answer 10.0.0.1 #7 term=2 granted=true
-2026-11-23T09:59:59.903Z [10.0.0.2] no vote for 10.0.0.3
-2026-11-23T09:59:59.904Z [10.0.0.2] answer 10.0.0.1 #9 term=2 granted=maybe
-"""
 
-
-def paths(folder: Path) -> list[Path]:
-    found = [folder / "a.log", folder / "b.log"]
-    for path, text in zip(found, (LOG_1, LOG_2), strict=True):
-        path.write_text(text)
-    return found
+LOGS = [FOLDER / "patterns-1.log", FOLDER / "patterns-2.log"]
 
 
 def patterns(folder: Path, text: str = PATTERNS) -> str:
@@ -84,7 +34,7 @@ def patterns(folder: Path, text: str = PATTERNS) -> str:
 
 
 def test_lines_become_events_and_states(tmp_path: Path) -> None:
-    imported = read(paths(tmp_path), patterns(tmp_path))
+    imported = read(LOGS, patterns(tmp_path))
 
     cluster = state_of(imported)
     one, two = cluster.nodes["n1"], cluster.nodes["n2"]
@@ -97,7 +47,7 @@ def test_lines_become_events_and_states(tmp_path: Path) -> None:
 
 
 def test_a_message_arrives_after_it_was_sent_though_the_clocks_disagree(tmp_path: Path) -> None:
-    events = read(paths(tmp_path), patterns(tmp_path)).events
+    events = read(LOGS, patterns(tmp_path)).events
 
     received = [event for event in events if isinstance(event, MessageReceived)]
     assert len(received) == 1
@@ -122,7 +72,7 @@ def test_a_leader_of_an_unknown_term_comes_after_the_others(tmp_path: Path) -> N
 
 
 def test_every_line_is_accounted_for(tmp_path: Path) -> None:
-    first, second = read(paths(tmp_path), patterns(tmp_path)).files
+    first, second = read(LOGS, patterns(tmp_path)).files
 
     assert (first.kind, first.lines, first.used) == ("shop-raft", 9, 6)
     assert first.skipped == {
@@ -135,11 +85,11 @@ def test_every_line_is_accounted_for(tmp_path: Path) -> None:
 
 
 def test_the_checker_looks_at_it_too(tmp_path: Path) -> None:
-    files = paths(tmp_path)
-    with files[1].open("a") as file:
-        file.write("2026-11-23T10:00:01.000Z [10.0.0.2] elected in term 2\n")
+    (second := tmp_path / "b.log").write_text(
+        text_of("patterns-2.log") + "2026-11-23T10:00:01.000Z [10.0.0.2] elected in term 2\n"
+    )
 
-    assert "Election Safety" in broken(read(files, patterns(tmp_path)))
+    assert "Election Safety" in broken(read([LOGS[0], second], patterns(tmp_path)))
 
 
 def test_vector_clocks_order_lines_that_have_no_time(tmp_path: Path) -> None:
@@ -197,12 +147,12 @@ events:
 )
 def test_mistakes_are_told_with_their_place(text: str, message: str, tmp_path: Path) -> None:
     with pytest.raises(TraceError, match=message):
-        read(paths(tmp_path), patterns(tmp_path, text))
+        read(LOGS, patterns(tmp_path, text))
 
 
 def test_a_missing_file_of_patterns(tmp_path: Path) -> None:
     with pytest.raises(TraceError, match=r"there is no such file\. Give the name of a log format"):
-        read(paths(tmp_path), str(tmp_path / "none.yaml"))
+        read(LOGS, str(tmp_path / "none.yaml"))
 
 
 def test_a_log_that_the_patterns_find_nothing_in(tmp_path: Path) -> None:

@@ -10,6 +10,7 @@ import pytest
 from raftlab.core.events import SourceNoted, VoteGranted, VoteRefused
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
 from raftlab.importers import detect, read
+from tests.importers.corpus import text_of
 from tests.importers.looking import accounted, broken, import_of, state_of
 
 if TYPE_CHECKING:
@@ -32,42 +33,11 @@ def banner(node: str) -> str:
     return f"2023-06-07 08:00:00.000000+00:00 [info] <0.222.0>  node           : {node}\n"
 
 
-AT = "with last {index, term} {40,6} for term 6 previous term"
 VERSION = "machine version: 3, last applied 40"
-ONE = "".join(
-    [
-        banner(A),
-        says(1.0, f"post_init -> recover in term: 6 {VERSION}"),
-        says(1.1, f"recover -> recovered in term: 6 {VERSION}"),
-        says(1.2, f"recovered -> follower in term: 6 {VERSION}"),
-        "2023-06-07 08:00:01.300000+00:00 [info] <0.99.0> connection <0.99.0>: user 'guest' authenticated\n",
-        says(2.0, "pre_vote election called for in term 6"),
-        says(2.0, f"follower -> pre_vote in term: 6 {VERSION}"),
-        says(2.1, "election called for in term 7"),
-        says(2.1, f"pre_vote -> candidate in term: 7 {VERSION}"),
-        says(2.2, "vote granted for term 7 votes 1"),
-        says(2.3, "vote granted for term 7 votes 2"),
-        says(2.4, f"candidate -> leader in term: 7 {VERSION}", "notice"),
-    ]
-)
+ONE = text_of("ra-1.log")
 # This node's clock is behind: it votes, by its stamps, before anybody stands.
-TWO = "".join(
-    [
-        banner(B),
-        says(0.2, f"recovered -> follower in term: 6 {VERSION}"),
-        says(0.5, f"granting pre-vote for {member(A)} machine version (their:ours:effective) 3:3:3 {AT} 6"),
-        says(0.6, f"granting vote for {member(A)} {AT.replace('term 6', 'term 7')} was 6", "info"),
-        says(0.7, f"detected a new leader {member(A)} in term 7", "info"),
-    ]
-)
-THREE = "".join(
-    [
-        banner(C),
-        says(0.2, f"recovered -> follower in term: 6 {VERSION}"),
-        says(2.5, f"declining vote for {member(A)} for term 7, candidate last log index term was: {{40,6}}"),
-        " last log entry idxterm seen was: {{41,6}}\n",
-    ]
-)
+TWO = text_of("ra-2.log", 0, 5)
+THREE = text_of("ra-2.log", 5)
 
 
 def of_2020(text: str) -> str:
@@ -279,9 +249,7 @@ def test_of_several_clusters_the_one_told_most_of(tmp_path: Path) -> None:
 
 
 def test_a_candidate_and_what_else_it_says(tmp_path: Path) -> None:
-    text = "".join(ONE.splitlines(keepends=True)[:9]) + says(
-        3, "Leader monitor down with shutdown, setting election timeout"
-    )
+    text = text_of("ra-1.log", 0, 9) + says(3, "Leader monitor down with shutdown, setting election timeout")
 
     imported = import_of(tmp_path, text)
 

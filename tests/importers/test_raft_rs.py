@@ -10,17 +10,11 @@ from raftlab.cli.output import iso
 from raftlab.core.events import BecameLeader, MessageReceived, MessageSent, VoteGranted, VoteRefused
 from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN
 from raftlab.importers import detect
+from tests.importers.corpus import text_of
 from tests.importers.looking import accounted, broken, import_of, of, state_of
 
 if TYPE_CHECKING:
     from pathlib import Path
-
-
-CONFIG = (
-    "Configuration { voters: Configuration { incoming: Configuration { voters: {32833, 32834, 32835} }, "
-    "outgoing: Configuration { voters: {} } }, learners: {}, learners_next: {}, auto_leave: false }"
-)
-LOG = "[log_index=24404] [log_term=7]"
 
 
 def tikv(second: float, text: str, fields: str, node: int, region: int = 32832) -> str:
@@ -29,48 +23,8 @@ def tikv(second: float, text: str, fields: str, node: int, region: int = 32832) 
     return f"[{stamp}] [INFO] [raft.rs:1112] [{message}] {fields} [raft_id={node}] [region_id={region}]\n"
 
 
-ONE = "".join(
-    [
-        tikv(50, "switched to configuration", f'[config="{CONFIG}"]', 32835),
-        tikv(50, "became follower at term 7", "[term=7]", 32835),
-        tikv(50, "newRaft", '[peers="x"] ["last term"=7] ["last index"=24404] [applied=9] [commit=9] [term=7]', 32835),
-        tikv(54.620, "starting a new election", "[term=7]", 32835),
-        tikv(54.620, "became candidate at term 8", "[term=8]", 32835),
-        tikv(54.620, "broadcasting vote request", f'[to="[32833, 32834]"] {LOG} [term=8] [type=MsgRequestVote]', 32835),
-        tikv(54.621, "starting a new election", "[term=3]", 99, region=98),
-        tikv(
-            54.629,
-            "received votes response",
-            "[term=8] [type=MsgRequestVoteResponse] [approvals=2] [rejections=0] [from=32834] [vote=true]",
-            32835,
-        ),
-        tikv(54.629, "became leader at term 8", "[term=8]", 32835),
-        '[2022/03/01 19:09:54.630 +08:00] [INFO] [peer.rs:3730] ["require updating max ts"] [region_id=32832]\n',
-    ]
-)
-TWO = "".join(
-    [
-        tikv(
-            54.622,
-            "received a message with higher term from 32835",
-            '["msg type"=MsgRequestVote] [message_term=8] [term=7] [from=32835]',
-            32834,
-        ),
-        tikv(54.622, "became follower at term 8", "[term=8]", 32834),
-        tikv(
-            54.623,
-            "[logterm: 7, index: 24404, vote: 0] cast vote for 32835 [logterm: 7, index: 24404] at term 8",
-            f'["msg type"=MsgRequestVote] {LOG} [term=8]',
-            32834,
-        ),
-        tikv(
-            54.700,
-            "[logterm: 7, index: 24404, vote: 32835] rejected vote from 32833 [logterm: 7, index: 9] at term 8",
-            f'["msg type"=MsgRequestVote] {LOG} [term=8]',
-            32834,
-        ),
-    ]
-)
+ONE = text_of("raft_rs-1.log")
+TWO = text_of("raft_rs-2.log")
 
 
 def test_an_election_in_a_region(tmp_path: Path) -> None:

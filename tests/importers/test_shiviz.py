@@ -9,6 +9,7 @@ import pytest
 from raftlab.core.errors import TraceError
 from raftlab.core.events import SourceNoted
 from raftlab.importers import detect, read
+from tests.importers.corpus import text_of
 from tests.importers.looking import accounted
 
 if TYPE_CHECKING:
@@ -16,20 +17,7 @@ if TYPE_CHECKING:
 
     from raftlab.importers import Imported
 
-GOVECTOR = """\
-server {"server":1}
-Initialization Complete
-client {"client":1}
-Initialization Complete
-server {"server":2, "client":2}
-Received the question
-client {"client":2}
-Sending a question
-server {"server":3, "client":2}
-Sending the answer
-client {"client":3, "server":3}
-Received the answer
-"""
+GOVECTOR = text_of("govector.log")
 
 
 def notes(imported: Imported) -> list[tuple[str | None, str]]:
