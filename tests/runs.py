@@ -13,6 +13,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.sim import Simulation
 from raftlab.sim.chaos import campaign
 from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace.why import explain
 
 BUSY_CRASH = str(Path(__file__).parent / "data" / "leader-crash.yaml")
 """In this scenario, the leader crashes while a client sends many commands."""
@@ -39,3 +40,8 @@ def timeline_of(events: Iterable[Event], header: TraceHeader | None = None) -> T
     for event in events:
         timeline.append(event)
     return timeline
+
+
+def why(timeline: Timeline, position: int) -> list[int]:
+    """Return the positions in the explanation of an event."""
+    return [reason.position for reason in explain(timeline, position)]

@@ -14,7 +14,6 @@ from raftlab.exports.shiviz import shiviz
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 from tests.exports.ranges import real, run, told, whole
-from tests.trace.causality import Causality
 
 
 def read(text: str) -> list[tuple[str, dict[str, int], str]]:
@@ -40,10 +39,23 @@ def test_clocks_count_without_gaps_and_know_only_what_is_there(recorded: Callabl
         assert all(count <= counts.get(other, 0) for other, count in clock.items())
 
 
+def pasts_of(timeline: Timeline) -> list[set[int]]:
+    """Return for each event the positions that happened before it. A lost or copied message tells no node anything."""
+    found: list[set[int]] = []
+    last: dict[str | None, int] = {}
+    for position, event in enumerate(timeline.events()):
+        before = [event.cause, getattr(event, "original", None)]
+        if not isinstance(event, e.MessageDropped | e.MessageDuplicated):
+            before.append(last.get(event.node))
+            last[event.node] = position
+        found.append(set().union(*({it} | found[it] for it in before if it is not None)))
+    return found
+
+
 def test_its_order_is_happens_before() -> None:
     timeline = run("leader-crash", 1_000_000)
     found = read("".join(shiviz(timeline, whole(timeline))))
-    causality = Causality(timeline)
+    pasts = pasts_of(timeline)
     dead = {at for at in range(len(timeline)) if isinstance(timeline.event(at), e.MessageDropped)}
 
     places = [at for at in range(0, len(timeline), 13) if at not in dead]
@@ -51,7 +63,7 @@ def test_its_order_is_happens_before() -> None:
         host, clock, _ = found[one]
         for other in places:
             after = one != other and found[other][1].get(host, 0) >= clock[host]
-            assert after == causality.before(one, other), (one, other)
+            assert after == (one in pasts[other]), (one, other)
 
 
 def test_a_message_that_died_tells_its_receiver_nothing() -> None:

@@ -15,8 +15,7 @@ from raftlab.trace import TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.reasons import reasons
 from raftlab.trace.why import MOST
-from tests.runs import timeline_of
-from tests.trace.causality import why
+from tests.runs import timeline_of, why
 
 CREATED = e.ClusterCreated(0, None, None, None, ("n1", "n2", "n3"))
 

@@ -19,7 +19,7 @@ from raftlab.tui.pane import Piece
 from raftlab.tui.prose import flow, prose
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.node_words import node_facts
-from tests.trace.causality import why
+from tests.runs import why
 from tests.tui.screens import recorded
 
 

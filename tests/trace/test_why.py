@@ -1,26 +1,22 @@
-"""Happens-before against a plain search through the graph, and the chains that explain an event."""
+"""The chains that explain an event."""
 
 from __future__ import annotations
 
-import random
-
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.log import Entry
-from raftlab.core.messages import AppendEntries, AppendEntriesReply, RequestVote
+from raftlab.core.messages import AppendEntries, AppendEntriesReply
 from raftlab.session import open_scenario
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.why import MOST, explain
 from raftlab.view.message_words import is_reply
-from tests.runs import faulted, record, timeline_of
-from tests.trace.causality import Causality, why
+from tests.runs import record, timeline_of, why
 
 
 def recorded(name: str, end_us: int | None = None, off: tuple[str, ...] = ()) -> Timeline:
-    from msgspec.structs import replace
-
     scenario = open_scenario(name)
     scenario = replace(scenario, end_us=end_us or scenario.end_us, off=off)
     return timeline_of(record(scenario)[0], TraceHeader.of(scenario))
@@ -37,90 +33,6 @@ def kinds(timeline: Timeline, chain: list[int]) -> list[str]:
 
 def told(*events: e.Event) -> Timeline:
     return timeline_of(events, TraceHeader(VERSION, nodes=("n1", "n2", "n3")))
-
-
-# --- happens-before ---------------------------------------------------------------------------------------------------
-
-
-def _pasts(events: list[e.Event]) -> list[set[int]]:
-    """What happened before each event, by following every edge."""
-    found: list[set[int]] = []
-    last: dict[str | None, int] = {}
-    for position, event in enumerate(events):
-        before = [event.cause, getattr(event, "original", None)]
-        if not isinstance(event, e.MessageDropped | e.MessageDuplicated):
-            before.append(last.get(event.node))
-            last[event.node] = position
-        found.append(set().union(*({it} | found[it] for it in before if it is not None)))
-    return found
-
-
-@pytest.mark.parametrize("seed", [3, 10, 21])
-def test_before_is_what_a_search_through_the_graph_finds(seed: int) -> None:
-    events = record(faulted(seed, 1_200_000))[0][:1500]
-    timeline = timeline_of(events)  # names no nodes: each gets its lane when an event speaks of it
-    causality, pasts = Causality(timeline), _pasts(events)
-
-    chance = random.Random(seed)
-    apart = 0
-    for _ in range(20_000):
-        one, other = chance.randrange(len(events)), chance.randrange(len(events))
-        assert causality.before(one, other) == (one in pasts[other]), (one, other)
-        apart += causality.concurrent(one, other)
-    assert 0 < apart < 20_000
-
-
-def test_a_message_that_died_tells_its_receiver_nothing() -> None:
-    timeline = told(
-        e.MessageSent(0, "n1", None, None, "n2", RequestVote(1)),
-        e.MessageDropped(1, "n2", 0, None, "n1", "lose"),
-        e.TermAdvanced(2, "n2", None, None, 1),
-    )
-    causality = Causality(timeline)
-
-    assert causality.before(0, 1)
-    assert causality.concurrent(0, 2)
-    assert causality.concurrent(1, 2)
-    assert causality.clock(2) == {"n2": 1}
-
-
-def test_a_second_copy_tells_what_the_first_one_does() -> None:
-    message = RequestVote(1)
-    timeline = told(
-        e.MessageSent(0, "n1", None, None, "n2", message),
-        e.MessageDuplicated(1, "n1", None, None, "n2", message, 0),
-        e.MessageReceived(2, "n2", 1, None, "n1", message),
-    )
-    causality = Causality(timeline)
-
-    assert causality.before(0, 2)
-    assert causality.before(1, 2)
-
-
-def test_clocks_follow_a_timeline_that_grows(crash: Timeline) -> None:
-    timeline = told(e.TermAdvanced(0, "n1", None, None, 1))
-    causality = Causality(timeline)
-    assert causality.clock(0) == {"n1": 1}
-    with pytest.raises(IndexError):
-        causality.before(0, 1)
-
-    timeline.append(e.TermAdvanced(1, "n9", 0, None, 1))
-
-    assert causality.before(0, 1)
-    assert causality.clock(1) == {"n1": 1, "n9": 1}
-
-
-def test_a_story_may_begin_in_the_middle() -> None:
-    timeline = told(*(e.TermAdvanced(0, "n1", None, None, term) for term in range(4)))
-    causality = Causality(timeline, 2)
-
-    assert causality.clock(2) == {"n1": 1}
-    assert causality.before(2, 3)
-    with pytest.raises(IndexError):
-        causality.clock(1)
-
-
-# --- why ------------------------------------------------------------------------------------------------------------
 
 
 def test_every_chain_is_bounded_in_order_and_ends_with_its_event(crash: Timeline) -> None:
