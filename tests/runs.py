@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import cache
 from pathlib import Path
 
 from msgspec.structs import replace
 
 from raftlab.core.events import Event
 from raftlab.core.invariants import Checker
+from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
+from raftlab.session import open_scenario
 from raftlab.sim import Simulation
 from raftlab.sim.chaos import campaign
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.why import explain
+from raftlab.trace.writer import TraceWriter
 
 BUSY_CRASH = str(Path(__file__).parent / "data" / "leader-crash.yaml")
 """In this scenario, the leader crashes while a client sends many commands."""
@@ -40,6 +44,29 @@ def timeline_of(events: Iterable[Event], header: TraceHeader | None = None) -> T
     for event in events:
         timeline.append(event)
     return timeline
+
+
+@cache
+def scenario_timeline(name: str = BUSY_CRASH, end_us: int | None = None, off: tuple[str, ...] = ()) -> Timeline:
+    """Return the timeline of a scenario up to `end_us`. All tests share it, so don't append to it."""
+    scenario = open_scenario(name)
+    scenario = replace(scenario, end_us=end_us or scenario.end_us, off=off)
+    return timeline_of(record(scenario)[0], TraceHeader.of(scenario))
+
+
+def write_trace(path: Path, events: Iterable[Event], header: TraceHeader) -> Path:
+    """Write a trace file with these events, and return its path."""
+    with TraceWriter(path, header) as writer:
+        for event in events:
+            writer.append(event)
+    return path
+
+
+def state_after(events: Iterable[Event]) -> Cluster:
+    """Return the state of a cluster after these events."""
+    cluster = Cluster.empty()
+    cluster.fold(events)
+    return cluster
 
 
 def why(timeline: Timeline, position: int) -> list[int]:

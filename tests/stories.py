@@ -9,6 +9,7 @@ from raftlab.core.messages import InstallSnapshot
 from raftlab.core.model import Cluster, Config, DiskModel
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
+from tests.runs import state_after, timeline_of
 
 NODES = ("n1", "n2", "n3")
 THREE = Config(NODES)
@@ -60,8 +61,9 @@ def happenings() -> dict[str, list[e.Event]]:
 
 
 def _dump(results: tuple[Result, ...]) -> str:
-    cluster = Cluster.empty()
-    cluster.fold([e.ClusterCreated(0, None, None, None, ("n1",)), e.EntriesApplied(0, "n1", None, None, 1, results)])
+    cluster = state_after(
+        [e.ClusterCreated(0, None, None, None, ("n1",)), e.EntriesApplied(0, "n1", None, None, 1, results)]
+    )
     return cluster.nodes["n1"].machine.dump()
 
 
@@ -79,14 +81,9 @@ def told(until: str = "goes") -> list[e.Event]:
 
 def timeline(until: str = "goes", modified: tuple[str, ...] = ()) -> Timeline:
     """The same as a recording."""
-    recording = Timeline(TraceHeader(VERSION, nodes=NODES, modified=modified))
-    for event in told(until):
-        recording.append(event)
-    return recording
+    return timeline_of(told(until), TraceHeader(VERSION, nodes=NODES, modified=modified))
 
 
 def state(until: str = "goes") -> Cluster:
     """The state at the end of a part."""
-    cluster = Cluster.empty()
-    cluster.fold(told(until))
-    return cluster
+    return state_after(told(until))

@@ -271,9 +271,6 @@ def test_times_and_parts_are_short() -> None:
     assert [write_part(it) for it in (0, 1, 2_500, 100_000, 1_000_000)] == ["0%", "0.0001%", "0.25%", "10%", "100%"]
 
 
-PLAIN = Scenario()
-
-
 @pytest.mark.parametrize(
     ("changed", "why"),
     [

@@ -67,11 +67,6 @@ def test_5_1_stale_term_is_rejected(rules: Rules) -> None:
 # --- 5.2: elections ------------------------------------------------------------------------------------------
 
 
-def _joins_as_candidate(step: Any) -> None:
-    election.randomize_timeout(step)
-    election.start_election(step)
-
-
 @guards("randomize_timeout", lambda step: election.start_election(step) if step.node.current_term == 0 else None)
 def test_5_2_nodes_start_as_followers(rules: Rules) -> None:
     arena = Arena(rules)

@@ -13,7 +13,8 @@ from raftlab.core.log import Entry
 from raftlab.core.messages import AppendEntries, AppendEntriesReply, OtherMessage, RequestVote, RequestVoteReply
 from raftlab.exports.mermaid import escaped, mermaid
 from raftlab.trace import Timeline
-from tests.exports.ranges import real, run, told, whole
+from tests.exports.ranges import real, told, whole
+from tests.runs import scenario_timeline
 
 _TEXT = r": (?:[^#;\n<>]|#\w+;)+"
 _LINES = re.compile(
@@ -25,9 +26,9 @@ _LINES = re.compile(
 @pytest.mark.parametrize(
     "recorded",
     [
-        lambda: run("leader-crash", 3_000_000),
-        lambda: run("lease-read"),
-        lambda: run("second-election", off=("stand-without-raising-term",)),
+        lambda: scenario_timeline("leader-crash", 3_000_000),
+        lambda: scenario_timeline("lease-read"),
+        lambda: scenario_timeline("second-election", off=("stand-without-raising-term",)),
         lambda: real().timeline,
     ],
 )
@@ -101,7 +102,7 @@ def test_heartbeats_and_their_answers_are_counted_and_not_drawn() -> None:
 
 
 def test_a_diagram_of_modified_raft_says_so() -> None:
-    timeline = run("second-election", off=("stand-without-raising-term",))
+    timeline = scenario_timeline("second-election", off=("stand-without-raising-term",))
 
     text = mermaid(timeline, range(100, 160))
 

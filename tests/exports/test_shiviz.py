@@ -13,7 +13,8 @@ from raftlab.core.messages import RequestVote
 from raftlab.exports.shiviz import shiviz
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
-from tests.exports.ranges import real, run, told, whole
+from tests.exports.ranges import real, told, whole
+from tests.runs import scenario_timeline
 
 
 def read(text: str) -> list[tuple[str, dict[str, int], str]]:
@@ -24,7 +25,7 @@ def read(text: str) -> list[tuple[str, dict[str, int], str]]:
     return [(it["host"], json.loads(it["clock"]), it["event"]) for it in found]
 
 
-@pytest.mark.parametrize("recorded", [lambda: run("lease-read"), lambda: real().timeline])
+@pytest.mark.parametrize("recorded", [lambda: scenario_timeline("lease-read"), lambda: real().timeline])
 @pytest.mark.parametrize("start", [0, 100])
 def test_clocks_count_without_gaps_and_know_only_what_is_there(recorded: Callable[[], Timeline], start: int) -> None:
     timeline = recorded()
@@ -53,7 +54,7 @@ def pasts_of(timeline: Timeline) -> list[set[int]]:
 
 
 def test_its_order_is_happens_before() -> None:
-    timeline = run("leader-crash", 1_000_000)
+    timeline = scenario_timeline("leader-crash", 1_000_000)
     found = read("".join(shiviz(timeline, whole(timeline))))
     pasts = pasts_of(timeline)
     dead = {at for at in range(len(timeline)) if isinstance(timeline.event(at), e.MessageDropped)}
@@ -76,7 +77,7 @@ def test_a_message_that_died_tells_its_receiver_nothing() -> None:
 
 
 def test_an_execution_of_modified_raft_is_called_so() -> None:
-    timeline = run("second-election", off=("stand-without-raising-term",))
+    timeline = scenario_timeline("second-election", off=("stand-without-raising-term",))
     pattern, delimiter, log = "".join(shiviz(timeline, whole(timeline))).split("\n", 2)
 
     before, name, events = re.split(delimiter.replace("(?<", "(?P<"), log, flags=re.MULTILINE)

@@ -18,8 +18,8 @@ from raftlab.session import open_traces
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.view.palette import LIGHT
-from tests.exports.ranges import LOGS, run
-from tests.runs import BUSY_CRASH
+from tests.exports.ranges import LOGS
+from tests.runs import BUSY_CRASH, scenario_timeline, timeline_of
 
 NAMESPACE = "{http://www.w3.org/2000/svg}"
 
@@ -33,15 +33,12 @@ def texts(picture: str) -> list[str]:
 
 
 def story(*events: e.Event, nodes: tuple[str, ...] = ("n1", "n2", "n3"), unit: str = "us") -> Timeline:
-    timeline = Timeline(TraceHeader(VERSION, nodes=nodes, unit=unit))
-    timeline.append(e.ClusterCreated(events[0].at_us, None, None, None, nodes))
-    for event in events:
-        timeline.append(event)
-    return timeline
+    created = e.ClusterCreated(events[0].at_us, None, None, None, nodes)
+    return timeline_of([created, *events], TraceHeader(VERSION, nodes=nodes, unit=unit))
 
 
 def crash_and_election() -> str:
-    timeline = run(BUSY_CRASH)
+    timeline = scenario_timeline(BUSY_CRASH)
     crash = timeline.postings("NodeCrashed")[0]
     leads = timeline.postings("BecameLeader")[1]
     return space_time_svg(timeline, crash - 12, leads + 40)
@@ -105,7 +102,7 @@ def test_what_real_logs_do_not_tell_is_marked() -> None:
 
 
 def test_modified_raft_is_labelled() -> None:
-    plain = space_time_svg(run("rival-candidates"), 0, 60)
+    plain = space_time_svg(scenario_timeline("rival-candidates"), 0, 60)
     modified = Timeline(TraceHeader(VERSION, nodes=("n1",), modified=("commit_any_term",)))
     modified.append(e.ClusterCreated(0, None, None, None, ("n1",)))
 
@@ -155,7 +152,7 @@ def test_a_longer_time_has_a_wider_gap_but_not_for_ever() -> None:
 
 
 def test_too_much_is_refused_with_what_would_do(monkeypatch: pytest.MonkeyPatch) -> None:
-    timeline = run(BUSY_CRASH)
+    timeline = scenario_timeline(BUSY_CRASH)
 
     monkeypatch.setattr(svg, "MOST_ROWS", 30)
     with pytest.raises(TraceError, match=r"rows, but .* only 30 rows. Choose fewer .* --from 0 --to \d+$") as found:
@@ -168,7 +165,7 @@ def test_too_much_is_refused_with_what_would_do(monkeypatch: pytest.MonkeyPatch)
 
 
 def test_noise_is_left_out_and_counted() -> None:
-    said = texts(space_time_svg(run(BUSY_CRASH), 0, 120))
+    said = texts(space_time_svg(scenario_timeline(BUSY_CRASH), 0, 120))
 
     assert "ok 0" not in said
     assert any("routine events hidden" in text for text in said)

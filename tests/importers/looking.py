@@ -12,6 +12,7 @@ from raftlab.core.model import Cluster
 from raftlab.importers import Imported, read
 from tests.importers.lines import write
 from tests.importers.recordings import NO_SHARED, SHARED, logs
+from tests.runs import state_after
 
 
 def of(imported: Imported, kind: type[Event], node: str | None = None) -> list[Event]:
@@ -19,9 +20,7 @@ def of(imported: Imported, kind: type[Event], node: str | None = None) -> list[E
 
 
 def state_of(imported: Imported) -> Cluster:
-    cluster = Cluster.empty()
-    cluster.fold(imported.events)
-    return cluster
+    return state_after(imported.events)
 
 
 def checked(imported: Imported) -> list[Broken]:

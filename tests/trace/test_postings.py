@@ -15,8 +15,7 @@ from raftlab.trace.postings import Postings
 from raftlab.trace.query import Query
 from raftlab.trace.search import QueryMatcher, nearest, sweep
 from raftlab.trace.terms import event_terms, message_type
-from raftlab.trace.writer import TraceWriter
-from tests.runs import faulted, record, timeline_of
+from tests.runs import faulted, record, timeline_of, write_trace
 from tests.view.samples import every_event
 
 SCENARIO = faulted(10, 2_500_000)
@@ -42,11 +41,7 @@ def lists_in(postings: Postings) -> dict[str, list[int]]:
 
 @pytest.fixture(scope="module")
 def path(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    path = tmp_path_factory.mktemp("postings") / "run.trace"
-    with TraceWriter(path, TraceHeader.of(SCENARIO)) as writer:
-        for event in EVENTS:
-            writer.append(event)
-    return path
+    return write_trace(tmp_path_factory.mktemp("postings") / "run.trace", EVENTS, TraceHeader.of(SCENARIO))
 
 
 @pytest.fixture(scope="module")

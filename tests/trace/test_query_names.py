@@ -15,6 +15,7 @@ from raftlab.sim import Simulation
 from raftlab.trace.expression import Expression, value_text
 from raftlab.trace.query import Query
 from tests.core.full_cluster import REPLY, full
+from tests.runs import state_after
 
 
 def led() -> Simulation:
@@ -65,9 +66,7 @@ def test_a_leader_knows_its_peers() -> None:
 
 def folded(*events: e.Event) -> Cluster:
     """Three nodes, and what happens to them."""
-    cluster = Cluster.empty()
-    cluster.fold([e.ClusterCreated(0, None, None, None, ("n1", "n2", "n3")), *events])
-    return cluster
+    return state_after([e.ClusterCreated(0, None, None, None, ("n1", "n2", "n3")), *events])
 
 
 def test_a_paused_leader_does_not_lead() -> None:
@@ -134,8 +133,7 @@ def test_what_a_leader_is_about() -> None:
 
 
 def test_what_a_source_cant_tell_holds_for_nothing() -> None:
-    cluster = Cluster.empty()
-    cluster.fold([e.NodeObserved(0, "a", None, None, term=3)])
+    cluster = state_after([e.NodeObserved(0, "a", None, None, term=3)])
 
     assert not holds("a.config == [] or a.config != []", cluster)
 
@@ -303,8 +301,7 @@ def test_a_number_that_is_too_large_has_no_answer() -> None:
 
 
 def test_all_nodes_vote_if_a_source_tells_no_configuration() -> None:
-    cluster = Cluster.empty()
-    cluster.fold([e.NodeObserved(0, name, None, None, term=3) for name in "abcd"])
+    cluster = state_after([e.NodeObserved(0, name, None, None, term=3) for name in "abcd"])
 
     assert holds("quorum == 3", cluster)
 
@@ -355,8 +352,7 @@ def test_the_text_of_an_event_is_the_one_that_the_screen_shows() -> None:
 
 
 def test_where_nothing_is_known_terms_are_0_and_roles_are_nobodys() -> None:
-    cluster = Cluster.empty()
-    cluster.fold([e.NodeObserved(0, "a", None, None, vote="b")])
+    cluster = state_after([e.NodeObserved(0, "a", None, None, vote="b")])
 
     assert Expression("(term, commit, a.role, leader, leaders)").value(cluster) == (0, 0, None, None, ())
 

@@ -22,7 +22,7 @@ from raftlab.trace.codec import BLOCK
 from raftlab.trace.postings import Postings
 from raftlab.trace.store import MemoryStore
 from raftlab.trace.writer import TraceWriter
-from tests.runs import faulted, record, timeline_of
+from tests.runs import faulted, record, timeline_of, write_trace
 
 SCENARIO = faulted(10, 2_500_000)
 EVENTS, SIMULATION = record(SCENARIO)
@@ -34,10 +34,7 @@ def path(tmp_path: Path) -> Path:
 
 
 def write(path: Path) -> Path:
-    with TraceWriter(path, TraceHeader.of(SCENARIO)) as writer:
-        for event in EVENTS:
-            writer.append(event)
-    return path
+    return write_trace(path, EVENTS, TraceHeader.of(SCENARIO))
 
 
 def opened(path: Path) -> Timeline:
@@ -178,9 +175,11 @@ def test_a_time_of_a_real_clock_must_be_a_date(at_us: int, tmp_path: Path) -> No
 
 @pytest.mark.parametrize("position", [40, 1024, 1025, 1535])
 def test_the_events_before_an_impossible_event_stay(position: int, tmp_path: Path) -> None:
-    with TraceWriter(tmp_path / "a.trace", TraceHeader.of(SCENARIO)) as writer:
-        for event in [*EVENTS[:position], replace(EVENTS[position], at_us=0), *EVENTS[position + 1 :]]:
-            writer.append(event)
+    write_trace(
+        tmp_path / "a.trace",
+        [*EVENTS[:position], replace(EVENTS[position], at_us=0), *EVENTS[position + 1 :]],
+        TraceHeader.of(SCENARIO),
+    )
     loader = TraceLoader(tmp_path / "a.trace")
     timeline = loader.timeline
 
@@ -344,9 +343,7 @@ def test_a_trace_that_somebody_has_changed_is_refused(tmp_path: Path, change: tu
     lane = Lane.begin(open_scenario("healthy-cluster"))
     lane.move_to(1_000_000)
     path = tmp_path / "a.trace"
-    with TraceWriter(path, lane.timeline.header) as writer:
-        for event in lane.timeline.events(0):
-            writer.append(event)
+    write_trace(path, lane.timeline.events(0), lane.timeline.header)
     path.write_text(path.read_text().replace(*change, 1) if "cause" in change[0] else path.read_text().replace(*change))
 
     with pytest.raises(TraceError, match=words):

@@ -3,28 +3,20 @@
 from __future__ import annotations
 
 import pytest
-from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.log import Entry
 from raftlab.core.messages import AppendEntries, AppendEntriesReply
-from raftlab.session import open_scenario
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.why import MOST, explain
 from raftlab.view.message_words import is_reply
-from tests.runs import record, timeline_of, why
-
-
-def recorded(name: str, end_us: int | None = None, off: tuple[str, ...] = ()) -> Timeline:
-    scenario = open_scenario(name)
-    scenario = replace(scenario, end_us=end_us or scenario.end_us, off=off)
-    return timeline_of(record(scenario)[0], TraceHeader.of(scenario))
+from tests.runs import scenario_timeline, timeline_of, why
 
 
 @pytest.fixture(scope="module")
 def crash() -> Timeline:
-    return recorded("leader-crash", 3_000_000)
+    return scenario_timeline("leader-crash", 3_000_000)
 
 
 def kinds(timeline: Timeline, chain: list[int]) -> list[str]:
@@ -201,7 +193,7 @@ def test_an_attempt_that_came_to_nothing_is_named_and_not_explained() -> None:
 
 
 def test_a_transfer_is_explained_by_who_asked_for_it() -> None:
-    timeline = recorded("leadership-transfer")
+    timeline = scenario_timeline("leadership-transfer")
     stood = next(at for at in timeline.postings("BecameCandidate") if timeline.event(at).rule == "take_over")
 
     chain = kinds(timeline, why(timeline, stood))
@@ -237,7 +229,7 @@ def test_a_higher_term_is_traced_to_who_stood_in_it() -> None:
 
 
 def test_a_broken_invariant_names_both_leaders() -> None:
-    timeline = recorded("second-election", off=("stand-without-raising-term",))
+    timeline = scenario_timeline("second-election", off=("stand-without-raising-term",))
     broken = next(
         at
         for at in timeline.postings("InvariantBroken")

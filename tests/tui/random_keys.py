@@ -17,9 +17,9 @@ from random import Random
 
 from raftlab.session.opening import open_scenario, scenario_names
 from raftlab.trace import TraceHeader
-from raftlab.trace.writer import TraceWriter
 from raftlab.tutor.library import lesson_names, open_lesson
 from raftlab.tutor.progress import FILE, Progress
+from tests.runs import write_trace
 from tests.tui.screens import recorded
 from tests.tui.terminal import RAFTLAB, Terminal
 
@@ -105,9 +105,7 @@ def run(seed: int, number: int, presses: int, gap_s: float) -> str:
             step = chance.choice(open_lesson(arguments[1])[0].steps).id
             Progress(folder / FILE).move_to(arguments[1], step)
             place = f", from the step {step}"
-        with TraceWriter(folder / "run.trace", TraceHeader.of(open_scenario("leader-crash"))) as writer:
-            for event in recorded():
-                writer.append(event)
+        write_trace(folder / "run.trace", recorded(), TraceHeader.of(open_scenario("leader-crash")))
         terminal = Terminal([name, *arguments], *SIZES[0], [RAFTLAB[0], "-c", CHILD])
         terminal.read_until(b"raftlab")
         terminal.read_for(0.5)

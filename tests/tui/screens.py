@@ -20,13 +20,12 @@ from raftlab.core.events import CommandGiven
 from raftlab.language import tr
 from raftlab.session import Lane, Opened, Session, open_scenario
 from raftlab.trace import Timeline, TraceHeader
-from raftlab.trace.writer import TraceWriter
 from raftlab.tui.acting import Acting
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.watch import WatchScreen
-from tests.runs import BUSY_CRASH
+from tests.runs import BUSY_CRASH, write_trace
 
 WIDE = (140, 45)
 SMALL = (80, 24)
@@ -53,11 +52,7 @@ def watching(at_us: int = 3_000_000) -> WatchScreen:
 
 
 def a_trace(folder: Path) -> Path:
-    path = folder / "crash.trace"
-    with TraceWriter(path, TraceHeader.of(open_scenario("leader-crash"))) as writer:
-        for event in recorded():
-            writer.append(event)
-    return path
+    return write_trace(folder / "crash.trace", recorded(), TraceHeader.of(open_scenario("leader-crash")))
 
 
 def given(app: RaftlabApp) -> list[object]:

@@ -14,9 +14,8 @@ from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced
 from raftlab.session import open_traces
 from raftlab.session.debug.view import words_of
 from raftlab.session.places import parse_place
-from raftlab.trace import Timeline, TraceHeader, TraceLoader
+from raftlab.trace import TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
-from raftlab.trace.writer import TraceWriter
 from raftlab.tui.app import TooSmall
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.debug.details import DETAILS
@@ -27,6 +26,7 @@ from raftlab.tui.keys import bindings_of
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.watch import WatchScreen
 from tests.own_raft.lines import ELECTED, recording
+from tests.runs import timeline_of, write_trace
 from tests.tui.screens import SMALL, debugger, recorded, showing, words_in, words_on
 
 ETCD = sorted((Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap").glob("n?.log"))
@@ -78,9 +78,7 @@ async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
 ) -> None:
     monkeypatch.setattr("raftlab.trace.file_store._KEPT_BLOCKS", 1)
     path = tmp_path / "a.trace"
-    with TraceWriter(path, recorded().header) as writer:
-        for event in recorded():
-            writer.append(event)
+    write_trace(path, recorded(), recorded().header)
     opened = open_traces([str(path)])
 
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
@@ -99,9 +97,7 @@ async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
 async def test_end_goes_on_to_the_last_event_when_the_trace_is_loaded(
     tmp_path: Path, keys: list[str], goes_on: bool
 ) -> None:
-    with TraceWriter(tmp_path / "a.trace", recorded().header) as writer:
-        for event in recorded():
-            writer.append(event)
+    write_trace(tmp_path / "a.trace", recorded(), recorded().header)
     loader = TraceLoader(tmp_path / "a.trace")
     timeline = loader.timeline
     loaded = len(timeline)
@@ -261,9 +257,7 @@ async def test_playing_moves_on_and_stops_its_clock(monkeypatch: pytest.MonkeyPa
 
 
 async def test_a_source_without_a_clock_plays_at_an_even_pace() -> None:
-    timeline = Timeline(TraceHeader(VERSION, unit="step"))
-    for event in recorded().events(0, 50):
-        timeline.append(event)
+    timeline = timeline_of(recorded().events(0, 50), TraceHeader(VERSION, unit="step"))
     async with showing(lambda: debugger(timeline)) as (app, pilot):
         assert isinstance(app.screen, DebugScreen)
         app.screen.playing.is_on = True

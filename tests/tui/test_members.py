@@ -27,6 +27,7 @@ from raftlab.view.node_words import log_words, machine_text, node_facts
 from raftlab.view.overview import Overview
 from raftlab.view.palette import DARK
 from raftlab.view.space_time.lanes import lane_names
+from tests.runs import state_after
 from tests.stories import NODES, state, timeline, told
 from tests.tui.screens import SMALL, WIDE, showing, words_in
 from tests.tutor.small import play
@@ -51,8 +52,9 @@ def test_a_node_that_has_left_the_configuration_is_not_a_voter() -> None:
 
 
 def test_a_node_is_no_outsider_only_because_its_source_uses_other_names_for_members() -> None:
-    cluster = Cluster.empty()
-    cluster.fold([e.NodeObserved(0, "a", None, None, role=state().nodes["n2"].role, config=state().nodes["n2"].config)])
+    cluster = state_after(
+        [e.NodeObserved(0, "a", None, None, role=state().nodes["n2"].role, config=state().nodes["n2"].config)]
+    )
 
     assert look_of(cluster, cluster.nodes["a"]) is Look.FOLLOWER
 

@@ -19,6 +19,7 @@ from raftlab.tui.cells import DIM
 from raftlab.tui.space_time import SpaceTime, widget
 from raftlab.tui.space_time.legend import not_shown
 from raftlab.tui.space_time.rows import words_that_fit
+from tests.runs import timeline_of
 from tests.tui.screens import recorded, showing
 
 VOTE = RequestVote(1, 0, 0)
@@ -59,11 +60,8 @@ def row_with(pane: SpaceTime, *texts: str) -> str:
 
 
 def story(*events: e.Event, nodes: tuple[str, ...] = ("n1", "n2", "n3")) -> Timeline:
-    timeline = Timeline(TraceHeader(VERSION, nodes=nodes))
-    timeline.append(e.ClusterCreated(0, None, None, None, nodes))
-    for event in events:
-        timeline.append(event)
-    return timeline
+    created = e.ClusterCreated(0, None, None, None, nodes)
+    return timeline_of([created, *events], TraceHeader(VERSION, nodes=nodes))
 
 
 async def test_an_election_with_its_names_its_rows_and_its_signs() -> None:

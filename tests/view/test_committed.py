@@ -6,8 +6,8 @@ import pytest
 
 from raftlab.core import events as e
 from raftlab.core.log import Entry
-from raftlab.core.model import Cluster
 from raftlab.core.quorum import committed_index
+from tests.runs import state_after
 from tests.view.test_describe import cluster_of
 
 
@@ -51,6 +51,5 @@ def test_an_entry_is_committed(story: list[e.Event], index: int) -> None:
 
 
 def test_a_node_that_a_log_never_mentioned_has_nothing_committed() -> None:
-    cluster = Cluster.empty()
-    cluster.fold([*crashes("n1"), e.NodeObserved(4, "n2", None, None, commit=3)])
+    cluster = state_after([*crashes("n1"), e.NodeObserved(4, "n2", None, None, commit=3)])
     assert committed_index(cluster, cluster.nodes["n1"]) == 0

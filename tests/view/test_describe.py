@@ -15,14 +15,13 @@ from raftlab.core.model import Cluster
 from raftlab.view.command_words import describe_command
 from raftlab.view.describe import describe, rule_of, section
 from raftlab.view.message_words import message_label, message_parts
+from tests.runs import state_after
 from tests.view.samples import COMMANDS, MESSAGES, bare, every_event
 
 
 def cluster_of(*events: e.Event, size: int = 5) -> Cluster:
     """The fold of a cluster of n1 .. n5 and what happens to it."""
-    cluster = Cluster.empty()
-    cluster.fold([e.ClusterCreated(0, None, None, None, tuple(f"n{i + 1}" for i in range(size))), *events])
-    return cluster
+    return state_after([e.ClusterCreated(0, None, None, None, tuple(f"n{i + 1}" for i in range(size))), *events])
 
 
 @pytest.mark.parametrize("event", every_event(), ids=lambda event: type(event).__name__)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import subprocess
 import sys
-from functools import cache
 
 import pytest
 
@@ -13,7 +12,6 @@ from raftlab.core.commands import Crash
 from raftlab.core.log import Entry
 from raftlab.core.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raftlab.core.model import Cluster
-from raftlab.session import open_scenario
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.view.looks import Look
@@ -23,7 +21,7 @@ from raftlab.view.space_time.moments import lane_of
 from raftlab.view.space_time.order import Relation, relation_of, relations
 from raftlab.view.space_time.window import EVERYTHING, REACH, Window, taking_part, window_at, window_between
 from raftlab.view.space_time.words import moment_sign, moment_words
-from tests.runs import BUSY_CRASH, faulted, record, timeline_of
+from tests.runs import faulted, record, scenario_timeline, timeline_of
 
 NODES = ("n1", "n2", "n3")
 VOTE = RequestVote(1, 0, 0)
@@ -33,12 +31,6 @@ YES = RequestVoteReply(1, True)
 def recording_of(*events: e.Event) -> Timeline:
     """A recording of these events, after the one that says who is there."""
     return timeline_of((e.ClusterCreated(0, None, None, None, NODES), *events), TraceHeader(VERSION, nodes=NODES))
-
-
-@cache
-def run(name: str = BUSY_CRASH) -> Timeline:
-    scenario = open_scenario(name)
-    return timeline_of(record(scenario)[0], TraceHeader.of(scenario))
 
 
 def lanes(window: Window) -> list[tuple[str | None, int]]:
@@ -104,7 +96,7 @@ def test_a_loss_stands_on_no_lane() -> None:
 
 
 def test_a_moment_says_what_matters_most_in_it() -> None:
-    timeline = run()
+    timeline = scenario_timeline()
     leads = timeline.postings("BecameLeader")[0]
     window = window_between(timeline, leads - 2, leads + 10)
     moment = next(row.moment for row in window.moments if leads in row.moment)
@@ -216,7 +208,7 @@ def test_a_lost_heartbeat_is_noise_and_a_lost_vote_is_not() -> None:
 
 
 def test_a_window_holds_the_rows_that_were_asked_for() -> None:
-    timeline = run()
+    timeline = scenario_timeline()
     position = timeline.postings("BecameCandidate")[1]
 
     window = window_at(timeline, position, 12, 15)
@@ -227,7 +219,7 @@ def test_a_window_holds_the_rows_that_were_asked_for() -> None:
 
 
 def test_a_window_looks_at_no_more_events_than_it_may() -> None:
-    timeline = run()
+    timeline = scenario_timeline()
     window = window_at(timeline, 2_200, 10_000, 10_000)
 
     assert window.first >= 2_200 - REACH - 64
@@ -237,7 +229,7 @@ def test_a_window_looks_at_no_more_events_than_it_may() -> None:
 
 @pytest.mark.parametrize("position", [45, 700, 1_337, 1_405])
 def test_a_window_never_begins_within_a_moment(position: int) -> None:
-    timeline = run()
+    timeline = scenario_timeline()
     window = window_at(timeline, position, 3, 3)
     whole = window_between(timeline, 0, len(timeline))
 
@@ -245,7 +237,7 @@ def test_a_window_never_begins_within_a_moment(position: int) -> None:
 
 
 def test_lanes_are_what_the_fold_says_after_each_moment() -> None:
-    timeline = run()
+    timeline = scenario_timeline()
     window = window_between(timeline, 1_300, 1_440)
 
     for row in window.moments:
@@ -347,7 +339,7 @@ def test_what_is_sent_before_an_event_of_the_same_moment_does_not_come_after_it(
 
 
 def test_a_heartbeat_long_after_an_election_is_not_told_as_its_consequence() -> None:
-    timeline = run()
+    timeline = scenario_timeline()
     leads = timeline.postings("BecameLeader")[0]
     moments = [row.moment for row in window_between(timeline, leads - 5, leads + 60).moments]
     found = relations(moments, leads)
@@ -358,7 +350,7 @@ def test_a_heartbeat_long_after_an_election_is_not_told_as_its_consequence() -> 
 
 
 def test_of_an_event_outside_nothing_is_told() -> None:
-    moments = [row.moment for row in window_between(run(), 0, 40).moments]
+    moments = [row.moment for row in window_between(scenario_timeline(), 0, 40).moments]
 
     assert relations(moments, 99) == {}
 
@@ -374,7 +366,7 @@ def test_it_loads_neither_textual_nor_networkx_until_it_is_asked_what_came_first
 
 
 def test_the_state_before_a_window_stays_the_timelines_own() -> None:
-    timeline = run()
+    timeline = scenario_timeline()
     before: Cluster = timeline.state(99)
 
     window_between(timeline, 100, 400)
