@@ -18,13 +18,10 @@ from raftlab.core import rulebook
 from raftlab.engine.variants import VARIANTS
 from raftlab.sim.chaos import campaign
 from tests.cli.command_line import raftlab
+from tests.engine.guarding import always
 
 VARIANT = "test-any-vote"
 SEED = "12"
-
-
-def always(*args: Any) -> bool:
-    return True
 
 
 @pytest.fixture(autouse=True)

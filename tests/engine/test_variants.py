@@ -12,8 +12,12 @@ from raftlab.core.model import LEADER
 from raftlab.core.rulebook import BY_ID, RULES, VARIANT_IDS, Rule, Variant
 from raftlab.engine import Rules
 from raftlab.engine.variants import VARIANTS
+from raftlab.engine.variants.durability import DURABILITY
+from raftlab.engine.variants.members import MEMBERS
+from raftlab.engine.variants.reading import READING
 from raftlab.session.opening import scenario_names
 from tests.engine.arena import Arena
+from tests.engine.variants import breaks_what_it_says, ends_well, is_labelled, played
 
 TOLD = [(rule, variant) for rule in RULES for variant in rule.variants]
 REPLACED = [(name, rule) for name, functions in VARIANTS.items() for rule in functions]
@@ -42,6 +46,19 @@ def test_a_variant_says_what_it_breaks_and_where_to_see_it(rule: Rule, variant: 
     assert variant.breaks[0] in (rule.property, "Liveness"), "a rule of safety may cost life, done wrongly"
     assert len(set(variant.breaks)) == len(variant.breaks)
     assert variant.known_from
+
+
+@pytest.mark.parametrize("variant", [*DURABILITY, *MEMBERS, *READING])
+def test_a_variant_breaks_what_it_says(variant: str) -> None:
+    assert breaks_what_it_says(variant)
+    assert ends_well(played(variant, False))
+    assert is_labelled(variant)
+
+
+@pytest.mark.parametrize("variant", sorted({*DURABILITY, *MEMBERS, *READING} - {"acknowledge-before-fsync"}))
+def test_a_variant_breaks_it_with_any_seed(variant: str) -> None:
+    """Chance decides what remains of an unfinished write. So one variant needs its own seed."""
+    assert all(breaks_what_it_says(variant, seed) for seed in (2, 3, 4, 9))
 
 
 @pytest.mark.parametrize("size", [5, 6])

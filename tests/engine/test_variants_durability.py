@@ -2,24 +2,8 @@
 
 from __future__ import annotations
 
-import pytest
-
 from raftlab.core import events as e
-from raftlab.engine.variants.durability import DURABILITY
-from tests.engine.variants import breaks_what_it_says, ends_well, is_labelled, played
-
-
-@pytest.mark.parametrize("variant", DURABILITY)
-def test_it_breaks_what_it_says(variant: str) -> None:
-    assert breaks_what_it_says(variant)
-    assert ends_well(played(variant, False))
-    assert is_labelled(variant)
-
-
-@pytest.mark.parametrize("variant", sorted({*DURABILITY} - {"acknowledge-before-fsync"}))
-def test_it_breaks_it_with_any_seed(variant: str) -> None:
-    """(What is left of an unfinished write is chance, so one of them needs its seed.)"""
-    assert all(breaks_what_it_says(variant, seed) for seed in (2, 3, 4))
+from tests.engine.variants import played
 
 
 def test_figure_2_nobody_is_told_of_an_entry_that_isnt_on_disk() -> None:
@@ -34,16 +18,16 @@ def test_figure_2_nobody_is_told_of_an_entry_that_isnt_on_disk() -> None:
 def test_5_2_a_vote_that_is_not_on_disk_is_given_to_nobody() -> None:
     true, wrong = (played("vote-before-fsync", off) for off in (False, True))
     assert [it.candidate for it in wrong.all(e.VoteGranted, node="n3", term=1)] == ["n1", "n2"]
-    assert wrong.leaders() == [("n1", 1), ("n2", 1)]
-    assert true.leaders() == [("n2", 1)]
+    assert wrong.leaders_and_terms() == [("n1", 1), ("n2", 1)]
+    assert true.leaders_and_terms() == [("n2", 1)]
 
 
 def test_a_server_with_a_torn_disk_doesnt_start() -> None:
     true, wrong = (played("start-from-torn-disk", off) for off in (False, True))
     assert [it.node for it in true.all(e.DiskFoundTorn)] == ["n3"]
     assert not wrong.all(e.DiskFoundTorn)
-    assert wrong.leaders() == [("n1", 1), ("n2", 2)]
-    assert {name for name, _ in true.leaders()} == {"n1"}
+    assert wrong.leaders_and_terms() == [("n1", 1), ("n2", 2)]
+    assert set(true.leaders()) == {"n1"}
 
 
 def test_dissertation_6_3_a_request_that_is_asked_twice_is_carried_out_once() -> None:

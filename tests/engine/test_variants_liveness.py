@@ -61,8 +61,8 @@ def test_dissertation_9_6_who_asks_first_raises_no_term() -> None:
 
 def test_november_2020_a_leader_without_a_quorum_is_in_the_way() -> None:
     true, wrong = (played("no-check-quorum", off) for off in (False, True))
-    assert [name for name, _ in true.leaders()] == ["n1", "n3"]
-    assert [name for name, _ in wrong.leaders()] == ["n1"]
+    assert true.leaders() == ["n1", "n3"]
+    assert wrong.leaders() == ["n1"]
     assert wrong.all(e.VoteRefused, node="n3", reason="lease"), "it hears the old leader, and helps nobody else"
 
 
@@ -79,4 +79,4 @@ def test_4_2_2_a_server_votes_though_its_own_log_doesnt_make_it_a_voter() -> Non
     (granted,) = true.all(e.VoteGranted, node="n3")
     assert granted.candidate == "n2"
     assert wrong.all(e.VoteRefused, node="n3", reason="learner", candidate="n2")
-    assert [name for name, _ in wrong.leaders()] == ["n1"]
+    assert wrong.leaders() == ["n1"]

@@ -13,7 +13,8 @@ from raftlab.core import events as e
 from raftlab.core.model import UP
 from raftlab.engine.variants.elections import ELECTIONS
 from raftlab.engine.variants.logs import LOGS
-from tests.engine.variants import BY_ID, Played, breaks_what_it_says, ends_well, played
+from tests.engine.variants import BY_ID, breaks_what_it_says, ends_well, played
+from tests.scenarios.run import Run
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -21,7 +22,7 @@ if TYPE_CHECKING:
 VARIANTS = [*ELECTIONS, *LOGS]
 
 
-def agrees(run: Played) -> bool:
+def agrees(run: Run) -> bool:
     """Whether all servers run in the end, and have applied what was asked for last."""
     last = run.all(e.ClientAsked)[-1]
     entries = [(node.status, node.log.entry(node.last_applied)) for node in run.cluster.nodes.values()]
@@ -68,7 +69,7 @@ def test_figure_8_replaces_an_entry_that_was_committed() -> None:
     run = played("commit-old-term-by-counting", True)
     found = {it.invariant: it for it in reversed(run.all(e.InvariantBroken))}
 
-    assert run.leaders() == [("s2", 1), ("s1", 2), ("s5", 3), ("s1", 4), ("s5", 5)]
+    assert run.leaders_and_terms() == [("s2", 1), ("s1", 2), ("s5", 3), ("s1", 4), ("s5", 5)]
     assert found["Own Term"].text == (
         "s1 leads term 4 and commits entry 2 of term 2. Raft allows this only together with an entry of term 4"
     )
@@ -112,7 +113,7 @@ def test_a_late_message_takes_nothing_away() -> None:
     [("acknowledge-past-message", 850_000, 1, 3), ("match-on-rejection", 855_000, 1, 2)],
 )
 def test_a_leader_knows_what_was_proved_to_it(variant: str, until_us: int, true: int, wrong: int) -> None:
-    def match(run: Played) -> int:
+    def match(run: Run) -> int:
         told = run.all(e.ProgressChanged, node="n2", peer="n1")
         return max([int(it.match_index) for it in told if it.at_us <= until_us])
 

@@ -6,19 +6,7 @@ import pytest
 
 from raftlab.core import events as e
 from raftlab.engine.variants.reading import READING
-from tests.engine.variants import breaks_what_it_says, ends_well, is_labelled, played
-
-
-@pytest.mark.parametrize("variant", READING)
-def test_it_breaks_what_it_says(variant: str) -> None:
-    assert breaks_what_it_says(variant)
-    assert ends_well(played(variant, False))
-    assert is_labelled(variant)
-
-
-@pytest.mark.parametrize("variant", READING)
-def test_it_breaks_it_with_any_seed(variant: str) -> None:
-    assert all(breaks_what_it_says(variant, seed) for seed in (2, 3, 9))
+from tests.engine.variants import played
 
 
 @pytest.mark.parametrize("variant", READING)
@@ -39,4 +27,4 @@ def test_6_4_1_a_lease_is_over_before_a_successor_can_lead() -> None:
     (asked,) = true.all(e.ClientAsked, client="bob")
     assert wrong.all(e.ReadAnswered)[0].at_us == asked.at_us
     assert not true.all(e.ReadAnswered)
-    assert true.leaders() == wrong.leaders() == [("n1", 1), ("n2", 2)]
+    assert true.leaders_and_terms() == wrong.leaders_and_terms() == [("n1", 1), ("n2", 2)]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
@@ -12,47 +11,18 @@ from raftlab.core.rulebook import RULES, Variant
 from raftlab.session import open_scenario
 from raftlab.sim.liveness import LateWrites
 from raftlab.trace import TraceHeader
-from tests.runs import record
-
-if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
-    from raftlab.core.scenario import Scenario
+from tests.scenarios.run import Run
 
 BY_ID: dict[str, Variant] = {variant.id: variant for rule in RULES for variant in rule.variants}
 """The variants by their identifiers."""
 
 
-class Played:
-    """A run of a variant's scenario: its events, and the state at the end. `off`: the variant is in force."""
-
-    def __init__(self, scenario: Scenario) -> None:
-        self.scenario = scenario
-        self.events, simulation = record(scenario)
-        self.cluster: Cluster = simulation.cluster
-
-    def all(self, kind: type[Any], **wanted: Any) -> list[Any]:
-        """The events of a kind whose fields are so."""
-        return [it for it in self.events if type(it) is kind and all(getattr(it, k) == v for k, v in wanted.items())]
-
-    def broken(self) -> list[str]:
-        """The invariants that don't hold, in the order in which that is found, each once."""
-        return list(dict.fromkeys(it.invariant for it in self.all(e.InvariantBroken)))
-
-    def leaders(self) -> list[tuple[str, int]]:
-        """Who led, in which term, in order."""
-        return [(it.node, it.term) for it in self.all(e.BecameLeader)]
-
-    def committed(self, node: str) -> int:
-        """How far a node has committed in the end."""
-        return self.cluster.nodes[node].commit_index
-
-
 @cache
-def played(variant: str, off: bool, seed: int | None = None) -> Played:
+def played(variant: str, off: bool, seed: int | None = None) -> Run:
     """A variant's scenario, with the variant in force or with the true rule; None: with its own seed."""
     scenario = open_scenario(BY_ID[variant].scenario)
     seed = scenario.seed if seed is None else seed
-    return Played(replace(scenario, off=(variant,) if off else (), seed=seed))
+    return Run(replace(scenario, off=(variant,) if off else (), seed=seed))
 
 
 def breaks_what_it_says(variant: str, seed: int | None = None) -> bool:
@@ -67,25 +37,25 @@ def is_labelled(variant: str) -> bool:
     return list(TraceHeader.of(played(variant, True).scenario).modified) == [variant]
 
 
-def ends_well(run: Played) -> bool:
+def ends_well(run: Run) -> bool:
     """Whether the write that was asked for last was answered."""
     last = run.all(e.ClientAsked, reads=None)[-1]
     return bool(run.all(e.ClientAnswered, client=last.client, sequence=last.sequence, outcome="ok"))
 
 
-def part_answered(run: Played) -> float:
+def part_answered(run: Run) -> float:
     """Of the writes that clients asked for in the last third of a run, the part that was carried out, 0 to 1."""
     part = _late_writes(run).part_done
     assert part is not None, "a scenario about life has clients until its end"
     return part
 
 
-def lives(run: Played) -> bool:
+def lives(run: Run) -> bool:
     """Whether a cluster works: of its clients' writes, it carries out nine of ten (the last may still be under way)."""
     return _late_writes(run).lives
 
 
-def _late_writes(run: Played) -> LateWrites:
+def _late_writes(run: Run) -> LateWrites:
     found = LateWrites(run.scenario.end_us or 0)
     for event in run.events:
         found.observe(event)

@@ -36,6 +36,14 @@ class Run:
         """Who became leader, in order."""
         return [event.node for event in self.all(e.BecameLeader, after, before)]
 
+    def leaders_and_terms(self) -> list[tuple[str, int]]:
+        """Return each leader with its term, in order."""
+        return [(it.node, it.term) for it in self.all(e.BecameLeader)]
+
+    def broken(self) -> list[str]:
+        """Return each broken guarantee once, in the order in which they broke."""
+        return list(dict.fromkeys(it.invariant for it in self.all(e.InvariantBroken)))
+
     def committed(self, after: float, before: float) -> int:
         """How many entries the leaders' clients were told of."""
         return len(self.all(e.ClientAnswered, after, before, outcome="ok"))

@@ -10,6 +10,7 @@ import pytest
 from raftlab.engine import Rules
 from raftlab.sim.campaign import play
 from raftlab.sim.chaos import campaign
+from tests.engine.guarding import always
 
 
 @pytest.mark.parametrize("first", range(0, 120, 20))
@@ -19,16 +20,12 @@ def test_random_runs_are_safe_and_live(first: int, full: bool) -> None:
         assert play(campaign(seed)).problems == (), f"seed {seed}"
 
 
-def _always(*args: Any) -> bool:
-    return True
-
-
 @pytest.mark.sample
 @pytest.mark.parametrize(
     ("rule", "function", "problem"),
     [
-        ("vote_once", _always, "Election Safety"),
-        ("compare_logs", _always, "Leader Completeness"),
+        ("vote_once", always, "Election Safety"),
+        ("compare_logs", always, "Leader Completeness"),
         ("start_election", lambda step: None, "no leader among"),
         ("back_off", lambda step, peer, reply: None, "committed nothing"),
     ],

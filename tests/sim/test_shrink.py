@@ -32,14 +32,7 @@ from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, play
 from raftlab.sim.chaos import campaign
 from raftlab.sim.failing import ASSERTION, Liveness, Safety, shrink_campaign
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink, without_unknown_nodes
-
-
-def always(*args: Any) -> bool:
-    return True
-
-
-def nothing(*args: Any) -> None:
-    """A rule that does nothing."""
+from tests.engine.guarding import always, nothing
 
 
 def never_twice_the_same(step: Any) -> None:
