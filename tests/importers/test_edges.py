@@ -22,9 +22,9 @@ from raftlab.importers.regexes import patience
 from raftlab.importers.source import HEAD_BYTES
 from tests.expected import check_table
 from tests.importers.lines import zap34
-from tests.importers.test_samples import encoded
 from tests.importers.test_short_clusters import write_files
 from tests.importers.test_whole_traces import rows, short
+from tests.importers.wals import encoded
 
 
 def test_each_folder_gives_the_trace_or_the_error_below_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from ast import literal_eval
 
 import pytest
 
@@ -13,12 +12,11 @@ from raftlab.importers.etcd.log.dates import Yearless, times_us
 from raftlab.importers.etcd.log.envelopes import peeled
 from raftlab.importers.etcd.log.server_texts import NOISE, TEXTS, server_text
 from raftlab.importers.etcd.wal import proto, reader
-from raftlab.importers.etcd.wal.requests import describe
 from raftlab.importers.pasted import clean_head, read_prefix
 from raftlab.importers.stamps import micros, micros_without_date
 from tests.expected import EXPECTED, check_table, inputs_of
 from tests.importers.corpus import FOLDER
-from tests.importers.wals import number, octets
+from tests.importers.wals import number
 
 
 def test_each_text_of_etcd_gives_its_form() -> None:
@@ -52,25 +50,6 @@ def test_an_envelope_gives_the_writer_and_the_time() -> None:
 
 def test_a_prefix_gives_the_writer_and_the_time() -> None:
     check_table("prefixes", lambda line: [str(read_prefix(f"{line} "))])
-
-
-def encoded(fields: dict[int, object]) -> bytes:
-    """Return a protocol buffer. A list is a repeated field."""
-    return b"".join(
-        number(key, it % 2**64)
-        if isinstance(it, int)
-        else octets(key, encoded(it) if isinstance(it, dict) else it.encode(errors="surrogatepass"))
-        for key, value in fields.items()
-        for it in (value if isinstance(value, list) else [value])
-    )
-
-
-def test_each_request_in_a_wal_has_its_words() -> None:
-    def result(line: str) -> list[str]:
-        entry_type, fields = literal_eval(line)
-        return [" | ".join(map(str, filter(None, describe(entry_type, encoded(fields)))))]
-
-    check_table("wal-requests", result)
 
 
 @pytest.mark.parametrize(

@@ -39,6 +39,17 @@ def octets(field: int, value: bytes) -> bytes:
     return varint(field << 3 | 2) + varint(len(value)) + value
 
 
+def encoded(fields: dict[int, object]) -> bytes:
+    """Return a protocol buffer. A list is a repeated field."""
+    return b"".join(
+        number(key, it % 2**64)
+        if isinstance(it, int)
+        else octets(key, encoded(it) if isinstance(it, dict) else it.encode(errors="surrogatepass"))
+        for key, value in fields.items()
+        for it in (value if isinstance(value, list) else [value])
+    )
+
+
 class Writer:
     """A WAL as etcd writes it, segment by segment; `segments` are the bytes."""
 
