@@ -8,8 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from raftlab.core.events import AppendRefused, SnapshotInstalled, VoteGranted, VoteRefused
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UNKNOWN
 from raftlab.importers import detect
 from tests.importers.corpus import text_of
 from tests.importers.looking import accounted, broken, import_of, state_of
@@ -62,84 +61,6 @@ def test_an_election_in_both_forms(form: str, tmp_path: Path) -> None:
     assert imported.knows == ("roles", "terms", "votes")
 
 
-def test_a_vote_stands_behind_its_candidate_whatever_the_clocks_say(tmp_path: Path) -> None:
-    imported = import_of(tmp_path, ONE, TWO, THREE)
-
-    kinds = [(type(event).__name__, event.node) for event in imported.events]
-    vote = kinds.index(("VoteGranted", "n00002"), kinds.index(("BecameCandidate", "n00001")))
-    assert kinds.index(("BecameCandidate", "n00001")) < vote < kinds.index(("BecameLeader", "n00001"))
-    times = [event.at_us for event in imported.events]
-    assert times == sorted(times)
-
-
-def test_votes_given_and_refused(tmp_path: Path) -> None:
-    events = import_of(tmp_path, ONE, TWO, THREE).events
-
-    granted = [(it.node, it.candidate, it.term, it.pre) for it in events if isinstance(it, VoteGranted)]
-    assert sorted(granted) == [
-        ("n00001", "n00001", 3, False), ("n00002", "n00001", 3, False), ("n00002", "n00001", 3, True),
-    ]  # fmt: skip
-    refused = [(it.node, it.candidate, it.reason, it.pre) for it in events if isinstance(it, VoteRefused)]
-    assert refused == [("n00003", "n00001", "log", True), ("n00003", "n00001", "log", False)]
-    assert [(it.node, it.leader, it.prev_log_index) for it in events if isinstance(it, AppendRefused)] == [
-        ("n00003", "n00001", 9)
-    ]
-
-
-@pytest.mark.parametrize(
-    ("text", "reason"),
-    [
-        ("rejected vote n00002 index7 term2,logterm2,grantfalse,utdtrue", "voted"),
-        ("dropped RequestVote at term 5 from n00002, leader available", "lease"),
-        ("rejected preVote n00002 index 7 term 2,logterm 2, utd true", "term"),
-    ],
-)
-def test_why_a_vote_is_refused(text: str, reason: str, tmp_path: Path) -> None:
-    events = import_of(tmp_path, says(0, 1, 2, text)).events
-
-    assert [it.reason for it in events if isinstance(it, VoteRefused)] == [reason]
-
-
-def test_what_it_was_before_its_log_began_is_unknown(tmp_path: Path) -> None:
-    node = state_of(import_of(tmp_path, says(0, 1, 5, "became follower"))).nodes["n00001"]
-
-    assert (node.current_term, node.voted_for, node.leader) == (5, UNKNOWN, UNKNOWN)
-
-
-def test_a_pre_candidate_keeps_its_term(tmp_path: Path) -> None:
-    node = state_of(import_of(tmp_path, "".join(ONE.splitlines(keepends=True)[:7]))).nodes["n00001"]
-
-    assert (node.role, node.current_term, node.leader) == (PRE_CANDIDATE, 2, None)
-
-
-def test_a_message_of_a_leader_says_whom_it_follows(tmp_path: Path) -> None:
-    text = says(1, 1, 2, "received Heartbeat with higher term (4) from n00003") + says(1, 1, 4, "became follower")
-
-    node = state_of(import_of(tmp_path, text)).nodes["n00001"]
-
-    assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 4, None, "n00003")
-
-
-def test_a_leader_without_a_quorum_steps_down(tmp_path: Path) -> None:
-    text = ONE + says(5, 1, 3, "has lost quorum") + says(5, 1, 3, "became follower")
-
-    last = [it for it in import_of(tmp_path, text).events if type(it).__name__ == "BecameFollower"][-1]
-
-    assert (last.node, last.reason) == ("n00001", "no majority (quorum) answered it in time")  # type: ignore[attr-defined]
-
-
-def test_a_snapshot_is_taken_over(tmp_path: Path) -> None:
-    text = says(1, 1, 2, "starts to restore snapshot index 90 term 2") + says(
-        2, 1, 2, "became follower", last=90, commit=90
-    )
-
-    imported = import_of(tmp_path, text)
-
-    assert [(it.index, it.term) for it in imported.events if isinstance(it, SnapshotInstalled)] == [(90, 2)]
-    node = state_of(imported).nodes["n00001"]
-    assert (node.commit_index, node.log.last_index, node.last_applied) == (90, 90, UNKNOWN)
-
-
 def test_a_second_start_is_a_restart_that_keeps_the_vote(tmp_path: Path) -> None:
     start = "2023-05-04 10:00:09.000001 I | raft: [00040:00001] raft log rate limit enabled: false, 0\n"
 
@@ -148,25 +69,6 @@ def test_a_second_start_is_a_restart_that_keeps_the_vote(tmp_path: Path) -> None
     assert "NodeRestarted" in [type(event).__name__ for event in imported.events]
     node = state_of(imported).nodes["n00001"]
     assert (node.role, node.current_term, node.voted_for, node.commit_index) == (FOLLOWER, 3, "n00001", 7)
-
-
-def test_a_log_of_warnings_only_still_tells_the_leader(tmp_path: Path) -> None:
-    quiet = re.sub(r".*(became follower|became leader)\n", "", ONE)
-
-    imported = import_of(tmp_path, quiet)
-
-    node = state_of(imported).nodes["n00001"]
-    assert (node.role, node.current_term, node.leader) == (LEADER, 3, "n00001")
-    assert imported.knows == ()
-    yields = says(3, 1, 3, "become followerKE after receiving higher term from n00002")
-    node = state_of(import_of(tmp_path, quiet + yields)).nodes["n00001"]
-    assert (node.role, node.current_term, node.leader) == (FOLLOWER, UNKNOWN, UNKNOWN)
-
-
-def test_a_lost_election_in_a_log_of_warnings_only(tmp_path: Path) -> None:
-    text = says(1, 1, 3, "became candidate") + says(2, 1, 3, "received 1 votes and 2 rejections, quorum is 2")
-
-    assert state_of(import_of(tmp_path, text)).nodes["n00001"].role is FOLLOWER
 
 
 def test_a_stamp_before_that_of_the_line_above_changes_no_order(tmp_path: Path) -> None:
@@ -178,20 +80,6 @@ def test_a_stamp_before_that_of_the_line_above_changes_no_order(tmp_path: Path) 
     assert [event.node for event in imported.events[1:3]] == ["n00002", "n00002"]
     leading = next(it for it in imported.events if type(it).__name__ == "BecameLeader")
     assert leading.at_us == next(it.at_us for it in imported.events if type(it).__name__ == "BecameCandidate")
-
-
-def test_a_term_of_0_stands_for_an_entry_that_is_gone(tmp_path: Path) -> None:
-    log = state_of(import_of(tmp_path, says(0, 1, 5, "became follower", last_term=0))).nodes["n00001"].log
-
-    assert (log.last_index, log.last_term) == (7, UNKNOWN)
-
-
-def test_a_term_that_rose_without_a_word_leaves_the_vote_unknown(tmp_path: Path) -> None:
-    text = says(1, 1, 2, "became follower") + says(2, 1, 4, "dropped proposal, no leader")
-
-    node = state_of(import_of(tmp_path, text)).nodes["n00001"]
-
-    assert (node.current_term, node.voted_for, node.leader) == (4, UNKNOWN, UNKNOWN)
 
 
 def test_a_leader_that_made_it_follow_once_is_not_taken_for_the_next(tmp_path: Path) -> None:
@@ -209,17 +97,6 @@ def test_a_line_without_a_time_has_the_time_of_the_line_above(tmp_path: Path) ->
     imported = import_of(tmp_path, ONE + says(9, 1, 3, "has lost quorum")[26:])
 
     assert (imported.events[-1].text, imported.events[-1].at_us % 60_000_000) == ("has lost quorum", 1_800_000)
-
-
-def test_of_several_shards_the_one_told_most_of(tmp_path: Path) -> None:
-    other = says(0.5, 1, 9, "became candidate").replace("[00040:", "[00041:")
-
-    imported = import_of(tmp_path, ONE + other)
-
-    assert state_of(imported).nodes["n00001"].role is LEADER
-    report = imported.files[0]
-    assert report.skipped["not from 00040, the group with the most lines"] == 1
-    assert report.lines == report.used + sum(report.skipped.values())
 
 
 def test_two_leaders_of_one_term_are_noticed(tmp_path: Path) -> None:

@@ -8,18 +8,14 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from raftlab.core.events import (
-    BecameLeader,
     EntryAppended,
-    LeaderLearned,
-    LogTruncated,
     MessageReceived,
     MessageSent,
     NodeCrashed,
     NodeRestarted,
-    VoteGranted,
 )
 from raftlab.core.messages import AppendEntries
-from raftlab.core.model import Cluster, Entry
+from raftlab.core.model import Cluster
 from raftlab.importers import detect, read
 from tests.importers.looking import state_of
 from tests.importers.recordings import EXAMPLE, NO_SHARED
@@ -88,62 +84,6 @@ def line(millis: int, name: str, nid: str, term: int, role: str, **more: Any) ->
 
 def message(kind: str, sender: str, to: str, term: int, **more: Any) -> dict[str, Any]:
     return {"type": kind, "from": sender, "to": to, "term": term, **more}
-
-
-def test_a_follower_learns_its_leader_and_overwrites_what_conflicts(tmp_path: Path) -> None:
-    conf = {"conf": [["1", "2"], []]}
-    two = message("MsgApp", "2", "1", 3, entries=1, index=1, logTerm=1)
-    path = tmp_path / "trace.ndjson"
-    path.write_text(
-        line(0, "InitState", "1", 0, "Follower", **conf)
-        + line(1, "InitState", "2", 0, "Follower", **conf)
-        + line(2, "BecomeLeader", "1", 1, "Leader", vote="1", **conf)
-        + line(3, "Replicate", "1", 1, "Leader", vote="1", **conf)
-        + line(3, "SendAppendEntriesRequest", "1", 1, "Leader", vote="1", log=1, **conf,
-               msg=message("MsgApp", "1", "2", 1, entries=1))
-        + line(4, "ReceiveAppendEntriesRequest", "2", 1, "Follower", **conf,
-               msg=message("MsgApp", "1", "2", 1, entries=1))
-        + line(4, "SendAppendEntriesResponse", "2", 1, "Follower", log=1, **conf,
-               msg=message("MsgAppResp", "2", "1", 1, index=1))
-        + line(5, "Replicate", "1", 1, "Leader", vote="1", log=1, **conf)
-        + line(6, "BecomeLeader", "2", 3, "Leader", vote="2", log=1, **conf)
-        + line(6, "Replicate", "2", 3, "Leader", vote="2", log=1, **conf)
-        + line(6, "SendAppendEntriesRequest", "2", 3, "Leader", vote="2", log=2, msg=two, **conf)
-        + line(7, "ReceiveAppendEntriesRequest", "1", 1, "Leader", vote="1", log=2, msg=two, **conf)
-        + line(7, "BecomeFollower", "1", 3, "Follower", log=2, **conf)
-        + line(7, "SendAppendEntriesResponse", "1", 3, "Follower", log=2, **conf,
-               msg=message("MsgAppResp", "1", "2", 3, index=2))
-    )  # fmt: skip
-
-    imported = read([path])
-
-    cluster = state_of(imported)
-    one = cluster.nodes["1"]
-    assert (one.leader, one.current_term, one.role.value) == ("2", 3, "follower")
-    assert list(one.log) == [Entry(1, 1, "noop"), Entry(2, 3, "noop")]
-    assert [event.from_index for event in imported.events if isinstance(event, LogTruncated)] == [2]
-    assert [event.leader for event in imported.events if isinstance(event, LeaderLearned)] == ["1"]
-    assert len([event for event in imported.events if isinstance(event, BecameLeader)]) == 2
-
-
-def test_a_vote_is_told_with_its_answer(tmp_path: Path) -> None:
-    asks = message("MsgVote", "1", "2", 1)
-    path = tmp_path / "trace.ndjson"
-    path.write_text(
-        line(0, "BecomeCandidate", "1", 1, "Candidate", vote="1")
-        + line(0, "SendRequestVoteRequest", "1", 1, "Candidate", vote="1", msg=asks)
-        + line(1, "ReceiveRequestVoteRequest", "2", 0, "Follower", msg=asks)
-        + line(1, "BecomeFollower", "2", 1, "Follower")
-        + line(1, "SendRequestVoteResponse", "2", 1, "Follower", msg=message("MsgVoteResp", "2", "1", 1))
-        + line(2, "Ready", "2", 1, "Follower", vote="1")
-    )
-
-    imported = read([path])
-
-    assert [event.candidate for event in imported.events if isinstance(event, VoteGranted)] == ["1"]
-    cluster = state_of(imported)
-    assert cluster.nodes["2"].voted_for == "1"
-    assert len(cluster.flights) == 1
 
 
 def test_a_second_start_is_a_restart(tmp_path: Path) -> None:

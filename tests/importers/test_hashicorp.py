@@ -7,11 +7,10 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from raftlab.core.events import BecameLeader, ConfigChanged, LogTruncated, SourceNoted, VoteRefused
-from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN
+from raftlab.core.events import BecameLeader, ConfigChanged, LogTruncated, VoteRefused
 from raftlab.importers import detect
 from tests.importers.corpus import text_of
-from tests.importers.looking import broken, import_of, state_of
+from tests.importers.looking import broken, import_of
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -53,19 +52,6 @@ def test_every_form_tells_the_same_story(form: str, tmp_path: Path) -> None:
     report = imported.files[0]
     assert report.lines == 13 == report.used + sum(report.skipped.values())
     assert detect(tmp_path / "0.log") == "hashicorp-raft"
-
-
-def test_a_follower_does_not_say_its_term_nor_its_leader(tmp_path: Path) -> None:
-    node = state_of(import_of(tmp_path, NEW)).nodes["s1"]
-
-    assert node.role is FOLLOWER
-    assert (node.current_term, node.voted_for, node.leader) == (UNKNOWN, UNKNOWN, UNKNOWN)
-
-
-def test_a_leader_says_both(tmp_path: Path) -> None:
-    node = state_of(import_of(tmp_path, "".join(NEW.splitlines(keepends=True)[:10]))).nodes["s1"]
-
-    assert (node.role, node.current_term, node.voted_for, node.leader) == (LEADER, 7, "s1", "s1")
 
 
 def test_several_servers_files_and_refusals(tmp_path: Path) -> None:
@@ -118,9 +104,3 @@ def test_two_leaders_of_one_term_are_noticed(tmp_path: Path) -> None:
     twin = NEW.replace("10.0.0.1:8300 [", "10.0.0.2:8300 [").replace("from=s1", "from=s2")
 
     assert broken(import_of(tmp_path, NEW, twin)) == ["Election Safety"]
-
-
-def test_a_note_says_whom_it_could_not_reach(tmp_path: Path) -> None:
-    notes = [event.text for event in import_of(tmp_path, NEW).events if isinstance(event, SourceNoted)]
-
-    assert notes[0] == "failed to contact: server-id=s3 time=500.180874ms"

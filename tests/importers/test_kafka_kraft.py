@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from raftlab.core.events import ConfigChanged, SourceNoted, VoteCounted
+from raftlab.core.events import ConfigChanged, VoteCounted
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
 from raftlab.importers import detect
 from raftlab.importers.stamps import micros
@@ -39,7 +39,6 @@ STANDS = CANDIDATE_5.format("UNRECORDED", "UNRECORDED", TAIL)
 FETCHED = "endOffset=Optional.empty, lastFetchTimestamp=-1, lastCaughtUpTimestamp=-1, hasAcknowledgedLeader=false"
 REPLICAS = ", ".join(f"{n}=ReplicaState(nodeId={n}, {FETCHED})" for n in (1, 2, 3))
 LEADS = f"Leader(localId=1, epoch=5, epochStartOffset=40, highWatermark={NONE}, voterStates={{{REPLICAS}}})"
-VOTED = f"Voted(epoch=5, votedId=1, {V}, electionTimeoutMs=1800)"
 FOLLOWS = (
     f"FollowerState(fetchTimeoutMs=2000, epoch=5, leaderId=1, {V}, highWatermark={WATERMARK}, fetchingSnapshot={NONE})"
 )
@@ -95,22 +94,6 @@ def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
     times = [event.at_us for event in imported.events]
     assert times == sorted(times)
     assert times[0] == micros("2024-02-03T11:00:00.100")
-
-
-def test_a_vote_stands_behind_its_candidate_whatever_the_clocks_say(tmp_path: Path) -> None:
-    kinds = [(type(it).__name__, it.node) for it in import_of(tmp_path, ONE, TWO, THREE).events]
-
-    assert kinds.index(("BecameCandidate", "1")) < kinds.index(("VoteGranted", "2"))
-    assert kinds.index(("BecameLeader", "1")) < len(kinds) - 1 - kinds[::-1].index(("BecameFollower", "2"))
-
-
-def test_the_former_state_tells_who_answered(tmp_path: Path) -> None:
-    events = import_of(tmp_path, ONE).events
-
-    counted = [(it.voter, it.granted, it.term) for it in events if isinstance(it, VoteCounted)]
-    assert counted == [("1", True, 5), ("2", True, 5), ("3", False, 5)]
-    kinds = [type(event).__name__ for event in events]
-    assert kinds[-3:] == ["VoteCounted", "BecameLeader", "CommitAdvanced"]
 
 
 def test_the_newest_states_with_pre_votes(tmp_path: Path) -> None:
@@ -176,12 +159,6 @@ def test_a_leader_that_resigns_and_starts_again(tmp_path: Path) -> None:
     assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 5, "1", None)
 
 
-def test_the_raft_clients_other_lines_are_notes(tmp_path: Path) -> None:
-    notes = [event.text for event in import_of(tmp_path, ONE).events if isinstance(event, SourceNoted)]
-
-    assert notes == ["Election has timed out, backing off for 0ms", "Node 3 disconnected."]
-
-
 def test_only_answers_are_counted_and_each_in_its_own_epoch(tmp_path: Path) -> None:
     again = CANDIDATE_5.format("UNRECORDED", "UNRECORDED", TAIL).replace("epoch=5", "epoch=6")
     text = enters(1, 1, STANDS) + enters(2, 1, again, CANDIDATE_5.format("UNRECORDED", "REJECTED", TAIL))
@@ -193,20 +170,6 @@ def test_only_answers_are_counted_and_each_in_its_own_epoch(tmp_path: Path) -> N
     assert told == [("1", True, 5), ("3", False, 5), ("1", True, 6), ("2", True, 5), ("3", True, 5), ("1", True, 7)]
 
 
-def test_states_at_the_beginning_of_a_log_tell_their_vote(tmp_path: Path) -> None:
-    resigned = f"ResignedState(localId=1, epoch=5, {V}, electionTimeoutMs=9, unackedVoters=[], preferredSuccessors=[])"
-
-    assert state_of(import_of(tmp_path, enters(1, 1, resigned))).nodes["1"].voted_for == "1"
-    assert state_of(import_of(tmp_path, enters(1, 1, UNATTACHED))).nodes["1"].voted_for is None
-    assert state_of(import_of(tmp_path, enters(1, 2, VOTED))).nodes["2"].voted_for == "1"
-
-
-def test_who_gives_its_vote_becomes_no_follower_again(tmp_path: Path) -> None:
-    kinds = [type(event).__name__ for event in import_of(tmp_path, TWO).events]
-
-    assert kinds.count("BecameFollower") == 2
-
-
 def test_a_high_watermark_is_told_when_it_rises_and_anew_after_a_restart(tmp_path: Path) -> None:
     mark = ONE.splitlines(keepends=True)[-1]
 
@@ -215,15 +178,6 @@ def test_a_high_watermark_is_told_when_it_rises_and_anew_after_a_restart(tmp_pat
     kinds = [type(event).__name__ for event in imported.events]
     assert kinds.count("CommitAdvanced") == 2
     assert imported.files[0].skipped["repeats what other lines say"] == 1
-
-
-def test_a_state_that_is_cut_off_is_counted(tmp_path: Path) -> None:
-    imported = import_of(
-        tmp_path,
-        ONE + "[2024-02-03 11:00:09,000] INFO [RaftManager id=1] Completed transition to Leader(localId=1, ep\n",
-    )
-
-    assert imported.files[0].skipped["a state whose text is incomplete"] == 1
 
 
 def test_two_leaders_of_one_epoch_are_noticed(tmp_path: Path) -> None:

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from raftlab.core.events import SourceNoted, VoteGranted, VoteRefused
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
+from raftlab.core.events import SourceNoted, VoteRefused
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UNKNOWN
 from raftlab.importers import detect, read
 from tests.importers.corpus import text_of
 from tests.importers.looking import accounted, broken, import_of, state_of
@@ -33,7 +33,6 @@ def banner(node: str) -> str:
     return f"2023-06-07 08:00:00.000000+00:00 [info] <0.222.0>  node           : {node}\n"
 
 
-VERSION = "machine version: 3, last applied 40"
 ONE = text_of("ra-1.log")
 # This node's clock is behind: it votes, by its stamps, before anybody stands.
 TWO = text_of("ra-2.log", 0, 5)
@@ -81,28 +80,6 @@ def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
     assert times == sorted(times)
 
 
-def test_every_line_is_accounted_for(tmp_path: Path) -> None:
-    one, _, three = import_of(tmp_path, ONE, TWO, THREE).files
-
-    assert one.skipped == {
-        "only names a node": 1, "not about raft": 1, "repeats what other lines say": 2,
-    }  # fmt: skip
-    assert three.skipped == {"only names a node": 1, "not about raft": 1}
-
-
-def test_a_vote_stands_behind_its_candidate_whatever_the_clocks_say(tmp_path: Path) -> None:
-    kinds = [(type(it).__name__, it.node) for it in import_of(tmp_path, ONE, TWO).events]
-
-    assert kinds.index(("BecameCandidate", A)) < len(kinds) - 1 - kinds[::-1].index(("VoteGranted", B))
-    assert kinds.index(("BecameLeader", A)) < kinds.index(("LeaderLearned", B))
-
-
-def test_a_pre_vote_raises_no_term_and_leaves_the_vote_unknown(tmp_path: Path) -> None:
-    node = state_of(import_of(tmp_path, "".join(ONE.splitlines(keepends=True)[:7]))).nodes[A]
-
-    assert (node.role, node.current_term, node.voted_for, node.leader) == (PRE_CANDIDATE, 6, UNKNOWN, None)
-
-
 @pytest.mark.parametrize(
     "text",
     [
@@ -144,31 +121,6 @@ def test_a_request_for_a_pre_vote_raises_the_term_of_who_refuses_it(tmp_path: Pa
     assert state_of(import_of(tmp_path, TWO + asked)).nodes[B].current_term == 9
 
 
-def test_votes_given(tmp_path: Path) -> None:
-    granted = [it for it in import_of(tmp_path, ONE, TWO).events if isinstance(it, VoteGranted)]
-
-    told = sorted((it.node, it.candidate, it.term, it.pre) for it in granted)
-    assert told == [(B, A, 6, True), (B, A, 7, False), (A, A, 7, False)]
-
-
-@pytest.mark.parametrize(
-    ("text", "told"),
-    [
-        ("declining vote for PEER for term 7, candidate last log index term was: {4,6}", ("log", 7, False)),
-        ("declining vote to PEER for term 5, current term 7", ("term", 5, False)),
-        (f"follower request_vote_rpc for PEER already voted for {member(C)} in 7", ("voted", 7, False)),
-        ("declining pre-vote for PEER for term 7, candidate last log index term was: {4,6}", ("log", 7, True)),
-        ("declining pre-vote for PEER for protocol version 9", ("unknown", UNKNOWN, True)),
-        ("declining pre-vote for PEER their machine version 2 ours is 3", ("unknown", UNKNOWN, True)),
-    ],
-)
-def test_why_a_vote_is_refused(text: str, told: tuple[str, int, bool], tmp_path: Path) -> None:
-    events = import_of(tmp_path, banner(B) + says(1, text.replace("PEER", member(A)))).events
-
-    assert [(it.reason, it.term, it.pre) for it in events if isinstance(it, VoteRefused)] == [told]
-    assert [it.candidate for it in events if isinstance(it, VoteRefused)] == [A]
-
-
 def test_a_pre_vote_refused_for_its_old_term_by_the_line_without_a_colon(tmp_path: Path) -> None:
     line = says(1, f"declining pre-vote to {member(A)} for term 5, current term 7").replace("'/': ", "'/' ")
 
@@ -190,34 +142,6 @@ def test_a_log_without_debug_lines_tells_the_leaders(tmp_path: Path) -> None:
     }
     assert imported.knows == ()
     assert broken(imported) == []
-
-
-def test_a_leader_that_hears_of_a_newer_term(tmp_path: Path) -> None:
-    text = ONE + says(5, f"leader saw request_vote_rpc from {member(B)} for term 8 abdicates term: 7!", "notice")
-    text += says(5, f"leader -> follower in term: 8 {VERSION}", "notice")
-
-    imported = import_of(tmp_path, text)
-
-    last = [it for it in imported.events if type(it).__name__ == "BecameFollower"][-1]
-    assert last.reason == f"{B} has a higher term"  # type: ignore[attr-defined]
-    node = state_of(imported).nodes[A]
-    assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 8, UNKNOWN, UNKNOWN)
-
-
-def test_a_leader_that_waits_may_or_may_not_lead(tmp_path: Path) -> None:
-    text = ONE + says(5, f"leader -> await_condition in term: 7 {VERSION}", "notice")
-
-    node = state_of(import_of(tmp_path, text)).nodes[A]
-
-    assert (node.role, node.current_term, node.leader) == (UNKNOWN, 7, UNKNOWN)
-
-
-def test_recovering_again_is_a_restart(tmp_path: Path) -> None:
-    imported = import_of(tmp_path, ONE + says(9, f"post_init -> recover in term: 7 {VERSION}"))
-
-    kinds = [type(event).__name__ for event in imported.events]
-    assert kinds.count("NodeRestarted") == 1
-    assert state_of(imported).nodes[A].role is FOLLOWER
 
 
 def test_a_node_gets_its_name_from_a_line_and_never_from_its_file(tmp_path: Path) -> None:

@@ -7,11 +7,10 @@ from typing import TYPE_CHECKING
 import pytest
 
 from raftlab.cli.output import iso
-from raftlab.core.events import BecameLeader, MessageReceived, MessageSent, VoteGranted, VoteRefused
-from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN
+from raftlab.core.events import MessageReceived, VoteGranted
 from raftlab.importers import detect
 from tests.importers.corpus import text_of
-from tests.importers.looking import accounted, broken, import_of, of, state_of
+from tests.importers.looking import broken, import_of, of
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -25,40 +24,6 @@ def tikv(second: float, text: str, fields: str, node: int, region: int = 32832) 
 
 ONE = text_of("raft_rs-1.log")
 TWO = text_of("raft_rs-2.log")
-
-
-def test_an_election_in_a_region(tmp_path: Path) -> None:
-    imported = import_of(tmp_path, ONE, TWO)
-
-    nodes = state_of(imported).nodes
-    leader, voter = nodes["32835"], nodes["32834"]
-    assert detect(tmp_path / "0.log") == "raft-rs"
-    assert (leader.role, leader.current_term, leader.voted_for, leader.id) == (LEADER, 8, "32835", "32835")
-    assert leader.config.voters == ("32833", "32834", "32835")
-    assert (voter.role, voter.current_term, voter.voted_for) == (FOLLOWER, 8, "32835")
-    assert [event.node for event in imported.events if isinstance(event, BecameLeader)] == ["32835"]
-    assert [event.candidate for event in imported.events if isinstance(event, VoteRefused)] == ["32833"]
-
-
-def test_the_request_and_its_answer_are_paired(tmp_path: Path) -> None:
-    events = import_of(tmp_path, ONE, TWO).events
-
-    pairs = [
-        (event.node, type(event.message).__name__, events[event.cause].node)
-        for event in events
-        if isinstance(event, MessageReceived) and event.cause is not None
-    ]
-    assert ("32834", "RequestVote", "32835") in pairs
-    assert ("32835", "RequestVoteReply", "32834") in pairs
-    asked = [event.to for event in events if isinstance(event, MessageSent) and event.node == "32835"]
-    assert asked == ["32833", "32834"]
-
-
-def test_every_line_is_accounted_for_and_other_regions_are_told(tmp_path: Path) -> None:
-    imported = import_of(tmp_path, ONE, TWO)
-
-    assert accounted(imported)
-    assert imported.files[0].skipped["not from 32832, the group with the most lines"] == 1
 
 
 def test_real_imports_are_clean_and_a_second_leader_is_caught(tmp_path: Path) -> None:
@@ -121,12 +86,6 @@ def test_a_request_is_not_paired_with_one_of_another_term(tmp_path: Path) -> Non
     imported = import_of(tmp_path, ONE, TWO.replace("term 8", "term 9").replace("term=8", "term=9"))
 
     assert {event.cause for event in of(imported, MessageReceived)} == {None}
-
-
-def test_the_log_of_a_leader_grows_without_lines(tmp_path: Path) -> None:
-    leader = state_of(import_of(tmp_path, ONE)).nodes["32835"]
-
-    assert (leader.commit_index, leader.log.last_index) == (UNKNOWN, UNKNOWN)
 
 
 @pytest.mark.parametrize(

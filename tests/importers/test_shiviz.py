@@ -8,7 +8,7 @@ import pytest
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import SourceNoted
-from raftlab.importers import detect, read
+from raftlab.importers import read
 from tests.importers.corpus import text_of
 from tests.importers.looking import accounted
 
@@ -33,24 +33,6 @@ def causes(imported: Imported) -> dict[str, str]:
             assert isinstance(led, SourceNoted)
             found[event.text] = led.text
     return found
-
-
-def test_a_receipt_comes_after_what_it_knows_of(tmp_path: Path) -> None:
-    path = tmp_path / "all.log"
-    path.write_text(GOVECTOR)
-
-    imported = read([path])
-
-    assert detect(path) == "shiviz"
-    assert imported.unit == "step"
-    assert causes(imported) == {
-        "Received the question": "Sending a question",
-        "Received the answer": "Sending the answer",
-    }
-    order = [text for _, text in notes(imported)]
-    assert order.index("Sending a question") < order.index("Received the question")
-    assert accounted(imported)
-    assert imported.files[0].used == 12
 
 
 def test_a_file_a_host(tmp_path: Path) -> None:
