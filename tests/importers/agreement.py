@@ -9,21 +9,19 @@ seconds only (capnslog), from t - dt - 1 s to t + 1 s.
 
 from __future__ import annotations
 
-import gzip
 import json
 from bisect import bisect_right
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from raftlab.core.model import UNKNOWN, UP, Cluster
+from raftlab.core.model import UNKNOWN, UP, Node
 from tests.importers.looking import state_of
-from tests.importers.wires import end_of
+from tests.importers.wires import MARGIN_US, end_of, history_of, lines_of
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from raftlab.importers import Imported
 
-MARGIN_US = 10_000
 MARGIN_OF_WHOLE_SECONDS_US = 1_000_000
 
 
@@ -48,13 +46,13 @@ class Agreement(NamedTuple):
 
 def agreement(imported: Imported, recording: Path) -> Agreement:
     """Compare an import with the recording's status.jsonl, up to STATUS (end)."""
-    history = _history(imported)
+    history = history_of(imported, _state)
     names = {node.id: name for name, node in state_of(imported).nodes.items()}
     end_us = end_of(recording)
     margin_us = MARGIN_OF_WHOLE_SECONDS_US if "-capns" in recording.name else MARGIN_US
     samples = agreeing = votes = agreeing_votes = 0
     differences = []
-    for number, line in enumerate(_status(recording).splitlines(), 1):
+    for number, line in enumerate(lines_of(next(recording.glob("status.jsonl*"))), 1):
         read = json.loads(line)
         at_us = round(read["t"] * 1_000_000)
         if "raft" not in read or at_us > end_us:
@@ -83,27 +81,9 @@ def agreement(imported: Imported, recording: Path) -> Agreement:
     return Agreement(samples, agreeing, votes, agreeing_votes, differences)
 
 
-def _history(imported: Imported) -> dict[str, tuple[list[int], list[State]]]:
-    """Each node's states with the times from which they held, in order."""
-    history: dict[str, tuple[list[int], list[State]]] = {}
-    cluster = Cluster.empty()
-    for event in imported.events:
-        cluster.fold([event])
-        if event.node is None:
-            continue
-        node = cluster.nodes[event.node]
-        role = node.role.value if node.status is UP and node.role is not UNKNOWN else None
-        state = State(role, node.current_term, node.leader, node.voted_for)
-        times, states = history.setdefault(event.node, ([], []))
-        if not states or states[-1] != state:
-            times.append(event.at_us)
-            states.append(state)
-    return history
-
-
-def _status(recording: Path) -> str:
-    packed = recording / "status.jsonl.gz"
-    return gzip.decompress(packed.read_bytes()).decode() if packed.exists() else packed.with_suffix("").read_text()
+def _state(node: Node) -> State:
+    role = node.role.value if node.status is UP and node.role is not UNKNOWN else None
+    return State(role, node.current_term, node.leader, node.voted_for)
 
 
 def _role(text: str) -> str:

@@ -34,15 +34,21 @@ def lines_of(log: Path) -> list[str]:
     return [line for line in data.decode().splitlines() if line]
 
 
+def wrapped_files(recording: Path, folder: Path, wrap: Wrapper) -> list[Path]:
+    """Write a file for each node, with an envelope around each line."""
+    paths = []
+    for log in logs(recording):
+        wrapped = [wrap(line, log.name[:2], number) for number, line in enumerate(lines_of(log))]
+        paths.append(folder / f"{log.name[:2]}.log")
+        paths[-1].write_text("\n".join(wrapped) + "\n")
+    return paths
+
+
 @cache
 def bare(recording: Path) -> Imported:
     """The recording from plain files, as the wrapped ones are."""
-    paths = []
     with TemporaryDirectory() as folder:
-        for log in logs(recording):
-            paths.append(Path(folder, f"bare-{log.name[:2]}.log"))
-            paths[-1].write_text("\n".join(lines_of(log)) + "\n")
-        return read(paths)
+        return read(wrapped_files(recording, Path(folder), lambda line, node, number: line))
 
 
 def same(found: Imported, asked: Imported) -> bool:
@@ -63,11 +69,7 @@ def each_nodes(imported: Imported) -> dict[str | None, list[Any]]:
 @ENVELOPES
 @pytest.mark.sample
 def test_a_wrapped_file_for_each_node(recording: Path, wrap: Wrapper, tmp_path: Path) -> None:
-    paths = []
-    for log in logs(recording):
-        wrapped = [wrap(line, log.name[:2], number) for number, line in enumerate(lines_of(log))]
-        paths.append(tmp_path / f"{log.name[:2]}.log")
-        paths[-1].write_text("\n".join(wrapped) + "\n")
+    paths = wrapped_files(recording, tmp_path, wrap)
 
     imported = read(paths)
 
@@ -110,11 +112,7 @@ def interleaved(recording: Path, path: Path, wraps: Sequence[Wrapper], seed: int
 @RECORDINGS
 def test_envelopes_mixed_in_one_file_for_each_node(recording: Path, tmp_path: Path) -> None:
     chance = random.Random(7)
-    paths = []
-    for log in logs(recording):
-        wrapped = [chance.choice(MIXED)(line, log.name[:2], number) for number, line in enumerate(lines_of(log))]
-        paths.append(tmp_path / f"{log.name[:2]}.log")
-        paths[-1].write_text("\n".join(wrapped) + "\n")
+    paths = wrapped_files(recording, tmp_path, lambda *line: chance.choice(MIXED)(*line))
 
     imported = read(paths)
 

@@ -26,6 +26,7 @@ from tests.importers.agreement import agreement
 from tests.importers.looking import broken, of, state_of
 from tests.importers.recordings import COPY, SHARED, logs
 from tests.importers.wals import Truth, fields, truth
+from tests.importers.wires import history_of
 from tests.test_house import ROOT
 
 COPIED = ROOT / "tests" / "data" / "etcd" / "part_leader3-wal"
@@ -156,14 +157,7 @@ def test_a_commit_index_is_right_or_left_out(recorded: tuple[Path, list[Path]], 
     if observed and not others:
         pytest.skip("nobody looked on")
     imported = _read(RECORDED.index(recorded), "joined") if not others else read([*logs(folder), *wals, *others])
-    told: dict[str, tuple[list[int], list[Any]]] = {}
-    cluster = Cluster.empty()
-    for event in imported.events:
-        cluster.fold([event])
-        if event.node is not None:
-            times, commits = told.setdefault(event.node, ([], []))
-            times.append(event.at_us)
-            commits.append(cluster.nodes[event.node].commit_index)
+    told = history_of(imported, lambda node: node.commit_index)
 
     known = samples = 0
     for line in (folder / "status.jsonl").read_text().splitlines():

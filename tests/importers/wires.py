@@ -15,6 +15,7 @@ from tests.importers.looking import state_of
 from tests.importers.recordings import logs
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
     from raftlab.importers import Imported
@@ -78,7 +79,7 @@ def contradictions(imported: Imported, recording: Path, end_us: int) -> tuple[Co
     What isn't known is no claim. Commit indices and a leader's last index may be as late as the tap was.
     """
     whole_seconds = 1_000_000 if "-capns" in recording.name and len(imported.files) > 2 else 0
-    history = _history(imported)
+    history = history_of(imported, _claims)
     names = {node.id or name: name for name, node in state_of(imported).nodes.items()}
     compared: Counter[str] = Counter()
     wrong = []
@@ -120,15 +121,16 @@ def _truth(answer: dict[str, Any], names: dict[str, str]) -> dict[str, Any]:
     return found
 
 
-def _history(imported: Imported) -> dict[str, tuple[list[int], list[dict[str, Any]]]]:
-    history: dict[str, tuple[list[int], list[dict[str, Any]]]] = {}
+def history_of(imported: Imported, look: Callable[[Node], Any]) -> dict[str, tuple[list[int], list[Any]]]:
+    """Return for each node the times of its events, and what `look` sees in the node after each event."""
+    history: dict[str, tuple[list[int], list[Any]]] = {}
     cluster = Cluster.empty()
     for event in imported.events:
         cluster.fold([event])
         if event.node is not None and not isinstance(event, MessageSent | MessageReceived):
             times, states = history.setdefault(event.node, ([], []))
             times.append(event.at_us)
-            states.append(_claims(cluster.nodes[event.node]))
+            states.append(look(cluster.nodes[event.node]))
     return history
 
 
