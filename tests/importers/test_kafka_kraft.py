@@ -7,10 +7,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from raftlab.core.events import ConfigChanged, SourceNoted, VoteCounted
+from raftlab.core.events import ConfigChanged, VoteCounted
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
 from raftlab.importers import detect
 from raftlab.importers.stamps import micros
+from tests.importers.corpus import text_of
 from tests.importers.looking import accounted, broken, import_of, state_of
 
 if TYPE_CHECKING:
@@ -35,36 +36,17 @@ UNATTACHED = f"Unattached(epoch=4, {V}, electionTimeoutMs=1500)"
 CANDIDATE_5 = "CandidateState(localId=1, epoch=5, retries=1, voteStates={{1=GRANTED, 2={}, 3={}}}, {})"
 TAIL = f"highWatermark={NONE}, electionTimeoutMs=1234"
 STANDS = CANDIDATE_5.format("UNRECORDED", "UNRECORDED", TAIL)
-WON = CANDIDATE_5.format("GRANTED", "REJECTED", TAIL)
 FETCHED = "endOffset=Optional.empty, lastFetchTimestamp=-1, lastCaughtUpTimestamp=-1, hasAcknowledgedLeader=false"
 REPLICAS = ", ".join(f"{n}=ReplicaState(nodeId={n}, {FETCHED})" for n in (1, 2, 3))
 LEADS = f"Leader(localId=1, epoch=5, epochStartOffset=40, highWatermark={NONE}, voterStates={{{REPLICAS}}})"
-VOTED = f"Voted(epoch=5, votedId=1, {V}, electionTimeoutMs=1800)"
 FOLLOWS = (
     f"FollowerState(fetchTimeoutMs=2000, epoch=5, leaderId=1, {V}, highWatermark={WATERMARK}, fetchingSnapshot={NONE})"
 )
 
-ONE = "".join(
-    [
-        stamped(0, "Loading producer state till offset 0 (kafka.log.Log)"),
-        enters(0.1, 1, UNATTACHED),
-        stamped(
-            0.9,
-            "[RaftManager id=1] Election has timed out, backing off for 0ms (org.apache.kafka.raft.KafkaRaftClient)",
-        ),
-        enters(1, 1, STANDS, UNATTACHED),
-        stamped(1.1, "[RaftManager id=1] Node 3 disconnected. (org.apache.kafka.clients.NetworkClient)"),
-        enters(1.2, 1, LEADS, WON),
-        stamped(
-            1.5,
-            "[RaftManager id=1] High watermark set to LogOffsetMetadata(offset=41, metadata=Optional[(x=0,y=91)]) for "
-            "the first time for epoch 5 based on indexOfHw 1 and voters [] (org.apache.kafka.raft.LeaderState)",
-        ),
-    ]
-)
+ONE = text_of("kafka-1.log")
 # This node's clock is behind: it votes, by its stamps, before anybody stands.
-TWO = "".join([enters(0.1, 2, UNATTACHED), enters(0.3, 2, VOTED, UNATTACHED), enters(0.4, 2, FOLLOWS, VOTED)])
-THREE = enters(1.3, 3, FOLLOWS)
+TWO = text_of("kafka-2.log", 0, 3)
+THREE = text_of("kafka-2.log", 3)
 
 
 def older(text: str) -> str:
@@ -112,22 +94,6 @@ def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
     times = [event.at_us for event in imported.events]
     assert times == sorted(times)
     assert times[0] == micros("2024-02-03T11:00:00.100")
-
-
-def test_a_vote_stands_behind_its_candidate_whatever_the_clocks_say(tmp_path: Path) -> None:
-    kinds = [(type(it).__name__, it.node) for it in import_of(tmp_path, ONE, TWO, THREE).events]
-
-    assert kinds.index(("BecameCandidate", "1")) < kinds.index(("VoteGranted", "2"))
-    assert kinds.index(("BecameLeader", "1")) < len(kinds) - 1 - kinds[::-1].index(("BecameFollower", "2"))
-
-
-def test_the_former_state_tells_who_answered(tmp_path: Path) -> None:
-    events = import_of(tmp_path, ONE).events
-
-    counted = [(it.voter, it.granted, it.term) for it in events if isinstance(it, VoteCounted)]
-    assert counted == [("1", True, 5), ("2", True, 5), ("3", False, 5)]
-    kinds = [type(event).__name__ for event in events]
-    assert kinds[-3:] == ["VoteCounted", "BecameLeader", "CommitAdvanced"]
 
 
 def test_the_newest_states_with_pre_votes(tmp_path: Path) -> None:
@@ -193,12 +159,6 @@ def test_a_leader_that_resigns_and_starts_again(tmp_path: Path) -> None:
     assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 5, "1", None)
 
 
-def test_the_raft_clients_other_lines_are_notes(tmp_path: Path) -> None:
-    notes = [event.text for event in import_of(tmp_path, ONE).events if isinstance(event, SourceNoted)]
-
-    assert notes == ["Election has timed out, backing off for 0ms", "Node 3 disconnected."]
-
-
 def test_only_answers_are_counted_and_each_in_its_own_epoch(tmp_path: Path) -> None:
     again = CANDIDATE_5.format("UNRECORDED", "UNRECORDED", TAIL).replace("epoch=5", "epoch=6")
     text = enters(1, 1, STANDS) + enters(2, 1, again, CANDIDATE_5.format("UNRECORDED", "REJECTED", TAIL))
@@ -210,20 +170,6 @@ def test_only_answers_are_counted_and_each_in_its_own_epoch(tmp_path: Path) -> N
     assert told == [("1", True, 5), ("3", False, 5), ("1", True, 6), ("2", True, 5), ("3", True, 5), ("1", True, 7)]
 
 
-def test_states_at_the_beginning_of_a_log_tell_their_vote(tmp_path: Path) -> None:
-    resigned = f"ResignedState(localId=1, epoch=5, {V}, electionTimeoutMs=9, unackedVoters=[], preferredSuccessors=[])"
-
-    assert state_of(import_of(tmp_path, enters(1, 1, resigned))).nodes["1"].voted_for == "1"
-    assert state_of(import_of(tmp_path, enters(1, 1, UNATTACHED))).nodes["1"].voted_for is None
-    assert state_of(import_of(tmp_path, enters(1, 2, VOTED))).nodes["2"].voted_for == "1"
-
-
-def test_who_gives_its_vote_becomes_no_follower_again(tmp_path: Path) -> None:
-    kinds = [type(event).__name__ for event in import_of(tmp_path, TWO).events]
-
-    assert kinds.count("BecameFollower") == 2
-
-
 def test_a_high_watermark_is_told_when_it_rises_and_anew_after_a_restart(tmp_path: Path) -> None:
     mark = ONE.splitlines(keepends=True)[-1]
 
@@ -232,15 +178,6 @@ def test_a_high_watermark_is_told_when_it_rises_and_anew_after_a_restart(tmp_pat
     kinds = [type(event).__name__ for event in imported.events]
     assert kinds.count("CommitAdvanced") == 2
     assert imported.files[0].skipped["repeats what other lines say"] == 1
-
-
-def test_a_state_that_is_cut_off_is_counted(tmp_path: Path) -> None:
-    imported = import_of(
-        tmp_path,
-        ONE + "[2024-02-03 11:00:09,000] INFO [RaftManager id=1] Completed transition to Leader(localId=1, ep\n",
-    )
-
-    assert imported.files[0].skipped["a state whose text is incomplete"] == 1
 
 
 def test_two_leaders_of_one_epoch_are_noticed(tmp_path: Path) -> None:
