@@ -197,3 +197,17 @@ def test_a_resting_picture_shows_what_its_caption_says(name: str, kind: str, tex
     shapes = _all(Drawing(DARK).frame(story.scene(number, story.result_ms(number))))
 
     assert [it.text for it in shapes if isinstance(it, Text) and it.text in texts] == texts
+
+
+@pytest.mark.parametrize("name", ["joint-consensus", "wan-regions", "figure-7"])
+def test_no_flying_message_covers_the_text_of_its_copy(name: str) -> None:
+    story, drawing = show(name), Drawing(DARK)
+    for number in range(6):
+        for at_ms in range(story.reading_ms(number), story.result_ms(number), 50):
+            scene = story.scene(number, at_ms)
+            names = {it.flight.name for it in scene.flying if it.flight.kind != "vote"}
+            shapes = drawing.nodes(scene).moving
+            boxes = [it for it in shapes if isinstance(it, Box) and it.key in names and it.opacity]
+
+            assert bool(boxes) == bool(names)
+            assert [(a.key, b.key) for a, b in combinations(boxes, 2) if abs(a.x - b.x) < 50 > abs(a.y - b.y)] == []

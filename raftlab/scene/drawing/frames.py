@@ -8,7 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.scene.drawing.caption import draw_caption, draw_progress
-from raftlab.scene.drawing.messages import draw_arrived, draw_flying, is_trail
+from raftlab.scene.drawing.messages import draw_arrived, draw_flying, is_trail, without_covered_copies
 from raftlab.scene.drawing.options import draw_options_at_left, draw_options_below, has_room_at_left, options_top
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.tickets import draw_tickets
@@ -76,7 +76,7 @@ class Drawing:
         else:
             before = self._picture(scene.before, scene.after)
             still = before if scene.change <= 0 else between(before, after, scene.change)
-        moving = [shape for it in scene.flying for shape in self._flying(it, scene)]
+        moving = without_covered_copies([(it.flight, self._flying(it, scene)) for it in scene.flying])
         if moving and all(it.flight.kind == "entry" for it in scene.flying):
             nodes_x = self._places(len(scene.after.columns)).follower_x
             if any(isinstance(it, Text) and it.key.endswith("remark") and it.x < nodes_x for it in still):

@@ -22,9 +22,10 @@ from raftlab.scene.drawing.parts import (
     tag_width,
 )
 from raftlab.scene.measure import two_lines, width_of
+from raftlab.scene.movement import ease
 from raftlab.scene.picture import NO, YES
 from raftlab.scene.scene import STAYS_AT, Flying
-from raftlab.scene.shapes import Box, Path, Shape, Text, moved
+from raftlab.scene.shapes import Box, Path, Shape, Text, faded, moved
 
 if TYPE_CHECKING:
     from raftlab.scene.acts.director import Flight
@@ -85,6 +86,27 @@ def draw_flying(layout: Layout, flying: Flying) -> list[Shape]:
     box = message[0]
     assert isinstance(box, Box)
     return [*trail, *moved(message, *_place(layout, flying, way, box.width / 2))]
+
+
+def without_covered_copies(messages: list[tuple[Flight, list[Shape]]]) -> list[Shape]:
+    """Return the shapes of these messages. If equal messages cover each other's text, show only the top one.
+
+    So a message to several nodes leaves as one, and each copy fades in when it has room. All trails stay visible.
+    """
+    boxes = [(flight, it, shapes) for flight, shapes in messages for it in shapes if it.key == flight.name]
+    found = list[Shape]()
+    for place, (flight, box, shapes) in enumerate(boxes, 1):
+        copies = (it for other, it, _ in boxes[place:] if (other.kind, other.text) == (flight.kind, flight.text))
+        opacity = min((ease(10 * (_distance(box, it) - 0.72)) for it in copies), default=1)
+        found += (it if is_trail(it) else faded(it, opacity) for it in shapes)
+    return found
+
+
+def _distance(one: Shape, other: Shape) -> float:
+    """Return the distance between the boxes of two messages: 0 if they are in one place, and 1 if they just touch."""
+    assert isinstance(one, Box)
+    assert isinstance(other, Box)
+    return max(abs(one.x - other.x) / max(one.width, other.width), abs(one.y - other.y) / one.height)
 
 
 def _place(layout: Layout, flying: Flying, way: Curve, half_width: float) -> tuple[float, float]:
