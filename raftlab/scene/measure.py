@@ -6,6 +6,7 @@ import re
 from typing import Final
 
 from raftlab.core.widths import BREAK, UNIT_SPACE, cells
+from raftlab.scene.places import TEXT_WIDTH
 
 # These tables have the widths of the ASCII characters in the font Inter. The font for code has only one width.
 _REGULAR: Final = (
@@ -27,6 +28,8 @@ _MONO: Final = 600
 _CHINESE: Final = 1000
 _WORD: Final = rf"(\s*)((?:`[^`]*`|\S)(?:(?!{BREAK})(?:`[^`]*`|\S)|{UNIT_SPACE}\S| \d+\.(?!\S))*)"
 """A number at the end of a sentence stays with its word. At the start of a line, "4." would look like a list."""
+LEAST_SENTENCE: Final = 46
+"""If a sentence would get a smaller font, it takes two lines, unless a reason needs the second line."""
 CODE_SIZE: Final = 0.94
 """Code in a sentence is scaled by this factor, because its font looks larger than the normal font."""
 
@@ -74,3 +77,8 @@ def wrapped(text: str, size: float, room: float) -> list[str]:
             lines.append(word)
             used = width_of(word, size)
     return lines
+
+
+def fits_one_line(sentence: str, reason: str) -> bool:
+    """Return whether a caption's sentence and its reason each fit into one line that a hall can read."""
+    return width_of(sentence, LEAST_SENTENCE, bold=True) <= TEXT_WIDTH and width_of(reason, 38) <= TEXT_WIDTH

@@ -8,8 +8,8 @@ from raftlab.core.log import Entry
 from raftlab.scene.acts.messages import entries_label
 from raftlab.scene.cells.drawing import CellDrawing
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing.caption import fits_one_line
 from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.measure import fits_one_line
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
 from raftlab.scene.story.observers import find_beats

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.colours import mix, term_colour
-from raftlab.scene.measure import size_to_fit, two_lines, width_of, wrapped
+from raftlab.scene.measure import LEAST_SENTENCE, size_to_fit, two_lines, wrapped
 from raftlab.scene.places import MARGIN, TEXT_WIDTH
 from raftlab.scene.shapes import Box, Shape, Text
 
@@ -13,8 +13,6 @@ if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
     from raftlab.scene.scene import Scene
 
-_LEAST_SENTENCE: Final = 46
-"""If a sentence would get a smaller font, it takes two lines, unless a reason needs the second line."""
 _CLOCK_ROOM: Final = 380
 """The clock needs this width at the right of the progress bar."""
 
@@ -23,7 +21,7 @@ def draw_caption(scene: Scene, theme: Theme) -> list[Shape]:
     """Draw the sentence and the reason. A long one gets a smaller font, and then a second line."""
     room = TEXT_WIDTH
     size = size_to_fit(scene.sentence, 60, room, bold=True)
-    if size < _LEAST_SENTENCE and not (scene.reason or scene.question):
+    if size < LEAST_SENTENCE and not (scene.reason or scene.question):
         texts = two_lines(scene.sentence)  # A single long word stays one line.
         size = min(size_to_fit(it, 54, room, bold=True) for it in texts)
         lines = zip(("sentence", "sentence 2"), (108, 174), texts, strict=False)  # not translated
@@ -60,8 +58,3 @@ def draw_progress(scene: Scene, theme: Theme) -> list[Shape]:
         time = f"{end} s" if start == end else f"{start}–{end} s"
         found.append(Text("clock", 1, MARGIN + TEXT_WIDTH, 1051, time, 36, theme.muted, "end", mono=True))
     return found
-
-
-def fits_one_line(sentence: str, reason: str) -> bool:
-    """Return whether a caption's sentence and its reason each fit into one line that a hall can read."""
-    return width_of(sentence, _LEAST_SENTENCE, bold=True) <= TEXT_WIDTH and width_of(reason, 38) <= TEXT_WIDTH

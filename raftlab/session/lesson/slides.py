@@ -14,8 +14,8 @@ from raftlab.core.widths import words_to_read
 from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.details.checks import with_check_answer
-from raftlab.scene.drawing.caption import fits_one_line
 from raftlab.scene.lecture.slides import Slide, Values
+from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.scene import LETTERS, STAYS_AT, Flying
 from raftlab.scene.sheet import Box, Sheet

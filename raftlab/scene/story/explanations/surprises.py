@@ -12,8 +12,8 @@ from raftlab.core.model import CANDIDATE, CRASHED, LEADER, Config
 from raftlab.core.quorum import is_quorum, is_removed, voters_of
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.colours import TERMS
-from raftlab.scene.drawing.caption import fits_one_line
 from raftlab.scene.marks import Marks
+from raftlab.scene.measure import fits_one_line
 from raftlab.scene.reach import config_of, has_majority, messages_on_their_way, reached, runs, sides
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.beat_families import Commit, ElectionResult
