@@ -15,9 +15,10 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.messages import AppendEntries
 from raftlab.scene.act_order import ARRIVED_US, ActOrder
 from raftlab.scene.acts.choosing import act_for
-from raftlab.scene.acts.director import Act, Director
+from raftlab.scene.acts.director import Act, Director, Flight
 from raftlab.scene.acts.messages import SOON_US
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.details.commands import repeat_in, with_repeat, with_request_numbers
@@ -32,6 +33,7 @@ from raftlab.scene.lecture.details import (
     with_timers,
     without_covered_groups,
 )
+from raftlab.scene.reach import messages_on_their_way
 from raftlab.scene.stage import Stage
 from raftlab.scene.story.beat import Beat
 from raftlab.trace import Timeline
@@ -39,7 +41,6 @@ from raftlab.trace import Timeline
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-    from raftlab.scene.acts.director import Flight
     from raftlab.scene.picture import Cell, Picture, Row
     from raftlab.scene.story import Story
 
@@ -188,9 +189,9 @@ class BeatActs:
         return self._beats[number].at_us if self._order is None else self._timeline.time_of(self.last_of(number))
 
     def slow_messages(self, number: int) -> list[Flight]:
-        """Return the new entries of a lecture that an earlier beat has sent, and that are still on their way."""
+        """Return the new entries that an earlier beat has sent, and that are still on their way."""
         if not self._lecture:
-            return []
+            return self._still_slow(number)
         end = self.act(number).end
         if self._lecture.follows_action and self._beats[number].is_about("fault"):
             return entries_on_their_way(end, self._timeline.state(self.last_of(number)))
@@ -199,6 +200,18 @@ class BeatActs:
         recent = (at for at in sending if self.clock_us(number) - self._beats[at].at_us < SOON_US)
         stored = {(row.name, cell.text) for row in end.rows for cell in row.log}
         return [it for at in recent for it in self.act(at).flights if it.stays and (it.target, it.text) not in stored]
+
+    def _still_slow(self, number: int) -> list[Flight]:
+        """Return the entries that earlier beats have shown as slow, if the same messages are still in the network."""
+        act, found = self.act(number), list[Flight]()
+        now = messages_on_their_way(self._timeline.state(self.last_of(number))) if self._order else []
+        for at in reversed(range(number)):
+            now = [it for it in now if it in messages_on_their_way(self._timeline.state(self.last_of(at)))]
+            if not (ways := {(it.node, it.to) for it in now if isinstance(it.message, AppendEntries)}):
+                break
+            slow = (it for it in self.act(at).flights if it.is_slow and (it.source, it.target) in ways)
+            found += [it for it in slow if all(it.name != other.name for other in (*act.flights, *found))]
+        return found
 
 
 def _is_all_joint(picture: Picture) -> bool:

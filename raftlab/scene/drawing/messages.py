@@ -42,6 +42,9 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
     if flight.source not in layout.y or flight.target not in layout.y:
         return None
     way = layout.way(flight.source, flight.target, back=flight.back)
+    if flight.is_slow and way.start_x < way.end_x and not layout.groups:  # It stops before the label of its receiver.
+        label = width_of(layout.rows[flight.target].group, 32)
+        way = way._replace(end_x=way.end_x - label)
     if not flight.is_paired:
         return way
     side, down = copysign(1, way.out_x - way.start_x), copysign(1, way.end_y - way.start_y)
