@@ -396,3 +396,7 @@ def test_a_joint_entry_reaches_only_the_nodes_that_store_it() -> None:
 def test_a_change_of_one_voter_begins_with_its_goal_and_shows_the_copied_log() -> None:
     assert captions_after(SINGLE, "", "")[0].startswith("We want to replace n3 with n4.")
     assert scene_after(SINGLE, "has copied the log", "").after.rows[-1].log
+
+
+def test_the_key_o_shows_the_other_answer_of_the_bridge() -> None:
+    assert scene_after("bridge-partition", "", "o > >").sentence == "n2 says yes, although it still hears leader n1."
