@@ -190,11 +190,11 @@ class BeatActs:
 
     def slow_messages(self, number: int) -> list[Flight]:
         """Return the new entries that an earlier beat has sent, and that are still on their way."""
+        end, is_lesson = self.act(number).end, self.details and not self._lecture
+        if self._is_what_if and self._order and not is_lesson and self._beats[number].is_about("fault"):
+            return entries_on_their_way(end, self._timeline.state(self.last_of(number)))
         if not self._lecture:
             return self._still_slow(number)
-        end = self.act(number).end
-        if self._lecture.follows_action and self._beats[number].is_about("fault"):
-            return entries_on_their_way(end, self._timeline.state(self.last_of(number)))
         # In other kinds of beats, a message that stays has arrived. For example, its receiver has refused it.
         sending = (at for at in range(number) if self._beats[at].is_about("entry.send"))
         recent = (at for at in sending if self.clock_us(number) - self._beats[at].at_us < SOON_US)

@@ -897,7 +897,7 @@ def visible(show: Show, step: int, at_ms: int, text: str) -> float:
 def test_a_vote_request_does_not_blink_when_it_arrives() -> None:
     show = scene(2)
     step = steps(show, "elect.start")[0]
-    for at_ms in range(show.reading_ms(step) + 25, show.result_ms(step) + 50, 25):
+    for at_ms in range(show.reading_ms(step) + 600, show.result_ms(step) + 50, 25):  # At first, they fly as one box.
         assert visible(show, step, at_ms, "vote?") == pytest.approx(4), at_ms
 
 

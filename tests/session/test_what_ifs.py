@@ -400,3 +400,41 @@ def test_a_change_of_one_voter_begins_with_its_goal_and_shows_the_copied_log() -
 
 def test_the_key_o_shows_the_other_answer_of_the_bridge() -> None:
     assert scene_after("bridge-partition", "", "o > >").sentence == "n2 says yes, although it still hears leader n1."
+
+
+@pytest.mark.parametrize(
+    ("name", "caption", "keys", "reason"),
+    [
+        (
+            "joint-consensus",
+            "n5 confirms",
+            "1 c 2 c",
+            "1 of 3 old voters still runs. But a new list of voters is on its way.",
+        ),
+        ("lease-read", "n1 answers", "1 / > > >", "n1 is an old leader. It hasn't seen the higher term."),
+        (
+            "bridge-partition",
+            "next heartbeat",
+            "2 c > > > >",
+            "Leader n3 reaches no majority, so it can't commit new entries.",
+        ),
+        ("check-quorum", "n1 steps down", "x > >", "The client still has no result."),
+        (
+            "slow-disk",
+            "372 entries",
+            "1 / > > > x",
+            "n2's vote requests never reached n1. Our nodes ask once per term, so n2 won't win term 2.",
+        ),
+    ],
+)
+def test_the_reason_of_a_what_if_fits_the_events(name: str, caption: str, keys: str, reason: str) -> None:
+    assert scene_after(name, caption, keys).reason == reason
+
+
+def test_slow_entries_stay_in_the_picture_when_their_sender_crashes() -> None:
+    scene = scene_after("joint-consensus", "4 of 6 nodes", "1 c")
+    frame = Drawing(DARK).frame(scene)
+    shapes: dict[str, Any] = {it.key: it for it in frame.still + frame.moving}
+
+    assert [it.flight.target for it in scene.flying] == ["n5", "n6"]
+    assert shapes["entry n1 n5"].x + shapes["entry n1 n5"].width < shapes["n5 group gap"].x

@@ -152,8 +152,9 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
     unnamed = {it for it in sent if f"`{it}`" not in told}
     for beat in beats:
         quoted = _QUOTED.findall(f"{beat.sentence} {beat.reason}")
-        if new := [it for it in dict.fromkeys(quoted) if it in unnamed]:
-            unnamed -= set(new)
+        new = [it for it in dict.fromkeys(quoted) if it in unnamed]
+        unnamed -= set(new)
+        if new and not beat.is_about("client.again"):  # This beat's sentence already names the client.
             beat.wording.command_origin = tr("A client sent {what}.", what=listed([f"`{it}`" for it in new]))
             beat.reason = sentences(beat.wording.command_origin, beat.reason)
         if own and isinstance(beat, Commit) and beat.is_about("entry.commit", "entry.can"):

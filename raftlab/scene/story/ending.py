@@ -16,6 +16,7 @@ from raftlab.scene.story.status import (
     rival_leaders,
     status,
     why_it_leads,
+    why_leader_is_stuck,
     why_logs_differ,
     why_nobody_takes_over,
     why_nobody_wins,
@@ -52,7 +53,9 @@ def last_beat(timeline: Timeline, observed: Observed, teaches: str, *, is_lectur
         because = why_it_leads(cluster)
     elif not teaches and timeline.header.is_simulation:
         because = why_nobody_takes_over(cluster) or no_majority(cluster) or why_nobody_wins(cluster)
-        because = because or why_logs_differ(cluster) or ("" if is_lecture else why_request_waits(cluster))
+        because = because or why_logs_differ(cluster)
+        if not (because or is_lecture):  # A lecture's last picture says what has become of the buyers.
+            because = why_request_waits(cluster) or why_leader_is_stuck(cluster)
     beat.draft = Draft(text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text), because)
     return beat
 

@@ -146,6 +146,15 @@ def no_majority(cluster: Cluster) -> str:
     return no_part(cluster)
 
 
+def why_leader_is_stuck(cluster: Cluster) -> str:
+    """If the leader reaches no majority, or an old leader still runs, say so. Otherwise return ""."""
+    if not cluster.off and (weak := weak_leader(cluster)):
+        return weak
+    term = max((it.current_term for it in cluster.leaders()), default=0)
+    old = [it.name for it in cluster.leaders() if it.current_term < term and runs(cluster, it.name)]
+    return tr("{leader} is an old leader. It hasn't seen the higher term.", leader=old[0]) if len(old) == 1 else ""
+
+
 def why_nobody_wins(cluster: Cluster) -> str:
     """If broken links and old logs let no node win an election, say so. Otherwise return ""."""
     if cluster.off or cluster.leader():

@@ -125,7 +125,7 @@ def _is_repaired(before: Cluster, after: Cluster, name: str) -> bool:
 
 
 def _lost_requests(timeline: Timeline, action: int) -> str:
-    """If a partition has stopped requests of a candidate that won't win, name all candidates that won't win."""
+    """If a partition has stopped requests of candidates that won't win, name those with the highest term."""
     cluster = timeline.state(action)
     won = won_terms(timeline)
     terms = {name: it.current_term for name, it in cluster.nodes.items() if it.role is CANDIDATE}
@@ -139,18 +139,17 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
         if isinstance(it, e.MessageSent) and isinstance(it.message, RequestVote)
         if losers.get(str(it.node)) == it.message.term
     }
-    cut = [to for (_, to), fate in fates.items() if fate == "cut" and runs(cluster, to)]
+    cut = [(str(node), to) for (node, to), fate in fates.items() if fate == "cut" and runs(cluster, to)]
     if not cut:
         return ""
+    term = max(losers[node] for node, _ in cut)
+    names = sorted({node for node, _ in cut if losers[node] == term})
     cause = tr("Some vote requests never arrived.")
-    if len(losers) == 1:
-        nodes = list_or_count(cut, _NAMED_NODES)
-        cause = tr("{node}'s vote requests never reached {nodes}.", node=min(losers), nodes=nodes)
-    results = []
-    for term in sorted(set(losers.values())):
-        nodes = listed([it for it in losers if losers[it] == term])
-        results.append(tr("Our nodes ask once per term, so {nodes} won't win term {term}.", nodes=nodes, term=term))
-    return sentences(cause, *results)
+    if len(names) == 1:
+        nodes = list_or_count([to for node, to in cut if node in names], _NAMED_NODES)
+        cause = tr("{node}'s vote requests never reached {nodes}.", node=names[0], nodes=nodes)
+    result = tr("Our nodes ask once per term, so {nodes} won't win term {term}.", nodes=listed(names), term=term)
+    return sentences(cause, result)
 
 
 def _request_after_restart(before: Cluster, after: Cluster) -> str:

@@ -6,9 +6,20 @@ from itertools import permutations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
+from raftlab.core.messages import AppendEntries
 from raftlab.core.quorum import configuration, is_quorum, voters_of
 from raftlab.language import sentences, tr, tr_as, tr_count
-from raftlab.scene.reach import has_majority, is_voter, loses_all, reached, runs, share_in_words, sides, weakest
+from raftlab.scene.reach import (
+    has_majority,
+    is_voter,
+    loses_all,
+    messages_on_their_way,
+    reached,
+    runs,
+    share_in_words,
+    sides,
+    weakest,
+)
 from raftlab.scene.words import list_or_count
 from raftlab.view.voter_words import count_words
 
@@ -53,6 +64,8 @@ def who_is_left(cluster: Cluster, config: Config, *, has_returns: bool) -> str:
     if side is None and (text := _majority_of_other_list(cluster, config, parts)):
         return text
     running = _running_voters(cluster, config, live, has_returns=has_returns)
+    if side is None and _is_new_majority_coming(cluster, parts):
+        return sentences(running, tr("But a new list of voters is on its way."))
     if not is_quorum(config, live) and _majority_has_waiting_entry(cluster, config):
         return sentences(running, tr("A leader can commit only what a majority already has."))
     if not is_quorum(config, live):
@@ -123,6 +136,17 @@ def _majority_of_other_list(cluster: Cluster, config: Config, parts: list[list[s
                 known = tr("{nodes} still use the old list of voters.", nodes=list_or_count(who))
             return sentences(known, tr("{count} nodes are a majority.", count=count_words(own, who)))
     return ""
+
+
+def _is_new_majority_coming(cluster: Cluster, parts: list[list[str]]) -> bool:
+    """Return whether a message brings a running node a new list of voters, of which one part has a majority."""
+    for it in messages_on_their_way(cluster):
+        if isinstance(it.message, AppendEntries) and it.fate == "deliver" and runs(cluster, it.to):
+            sender, known = cluster.nodes[str(it.node)], cluster.nodes[it.to].config_index
+            has_list = any(entry.index == sender.config_index != known for entry in it.message.entries)
+            if has_list and any(it.to in part and is_quorum(sender.config, part) for part in parts):
+                return not cluster.is_cut(sender.name, it.to)
+    return False
 
 
 def _majority_has_waiting_entry(cluster: Cluster, config: Config) -> bool:
