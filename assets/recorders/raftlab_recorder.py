@@ -39,6 +39,7 @@ import os
 import re
 import threading
 import time
+import types
 import zlib
 
 FILE = open(os.environ["RAFTLAB"], "ab", buffering=0) if os.environ.get("RAFTLAB") else None  # noqa: SIM115
@@ -63,11 +64,12 @@ class Record:
             return
         line, log, disk = self._read()
         line["unsaved"] = self.disk not in (None, disk)
-        if line == self.line and log == self.log:
+        if line == self.line and _equal(log, self.log):
             return
         gone = line["first"] - self.line["first"]
         old = self.log[gone : gone + len(log)] if gone >= 0 else []
-        same = len(old) if old == log[: len(old)] else next(i for i, it in enumerate(old) if it != log[i])
+        changed = (i for i, it in enumerate(old) if not _equal(it, log[i]))
+        same = len(old) if _equal(old, log[: len(old)]) else next(changed, 0)
         new = enumerate(log[same:], line["first"] + same)
         entries = [(index, term, _text(command)) for index, (term, command) in new]
         role = getattr(line["role"], "name", line["role"])  # An Enum has a name.
@@ -87,7 +89,7 @@ class Record:
         line = {"first": 1, **self.state()}
         log = list(line.pop("log"))
         line["last"] = line["first"] + len(log) - 1
-        return line, log, (line["term"], line.get("vote"), line["last"], log[-1:])
+        return line, log, (line["term"], line.get("vote"), line["last"], [(it[0], _text(it[1])) for it in log[-1:]])
 
     def __enter__(self):
         self.lock.acquire()
@@ -99,26 +101,36 @@ class Record:
             self.lock.release()
 
 
+def _equal(one, other):
+    try:
+        return one == other
+    except Exception:  # A command's class can raise any error, and that must not stop the node.
+        return False
+
+
 def _text(command):
     try:
         return ADDRESS.sub("", str(command))[:60]
-    except Exception:  # The command's class can raise any error, and that must not stop the node.
+    except Exception:
         return "_"
 
 
 def _sum(command):
-    """Return a checksum that stays the same when JSON carries the command. 0 means no checksum."""
+    """Return a checksum of the command as JSON, or 0 for none. It is negative if JSON changes a type in the command."""
     try:
-        return zlib.crc32(json.dumps(json.loads(json.dumps(command, default=_plain)), sort_keys=True).encode())
-    except Exception:  # JSON can't carry this command.
+        copy = json.loads(json.dumps(command, default=_plain))
+        is_plain = repr(copy) == repr(command) or isinstance(command, types.SimpleNamespace)
+        return zlib.crc32(json.dumps(copy, sort_keys=True).encode()) * (1 if is_plain else -1)
+    except Exception:
         return 0
 
 
 def _plain(value):
     if dataclasses.is_dataclass(value):
         return {it.name: getattr(value, it.name) for it in dataclasses.fields(value)}
-    return value.value if isinstance(value, enum.Enum) else vars(value)
+    return value.value if isinstance(value, enum.Enum) else getattr(value, "__dict__", str(value))
 
 
 def _name(node):
+    node = tuple(node) if isinstance(node, list) else node  # JSON turns the name (host, port) into a list.
     return None if node in (None, -1) else f"S{node}" if str(node).isdigit() else str(node)

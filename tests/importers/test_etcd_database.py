@@ -1,13 +1,14 @@
 """raftlab must read the last entry of a bbolt file with any shape. tests/lab reads the files of a real etcd."""
 
+import re
 import struct
-from contextlib import nullcontext
 from functools import reduce
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
-from raftlab.core.errors import RaftlabError
+from raftlab.cli import main
 from raftlab.importers.etcd.database import Database, read_database
 from raftlab.importers.etcd.wal.merging import read_writes
 from tests.importers.wals import Writer, octets
@@ -93,22 +94,36 @@ def test_wals_that_end_before_the_database_get_a_note(last_entry: int, has_note:
 
 
 @pytest.mark.parametrize(
-    ("puts", "commit", "fits"),
+    ("puts", "commit", "node", "answer"),
     [
-        ({19: b"x", 20: b"c"}, 20, True),
-        ({19: b"c", 20: b"x"}, 20, True),  # A database can lack the data of its last entry.
-        ({19: b"a", 20: b"b", 21: b"c"}, 21, False),
-        ({19: b"a", 20: b"b"}, 19, True),  # Perhaps a leader has replaced entry 20.
-        ({18: b"a", 19: b"b"}, 19, True),  # Entry 20 is unknown.
-        ({19: b"\0", 20: b"b"}, 20, True),  # raftlab has no command for entry 19.
+        ({19: b"x", 20: b"c"}, 20, 0xA, "this entry's data$"),
+        ({19: b"x", 20: b"c"}, 20, 0xB, "this entry's data$"),  # The node has joined later.
+        ({19: b"c", 20: b"x"}, 20, 0xA, "this entry's data$"),  # A database can lack the data of its last entry.
+        ({19: b"a", 20: b"b", 21: b"c"}, 21, 0xA, "doesn't match"),
+        ({19: b"x", 20: b"c", 21: b"c"}, 21, 0xA, "can't check"),
+        ({19: b"a", 20: b"b"}, 19, 0xA, "can't check"),  # Perhaps a leader has replaced entry 20.
+        ({18: b"a", 19: b"b"}, 19, 0xA, "can't check"),  # Entry 20 is unknown.
+        ({19: b"\0", 20: b"b"}, 20, 0xA, "can't check"),  # raftlab has no command for entry 19.
     ],
 )
-def test_a_file_from_another_version_of_the_data_is_refused(puts, commit, fits, tmp_path: Path) -> None:
+def test_the_last_puts_show_whether_a_file_belongs_to_the_wal(puts, commit, node, answer, tmp_path: Path) -> None:
     wal = Writer()
     for index, key in puts.items():
         wal.put(index, 1, key)
     wal.state(1, 0, commit)
     wal.write(tmp_path / "wal")
+    file = written(tmp_path, meta(1, 2), b"?", buckets(20, node=node))
 
-    with nullcontext() if fits else pytest.raises(RaftlabError, match="other writes at this place"):
-        read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA)))
+    result = CliRunner().invoke(main, ["etcd", "writes", str(tmp_path), "--after", str(file)])
+
+    assert re.search(answer, " ".join(result.stderr.split()).rstrip("."))
+    assert bool(result.exit_code) == (answer == "doesn't match")
+
+
+def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(20, 1, b"k")
+    wal.write(tmp_path / "wal")
+    file = written(tmp_path, meta(1, 3), b"?", leaf({b"a": b"", b"b": b""}), buckets(20, members_page=2))
+
+    assert "names 2 nodes" in read_writes([tmp_path], file)[1][-1]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
@@ -18,8 +17,6 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from raftlab.importers.own_raft.lines import FileLine, Line
 
-_CLASS: Final = re.compile(r"\b(?!(?:namespace|OrderedDict|defaultdict)\()(\w+)\(")
-"""Matches a class in Python's text for a command, except the classes that can hold any JSON object."""
 _ROLES: Final = {it.value.replace("_", ""): it for it in Role}
 _STOPPED: Final = ("dead", "down", "shutdown", "stopped", "killed")
 _LONGEST_ROLE: Final = 100
@@ -79,22 +76,22 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
 
 
 def _use_first_texts(lines: list[FileLine]) -> None:
-    """Give each copy of an entry the text of the first copy with the same checksum. JSON can change a text."""
-    texts: dict[tuple[int, int, int], object] = {}
+    """Give each copy of an entry the text of the first copy with the same checksum. JSON can change a text.
+
+    A negative checksum belongs to an object. JSON doesn't show its class, so two objects keep their own texts.
+    """
+    firsts: dict[tuple[int, int, int], tuple[object, int]] = {}
+
+    def shared(index: int, term: int, text: object, checksum: int) -> object:
+        if checksum and text == "":
+            text = '""'  # Without a checksum, an empty text means that the command is unknown.
+        first, first_checksum = firsts.setdefault((index, term, abs(checksum)), (text, checksum))
+        return first if max(checksum, first_checksum) > 0 else text
+
     for line in (it.line for it in lines):
         if line.log and len(line.sums) == len(line.log):
-            line.log = [
-                (index, term, _shared_text(texts.setdefault((index, term, checksum), text), text) if checksum else text)
-                for (index, term, text), checksum in zip(line.log, line.sums, strict=True)
-            ]
-
-
-def _shared_text(first: object, text: object) -> object:
-    """Return the first copy's text, unless the texts name different classes. JSON doesn't show a class."""
-    if first == text:
-        return first
-    one, other = (Counter(_CLASS.findall(str(it))) for it in (first, text))
-    return text if one - other and other - one else first
+            pairs = zip(line.log, line.sums, strict=True)
+            line.log = [(index, term, shared(index, term, text, checksum)) for (index, term, text), checksum in pairs]
 
 
 def _empty_state(node: str) -> State:

@@ -41,42 +41,58 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
 
 def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str]:
     """Say which entries the file has. Raise an error if the file doesn't fit the WALs."""
+    nodes, fits = {it.node for it in wals}, _has_same_data(database, wals)
     facts = {"file": file, "index": database.last_entry, "advice": _WITHOUT_AFTER}
-    if database.nodes.isdisjoint(it.node for it in wals):
+    if not fits and database.nodes.isdisjoint(nodes):
         text = tr(
-            "{file} and these WALs have no node in common. Perhaps you gave another file to `snapshot restore`. "
+            "{file} and these WALs have no node in common. If you have the DIR of an older node, add it. "
+            "Perhaps you gave another file to `snapshot restore`. "
             "Or the old cluster was restored after you saved this file. {advice}"
         )
         raise RaftlabError(text.format(**facts))
     # A restore with an old token keeps the IDs, but begins the indexes again. Only the data can show this.
-    if _has_other_data(database, wals):
+    if fits is False:
         text = tr(
-            "{file} ends at entry {index}, but these WALs have other writes at this place. "
+            "{file} ends at entry {index}, but its last change doesn't match the writes in these WALs. "
             "Perhaps the old cluster was restored after you saved this file, or it started without data. {advice}"
         )
         raise RaftlabError(text.format(**facts))
-    begin = tr(
-        "the last entry of {file} is entry {index}, so the list begins there. The file usually has this entry's data. "
-        "Was the old cluster restored during the outage, or after you saved this file? Or did it start without data? "
-        "Then the entries' numbers began again, and the list can lack writes. {advice}",
-        **facts,
+    text = tr(
+        "the last entry of {file} is entry {index}, so the list begins there. The file usually has this entry's data"
     )
+    notes = [text.format(**facts)]
+    if not fits:
+        text = tr(
+            "raftlab can't check whether {file} belongs to these WALs. The list can lack writes if the old cluster "
+            "was restored after you saved this file, or if it started without data. {advice}"
+        )
+        notes.append(text.format(**facts))
     if all(it.end.entry < database.last_entry for it in wals):
-        return [begin, tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts)]
-    return [begin]
+        notes.append(tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts))
+    elif len(nodes) < len(database.nodes):
+        text = tr(
+            "a node can lack the last confirmed writes. {file} names {count} nodes, so give all their DIRs if you can"
+        )
+        notes.append(text.format(file=file, count=len(database.nodes)))
+    return notes
 
 
-def _has_other_data(database: Database, wals: Sequence[Wal]) -> bool:
-    """Return whether the WALs prove that the database's last change is wrong. Only puts can prove this.
+def _has_same_data(database: Database, wals: Sequence[Wal]) -> bool | None:
+    """Return whether the database's last change matches the WALs, or None if they can't tell. Only puts can tell.
 
     A database can lack the data of its last entry. So its last change is one of the last two writes.
     """
-    writes = [it for it in merged_writes(wals)[0] if it.entry <= database.last_entry][-2:]
-    puts = [put for it in writes if (put := it.certain_put())]
-    if len(puts) < 2 or database.newest in puts:
-        return False
-    committed = _committed(wals)  # A missing entry can be another write.
-    return all(it in committed for it in range(writes[0].entry, database.last_entry + 1))
+    writes, committed = merged_writes(wals)[0], _committed(wals)
+    last = [it for it in writes if it.entry <= database.last_entry][-2:]
+    if not last or any(it not in committed for it in range(last[0].entry, database.last_entry + 1)):
+        return None  # A missing entry can be another write.
+    puts = [put for it in last if (put := it.certain_put())]
+    if database.newest not in puts:
+        return False if len(puts) == 2 else None
+    # If a client repeats one put all the time, this put also matches another version of the data.
+    key, value = database.newest
+    copies = [it for it in writes if key in it.data and value in it.data and it.certain_put() == database.newest]
+    return len(copies) == 1 or None
 
 
 def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:
