@@ -32,7 +32,8 @@ from raftlab.view.clock_words import clock_sentences
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
     """Turn the logs of one cluster into a trace.
 
-    If the new trace doesn't repeat or continue the old one, raftlab keeps a copy of the old trace.
+    If the output file already exists, raftlab keeps a copy of it. If the new trace includes the old one,
+    raftlab makes no copy.
     """
     refuse_input(trace, (*files, kind))
     with progress_bar(tr("reading")) as progress:

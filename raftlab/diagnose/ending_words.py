@@ -28,8 +28,9 @@ WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not 
 _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
 _WRITES_ALONE: Final = tr("{leader} is the only voter in its cluster. It can accept writes, but {gone} won't get them.")
 _NEW_DATABASES: Final = tr(
-    "{nodes} <nodes:seems|seem> to have made a new database from the Raft log on disk (the WAL). "
-    "If the cluster was ever restored from a snapshot, such a database lacks that snapshot's keys."
+    "Perhaps {nodes} <nodes:has|have> made a new database from the Raft log on disk (the WAL). "
+    "If the cluster was ever restored from a snapshot, such a database lacks that snapshot's keys. "
+    "So read your oldest keys on {nodes}."
 )
 NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")

@@ -72,7 +72,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("old-leader-starts-too", "Perhaps these keys are still on n3."),
         ("three-snapshots", "n1, n2 and n3 were restored from at least 3 different snapshots"),
         ("two-empty-cannot-join", "If n2 works again now, skip the next steps."),
-        ("no-databases", "Find the files that have your oldest unchanged keys"),
+        ("no-databases", "Among the files that have this key"),
         ("databases-made-from-wals", "check your newest keys, and the oldest keys that no client has changed."),
         ("damaged-wals-with-users", "export ETCDCTL_USER=root:PASSWORD"),
         ("open-files", "If you have raised the limit, restart n1."),

@@ -126,4 +126,4 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
     wal.write(tmp_path / "wal")
     file = written(tmp_path, meta(1, 3), b"?", leaf({b"a": b"", b"b": b""}), buckets(20, members_page=2))
 
-    assert "names 2 nodes" in read_writes([tmp_path], file)[1][-1]
+    assert "had other nodes" in read_writes([tmp_path], file)[1][-1]

@@ -143,9 +143,9 @@ def _can_lack_restored_keys(history: ClusterHistory, node: str) -> bool:
     # etcd compares its database with a snapshot only if it has a snapshot.
     errors = (it for it in history.all("damaged-files", node) if it.logged.behind)
     snapshot = origin or next((it for it in starts if it.applied), None) or next(errors, None)
-    start = snapshot and next((it for it in starts if it.at_us > snapshot.at_us and not it.applied), None)
-    opened = start and history.first("database-opened", node, start.at_us, start.at_us + START_TIME)
-    return bool(start) and (not opened or opened.logged.revision == "1")  # etcd 3.4 logs no revision.
+    later = (it.at_us for it in starts if snapshot and it.at_us > snapshot.at_us and not it.applied)
+    opened = (history.first("database-opened", node, it, it + START_TIME) for it in later)
+    return any(not it or it.logged.revision == "1" for it in opened)  # etcd 3.4 logs no revision.
 
 
 def _last_win(history: ClusterHistory) -> Sign | None:

@@ -45,8 +45,9 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     facts = {"file": file, "index": database.last_entry, "advice": _WITHOUT_AFTER}
     if not fits and database.nodes.isdisjoint(nodes):
         text = tr(
-            "{file} and these WALs have no node in common. If you have the DIR of an older node, add it. "
-            "Perhaps you gave another file to `snapshot restore`. "
+            "{file} and these WALs have no node in common. "
+            "Perhaps the nodes were replaced after you saved this file. Then add the DIR of a replaced node. "
+            "Or you gave another file to `snapshot restore`. "
             "Or the old cluster was restored after you saved this file. {advice}"
         )
         raise RaftlabError(text.format(**facts))
@@ -54,7 +55,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     if fits is False:
         text = tr(
             "{file} ends at entry {index}, but its last change doesn't match the writes in these WALs. "
-            "Perhaps the old cluster was restored after you saved this file, or it started without data. {advice}"
+            "After you saved this file, the old cluster was perhaps restored, or started without data. {advice}"
         )
         raise RaftlabError(text.format(**facts))
     text = tr(
@@ -63,17 +64,14 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     notes = [text.format(**facts)]
     if not fits:
         text = tr(
-            "raftlab can't check whether {file} belongs to these WALs. The list can lack writes if the old cluster "
-            "was restored after you saved this file, or if it started without data. {advice}"
+            "raftlab can't check whether {file} belongs to these WALs. After you saved this file, was the old cluster "
+            "restored, or started without data? Then the list can lack writes. {advice}"
         )
         notes.append(text.format(**facts))
     if all(it.end.entry < database.last_entry for it in wals):
         notes.append(tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts))
-    elif len(nodes) < len(database.nodes):
-        text = tr(
-            "a node can lack the last confirmed writes. {file} names {count} nodes, so give all their DIRs if you can"
-        )
-        notes.append(text.format(file=file, count=len(database.nodes)))
+    elif len(nodes) < len(database.nodes):  # After a restore, etcd 3.4 also lists the nodes of the old cluster.
+        notes.append(tr("a WAL can lack the last confirmed writes. If the cluster had other nodes, add their DIRs"))
     return notes
 
 
