@@ -128,7 +128,7 @@ def _sum(command):
 def _plain(value):
     if dataclasses.is_dataclass(value):
         return {it.name: getattr(value, it.name) for it in dataclasses.fields(value)}
-    return value.value if isinstance(value, enum.Enum) else getattr(value, "__dict__", str(value))
+    return value.value if isinstance(value, enum.Enum) else getattr(value, "__dict__", None) or str(value)
 
 
 def _name(node):

@@ -69,7 +69,10 @@ def distinct_names(entries: Sequence[Entry]) -> list[str]:
 
 def older_is_safe(term: int) -> str:
     """Say why the older entry that the caption has just named is committed. `term` is the leader's term."""
-    return tr("This entry is older. It is safe now, because a majority has a new entry of term {term}.", term=term)
+    return tr(
+        "This entry is from an older term. It is safe now, because a majority has a new entry of term {term}.",
+        term=term,
+    )
 
 
 def off_screen(hidden: int) -> str:

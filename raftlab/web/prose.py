@@ -38,7 +38,7 @@ def inline(line: str) -> list[Child]:
     """Convert the Markdown inside one paragraph, such as **bold** text, into elements."""
     line = re.sub(UNIT_SPACE, "\N{NO-BREAK SPACE}", line.replace("\n", " "))
     return [
-        linked(tag(style, (_flags if style == "code" else marked)(text))) if style else text
+        linked(tag(style, _flags(text))) if style == "code" else tag(style, marked(text)) if style else text
         for style, text in spans(line)
     ]
 

@@ -470,3 +470,20 @@ def test_wals_of_different_logs_are_not_mixed(other: Writer, tmp_path: Path) -> 
 
     assert result.exit_code
     assert "Give only one DIR" in result.output
+
+
+@pytest.mark.parametrize(("other_node", "commit", "keys"), [(0xB, 9, "ad"), (0xB, 3, "a"), (0xA, 9, "")])
+def test_two_damaged_wals_prove_the_writes_that_both_have(other_node: int, commit: int, keys: str, tmp_path) -> None:
+    wals = []
+    for node, damaged, commit_index in ((0xA, b"bbb", 9), (other_node, b"ccc", commit)):
+        wal = Writer(node)
+        for index, key in enumerate((b"a", b"bbb", b"ccc", b"d"), 1):
+            wal.put(index, 1, key)
+        wal.put(5, 1, damaged[:1])  # The two nodes disagree about this entry.
+        wal.state(1, 0, commit_index)
+        wal.segments[0] = wal.segments[0].replace(damaged, b"XXX")
+        wals.append(Wal(wal.write(tmp_path / damaged.decode())))
+
+    commands = [it.lines()[-1] for it in merged_writes(wals)[0]]
+
+    assert [it.split()[-2] for it in commands if not it.startswith("#")] == [*keys]

@@ -337,7 +337,10 @@ def test_a_commit_of_one_older_entry_names_this_entry_only_once() -> None:
 
     (commit,) = (it for it in beats if "commits `x=2`" in it.sentence)
 
-    assert commit.reason == "This entry is older. It is safe now, because a majority has a new entry of term 2."
+    assert (
+        commit.reason
+        == "This entry is from an older term. It is safe now, because a majority has a new entry of term 2."
+    )
 
 
 @pytest.mark.parametrize(

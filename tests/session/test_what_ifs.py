@@ -211,7 +211,7 @@ def captions_after(name: str, caption: str, keys: str) -> list[str]:
 @pytest.mark.parametrize(
     ("caption", "keys", "words"),
     [
-        ("So n1 can add", "1 c", "n4 commits the new list of voters. This entry is older. It is safe now"),
+        ("So n1 can add", "1 c", "n4 commits the new list of voters. This entry is from an older term. It is safe now"),
         ("So n1 can add", "1 c", "n4 needs 2 votes from its voters: n4, n5 and n6."),
         ("So entry 3", "1 c", "It isn't a voter any more. The new list of voters is committed."),
         ("get the log", "1 c", "n3 doesn't continue the membership change. The new list of voters isn't in any log."),
@@ -297,7 +297,7 @@ def test_a_commit_of_older_entries_does_not_name_its_own_entry_again() -> None:
 
 @pytest.mark.parametrize(
     ("keys", "words"),
-    [("/ 2 3 enter", "has 2 of 3 voters on its side"), ("1 c", "list of voters. This entry is older.")],
+    [("/ 2 3 enter", "has 2 of 3 voters on its side"), ("1 c", "list of voters. This entry is from an older term.")],
 )
 def test_a_what_if_after_a_removal_counts_voters_and_names_the_list_once(keys: str, words: str) -> None:
     beats = presenter_after("single-server-change", "", "> " * 6 + keys).player.show.beats

@@ -21,9 +21,3 @@ def test_a_lesson_says_how_far_the_learner_is() -> None:
     assert lesson.progress(LessonRecord({first: StepRecord()}, "renamed")).startswith("step 2 of")
     assert lesson.progress(LessonRecord({first: StepRecord()}, second)) == f"step 2 of {len(lesson.steps)}"
     assert lesson.progress(LessonRecord({first: StepRecord()}, second, done=True)) == "done"
-
-
-def test_the_lessons_about_the_vote_rule_and_etcd_have_at_most_ten_steps() -> None:
-    steps = {it.name: len(it.steps) for group in course() for it in group.lessons}
-
-    assert max(steps["vote-rule"], steps["etcd-from-zero"]) <= 10

@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded import State
-from raftlab.core.invariants.recorded.logs import LONGEST_COMMAND, commands_differ
+from raftlab.core.invariants.recorded.logs import LONGEST_COMMAND, command_words, commands_differ
 from raftlab.core.log import UNKNOWN, Entry, Log
 from raftlab.core.model import FOLLOWER, LEADER, Role
 from raftlab.importers.own_raft.lines import FIELD_HINTS
@@ -76,22 +76,28 @@ def states_of(lines: list[FileLine], names: dict[str, str]) -> list[State]:
 
 
 def _use_first_texts(lines: list[FileLine]) -> None:
-    """Give each copy of an entry the text of the first copy with the same checksum. JSON can change a text.
-
-    A negative checksum belongs to an object. JSON doesn't show its class, so two objects keep their own texts.
-    """
+    """Give each copy of an entry the text of the first copy with the same checksum. JSON can change a text."""
     firsts: dict[tuple[int, int, int], tuple[object, int]] = {}
 
     def shared(index: int, term: int, text: object, checksum: int) -> object:
         if checksum and text == "":
             text = '""'  # Without a checksum, an empty text means that the command is unknown.
         first, first_checksum = firsts.setdefault((index, term, abs(checksum)), (text, checksum))
-        return first if max(checksum, first_checksum) > 0 else text
+        are_objects = checksum < 0 and first_checksum < 0  # JSON doesn't show their classes, but their texts do.
+        return text if not checksum or (are_objects and _contradict(first, text)) else first
 
     for line in (it.line for it in lines):
         if line.log and len(line.sums) == len(line.log):
             pairs = zip(line.log, line.sums, strict=True)
             line.log = [(index, term, shared(index, term, text, checksum)) for (index, term, text), checksum in pairs]
+
+
+def _contradict(one: object, other: object) -> bool:
+    """Return whether each text has a word that the other lacks. JSON can only remove words, such as an Enum's name."""
+    if one == other:
+        return False
+    first, second = command_words(str(one)), command_words(str(other))
+    return bool(first - second and second - first)
 
 
 def _empty_state(node: str) -> State:

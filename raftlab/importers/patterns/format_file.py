@@ -96,7 +96,7 @@ class Format(Struct, frozen=True):
 
 def read_detect(path: Path) -> list[re.Pattern[bytes]]:
     """Return the patterns under `detect` in a built-in format file. This is faster than reading the whole file."""
-    text = "".join(re.findall(r"^detect:.*(?:\n .*)*", path.read_text("utf-8"), re.MULTILINE))
+    text = "".join(re.findall(r"^detect:.*(?:\n[ -].*)*", path.read_text("utf-8"), re.MULTILINE))
     found = Document(text, str(path), TraceError).reader().pairs()["detect"]
     return [re.compile(item.text().encode()) for item in _items(found)]
 

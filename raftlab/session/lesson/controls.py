@@ -152,9 +152,11 @@ class LessonControls:
 
     @property
     def goal(self) -> str:
-        """Return the step's question, or its goal in the form "Goal: ..."."""
-        text = self.play.goal_text
-        return text if self.play.step.answer or not text else tr("Goal: {text}", text=text)
+        """Return the step's question, or its goal in the form "Goal: ..." or "Watch: ..."."""
+        step, text = self.play.step, self.play.goal_text
+        if step.answer or not text:
+            return text
+        return tr("Watch: {text}", text=text) if step.kind == "watch" else tr("Goal: {text}", text=text)
 
     @property
     def hints(self) -> list[str]:

@@ -54,6 +54,7 @@ Get, Delete = (make_dataclass(it, ["key"]) for it in ("Get", "Delete"))
 SAME.append((Get("x"), SimpleNamespace(key="x")))
 PAIRS["OtherClass"] = [([Get("x"), Delete("y")], [Get("x"), Get("y")])]
 SAME.append(([UUID(int=1)], [str(UUID(int=1))]))
+SAME.append((Op(Kind.PUT, Get("x")), Op(1, {"key": "x"})))
 PAIRS["OtherFunction"] = [((dataclass, "x"), (make_dataclass, "x"))]
 PAIRS["Empty"] = [("x=1", "")]
 for node, role in enumerate(["leader", "follower"]):

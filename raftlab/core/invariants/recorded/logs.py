@@ -324,11 +324,11 @@ def commands_differ(one: str, other: str) -> bool:
     """
     if not one or not other or max(len(one), len(other)) == LONGEST_COMMAND:
         return False  # A command is missing, or the recorder has cut it.
-    first, second = _words(one), _words(other)
+    first, second = command_words(one), command_words(other)
     return first != second and not (set(first - second) == {"_"} or set(second - first) == {"_"})
 
 
-def _words(command: str) -> Counter[str]:
+def command_words(command: str) -> Counter[str]:
     """Return the words of a command, without the details that can change on the way to another node."""
     command = re.sub(r"(0x|@)[0-9a-fA-F]{5,}| m=[-+]\d+\.\d{9}", "", command)  # addresses, and Go's monotonic clock
     command = command.replace("bytearray(", "(")  # In Python, a socket can turn bytes into a bytearray.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 from pathlib import Path
-from typing import Final
+from typing import Final, Literal
 
 from raftlab.core.errors import RaftlabError
 from raftlab.importers.etcd.database import Database, read_database
@@ -41,9 +41,9 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
 
 def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str]:
     """Say which entries the file has. Raise an error if the file doesn't fit the WALs."""
-    nodes, fits = {it.node for it in wals}, _has_same_data(database, wals)
+    nodes, data = {it.node for it in wals}, _compare_data(database, wals)
     facts = {"file": file, "index": database.last_entry, "advice": _WITHOUT_AFTER}
-    if not fits and database.nodes.isdisjoint(nodes):
+    if data != "same" and database.nodes.isdisjoint(nodes):
         text = tr(
             "{file} and these WALs have no node in common. "
             "Perhaps the nodes were replaced after you saved this file. Then add the DIR of a replaced node. "
@@ -52,7 +52,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
         )
         raise RaftlabError(text.format(**facts))
     # A restore with an old token keeps the IDs, but begins the indexes again. Only the data can show this.
-    if fits is False:
+    if data == "different":
         text = tr(
             "{file} ends at entry {index}, but its last change doesn't match the writes in these WALs. "
             "After you saved this file, the old cluster was perhaps restored, or started without data. {advice}"
@@ -62,7 +62,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
         "the last entry of {file} is entry {index}, so the list begins there. The file usually has this entry's data"
     )
     notes = [text.format(**facts)]
-    if not fits:
+    if data == "unknown":
         text = tr(
             "raftlab can't check whether {file} belongs to these WALs. After you saved this file, was the old cluster "
             "restored, or started without data? Then the list can lack writes. {advice}"
@@ -75,22 +75,22 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     return notes
 
 
-def _has_same_data(database: Database, wals: Sequence[Wal]) -> bool | None:
-    """Return whether the database's last change matches the WALs, or None if they can't tell. Only puts can tell.
+def _compare_data(database: Database, wals: Sequence[Wal]) -> Literal["same", "different", "unknown"]:
+    """Compare the database's last change with the WALs. Only a put shows which change etcd has made.
 
     A database can lack the data of its last entry. So its last change is one of the last two writes.
     """
     writes, committed = merged_writes(wals)[0], _committed(wals)
     last = [it for it in writes if it.entry <= database.last_entry][-2:]
     if not last or any(it not in committed for it in range(last[0].entry, database.last_entry + 1)):
-        return None  # A missing entry can be another write.
+        return "unknown"  # A missing entry can be another write.
     puts = [put for it in last if (put := it.certain_put())]
     if database.newest not in puts:
-        return False if len(puts) == 2 else None
+        return "different" if len(puts) == 2 else "unknown"
     # If a client repeats one put all the time, this put also matches another version of the data.
     key, value = database.newest
     copies = [it for it in writes if key in it.data and value in it.data and it.certain_put() == database.newest]
-    return len(copies) == 1 or None
+    return "same" if len(copies) == 1 else "unknown"
 
 
 def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:
@@ -105,10 +105,16 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
     others = {it: wal for wal in sorted(wals, key=lambda it: it.end) for it in wal.checksums if it <= last_index}
     sources = others | certain
     writes = [it for wal in wals for it in wal.writes if it.is_dropped or sources.get(it.entry, newest) is wal]
+    writes = [_checked_with_others(it, wals) if it.has_damaged_wal else it for it in writes]
     if len(wals) > 1:  # A single WAL keeps its order: dropped writes are older than the entries that replace them.
         writes.sort(key=lambda it: it.entry)
     start = min(certain, default=last_index) if after is None else after
     return [it for it in writes if it.is_dropped or it.entry > (after or 0)], _gaps(start, [*certain, last_index + 1])
+
+
+def _checked_with_others(write: Write, wals: Sequence[Wal]) -> Write:
+    """Trust a write of a damaged WAL if the WALs of two nodes show its commit. Damage rarely hits the same record."""
+    return write._replace(has_damaged_wal=len({it.node for it in wals if it.shows_commit(write)}) < 2)
 
 
 def _gaps(start: int, indexes: list[int]) -> list[str]:

@@ -49,24 +49,28 @@ class Write(NamedTuple):
     is_dropped: bool = False
     is_above_commit: bool = False
     is_during_alarm: bool = False
+    term: int = 0
 
     def lines(self) -> list[str]:
         """Return lines for a shell: a comment about the entry, and then its commands."""
-        request = message(self.data)
-        try:
-            commands = [*_commands(request)] if len(request.keys() - {_ID, _HEADER}) == 1 else []
-            doubts = [*self._doubts(request, has_commands=bool(commands))]
-        except (ValueError, RecursionError):
-            commands, doubts = [], [_NO_COMMAND]
+        commands, doubts = self._commands_and_doubts()
         if doubts:
             commands = [f"# {it}" for it in (*doubts, *commands)]
         return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
 
     def certain_put(self) -> tuple[bytes, bytes] | None:
         """Return the key and the value if this write is a put that raftlab has no doubts about."""
-        if self.lines()[-1].startswith("#"):
-            return None
-        return next(((octets(it, 1), octets(it, 2)) for it in messages(message(self.data), _PUT)), None)
+        _, doubts = self._commands_and_doubts()
+        puts = [] if doubts else messages(message(self.data), _PUT)
+        return (octets(puts[0], 1), octets(puts[0], 2)) if puts else None
+
+    def _commands_and_doubts(self) -> tuple[list[str], list[str]]:
+        request = message(self.data)
+        try:
+            commands = [*_commands(request)] if len(request.keys() - {_ID, _HEADER}) == 1 else []
+            return commands, [*self._doubts(request, has_commands=bool(commands))]
+        except (ValueError, RecursionError):
+            return [], [_NO_COMMAND]
 
     def _doubts(self, request: Fields, *, has_commands: bool) -> Iterator[str]:
         """Yield the reasons why a command can do something else than this write did."""
@@ -170,6 +174,10 @@ class Wal:
         """Return whether this WAL proves that its entry at `index` is committed."""
         return index <= (self._certain_up_to if self._damaged else self._commit_index)
 
+    def shows_commit(self, write: Write) -> bool:
+        """Return whether the readable records say that this write is committed. Damage can make them wrong."""
+        return write.entry <= self._commit_index and self.checksums.get(write.entry) == hash((write.term, write.data))
+
     def _with_doubts(self, write: Write) -> Write:
         return write._replace(
             has_damaged_wal=self._damaged > 0 and write.entry > self._certain_up_to,
@@ -216,7 +224,7 @@ class Wal:
         if (alarm := octets(request, _ALARM)).startswith((_ACTIVATE, _DEACTIVATE)):
             self._has_alarm = alarm.startswith(_ACTIVATE)
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
-            self.writes.append(Write(index, data, is_during_alarm=self._has_alarm))
+            self.writes.append(Write(index, data, is_during_alarm=self._has_alarm, term=term))
 
     def _replace_from(self, index: int, *, by_membership_entry: bool) -> None:
         """Forget the writes that a leader has replaced, but keep those that `--force-new-cluster` has dropped.
