@@ -27,11 +27,6 @@ _TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, n
 WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not translated
 _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
 _WRITES_ALONE: Final = tr("{leader} is the only voter in its cluster. It can accept writes, but {gone} won't get them.")
-_NEW_DATABASES: Final = tr(
-    "Perhaps {nodes} <nodes:has|have> made a new database from the Raft log on disk (the WAL). "
-    "If the cluster was ever restored from a snapshot, such a database lacks that snapshot's keys. "
-    "So read your oldest keys on {nodes}."
-)
 NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
 _LONG_SILENCE: Final = 18 * SECOND
@@ -60,7 +55,7 @@ def _left_behind(known: Evidence) -> list[str]:
 def is_over(known: Evidence) -> bool:
     """Return whether each trouble has ended, a majority follows a leader, and no node is known to fail."""
     ending = known.ending
-    fails = ending.down or ending.searching or ending.unreached or ending.new_databases or _reserve_warning(known)
+    fails = ending.down or ending.searching or ending.unreached or _reserve_warning(known)
     return known.shows_majority() and not fails and known.each_case_has_ended()
 
 
@@ -129,8 +124,6 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
         if not has_databases and any(it.lost_data.has_unknown_database for it in known.outcomes):
             return tr("Perhaps the cluster still lacks its old data.")
         return "" if has_databases else tr("The cluster still seems to lack its old data.")
-    if ending.new_databases:
-        return fill(_NEW_DATABASES, {"nodes": ending.new_databases})
     if gone := _left_behind(known):
         return fill(_WRITES_ALONE, {"leader": ending.leader, "gone": gone})
     seems_over = ending.all_follow and known.each_case_has_ended() and not known.lacks_promotion()

@@ -50,9 +50,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("damaged-wals-with-users", "1  12:51:46  n2 fails to start", "turns on authentication"),
         ("two-voters-silent-follower", "nobody can write: no leader has a majority", "can't tell whether"),
         ("two-voters-silent-leader", "nobody can write: no leader has a majority", "can't tell whether"),
-        ("databases-made-from-wals", "Perhaps n1, n2 and n3 have made a new database", "seems to be over"),
-        ("restored-then-new-database", "Perhaps n3 has made a new database", "one cluster, with restored data"),
-        ("new-database-at-second-start", "Perhaps n3 has made a new database", "one cluster, with restored data"),
+        ("databases-made-from-wals", "n1, n2 and n3 started with an empty database", "seems to be over"),
+        ("restored-then-new-database", "n3 started with an empty database", "one cluster, with restored data"),
+        ("new-database-at-second-start", "n3 started with an empty database", "one cluster, with restored data"),
     ],
 )
 def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:

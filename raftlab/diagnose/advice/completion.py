@@ -58,8 +58,9 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     stops = [history.final_stop(it) for it in ending.down]
     is_experiment = stops and all(it and it.position in history.commanded for it in stops)
     has_disks = is_experiment or main.kind == "spare-file-gone" or (ending.shutdown and not is_about_majority)
-    # The restore after a CORRUPT alarm takes a snapshot of a running node. So it can't help if the nodes are lost.
-    is_offered = any(it.place_of("new-cluster") is not None and it.kind != "corrupt-alarm" for it in (main, *others))
+    # These two kinds restore a snapshot of a running node. So their advice can't help if the nodes are lost.
+    offers = (it for it in (main, *others) if it.kind not in ("corrupt-alarm", "new-database"))
+    is_offered = any(it.place_of("new-cluster") is not None for it in offers)
     has_other_cause = not is_about_majority and not ending.down  # For example, a rebuild repairs no slow network.
     have_untouched_data = {it.node for it in known.outcomes if it.fails_before_reading_data and not it.later_error}
     needs_only_starts = ending.too_many_down and have_untouched_data.issuperset(ending.down)

@@ -66,7 +66,8 @@ def _cannot_end_the_outage(case: Case, outage: Case) -> bool:
         return False
     spares_voters = outage.kind == "majority-lost" and bool(case.nodes) and {*case.nodes}.isdisjoint(outage.voters)
     was_earlier = _is_over(case) and case.end_us < outage.start_us
-    return case.kind in kinds_with("spares-the-cluster") or (_lasts(outage) and (spares_voters or was_earlier))
+    can_wait = spares_voters or was_earlier or case.kind == "new-database"  # Its repair needs a majority.
+    return case.kind in kinds_with("spares-the-cluster") or (_lasts(outage) and can_wait)
 
 
 def _is_only_a_restart(case: Case, other: Case) -> bool:

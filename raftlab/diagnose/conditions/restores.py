@@ -8,7 +8,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import EVER, MINUTE, SLACK
+from raftlab.diagnose.windows import EVER, MINUTE, SLACK, START_TIME
 
 _ONE_RESTORE: Final = 10 * MINUTE
 """We allow this long for somebody to restore all nodes by hand."""
@@ -16,6 +16,8 @@ _DATABASE_OPENS: Final = MINUTE
 """A node logs the revision of its database within this time after its start."""
 _OLD_NODE_RETURNS: Final = 60 * MINUTE
 """After a restore, we look this long for a node that returns with its old data."""
+_OWN_ENTRIES: Final = 10
+"""Without clients, an etcd cluster usually writes fewer entries than this for each term."""
 
 
 def find_restored_start(case: Case) -> bool:
@@ -85,6 +87,48 @@ def find_restored_nodes(case: Case) -> bool:
         case.marks["last_restored"] = restored[-1]
         case.marks["first"], case.start_us, case.end_us = restored[0], restored[0].at_us, restored[-1].at_us
     return bool(restored)
+
+
+def find_new_databases(case: Case) -> bool:
+    """Find the starts with which etcd nodes can have made a new database from their WAL. Limit the case to them."""
+    history = case.history
+    nodes = {it.node for it in case.signs if history.newest_name(it.node) == it.node} - history.gone()
+    starts = [it for node in nodes if history.is_etcd and (it := _start_from_the_wal(history, node)) in case.signs]
+    if not (signs := sorted(filter(None, starts), key=lambda it: it.position)):
+        return False
+    case.signs, case.nodes = signs, sorted(it.node for it in signs)
+    case.marks["first"], case.start_us, case.end_us = signs[0], signs[0].at_us, signs[-1].at_us
+    case.marks["last"] = signs[-1]
+    if all(opened := [_opened_database(history, it) for it in signs]):
+        case.mark("low_revision", opened[0])
+    earlier = history.all("started", signs[0].node, end_us=case.start_us)
+    case.mark("last_restored", next((it for it in reversed(earlier) if it.restored), None))
+    return True
+
+
+def _start_from_the_wal(history: ClusterHistory, node: str) -> Sign | None:
+    """Return the first start at which the node has no snapshot and perhaps no keys, although it should have some."""
+    starts = history.all("started", node)
+    origin = next((it for it in reversed(starts) if it.restored or it.has_no_data), None)
+    if origin and origin.has_no_data:
+        return None  # This node's data doesn't come from a restore, so its WAL has all keys.
+    starts = [it for it in starts if it.id == starts[-1].id and (not origin or it.at_us >= origin.at_us)]
+    # etcd compares its database with a snapshot only if it has a snapshot.
+    errors = (it for it in history.all("damaged-files", node) if it.logged.behind)
+    snapshot = origin or next((it for it in starts if it.applied), None) or next(errors, None)
+    for start in (it for it in starts if not it.applied):
+        had_snapshot = snapshot is not None and snapshot.at_us < start.at_us
+        had_clients = start.commit > _OWN_ENTRIES * (start.term or 1)
+        opened = _opened_database(history, start)
+        is_empty = opened is not None and opened.logged.revision == "1"
+        if (is_empty and (had_snapshot or had_clients)) or (had_snapshot and not opened):
+            return start
+    return None
+
+
+def _opened_database(history: ClusterHistory, start: Sign) -> Sign | None:
+    """Return the line with the database's revision at this start. etcd 3.4 logs no such line."""
+    return history.first("database-opened", start.node, start.at_us, start.at_us + START_TIME)
 
 
 def find_too_few_restored(case: Case) -> bool:

@@ -13,7 +13,7 @@ from raftlab.diagnose.ending.support import Support, support_of, unreached_voter
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import comeback, reconnections
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK, START_TIME
+from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
 
 _AT_THE_END: Final = 3 * SECOND
 """An error that nodes repeat all the time still goes on if they log it this shortly before the end of the files."""
@@ -42,7 +42,6 @@ class Ending(Struct, frozen=True, kw_only=True):
         cannot_commit: Without `down` and `searching`, the voters are no majority.
         too_many_down: Without `down`, the voters are no majority.
         all_restored: All voters have started from a restored snapshot.
-        new_databases: These nodes seem to have made a database from their WAL, and can lack the keys of a restore.
         support: This says which nodes follow the leader.
     """
 
@@ -63,7 +62,6 @@ class Ending(Struct, frozen=True, kw_only=True):
     cannot_commit: bool
     too_many_down: bool
     all_restored: bool
-    new_databases: list[str]
     support: Support
 
     @property
@@ -106,9 +104,7 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     # If the leader has no log file, searching nodes are the only news about it.
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
-    new_databases = [it for it in nodes if _can_lack_restored_keys(history, it)]
-    starts = (it for it in history.all("started") if it.restored and it.node not in new_databases)
-    restored = {it.node for it in starts if not history.first("damaged-files", it.node, it.at_us)}
+    restored = {it.node for it in history.all("started") if it.restored and _keeps_its_data(history, it)}
     all_lost = nodes if not (down or is_split) and _all_have_lost_their_leader(history, nodes) else []
     return Ending(
         leader="" if is_split else name,
@@ -128,24 +124,14 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         cannot_commit=bool(voters) and not is_majority(able_to_confirm, voters),
         too_many_down=bool(voters) and not is_majority(running, voters),
         all_restored=bool(voters) and voters <= restored,
-        new_databases=new_databases,
         support=support_of(history, leader, voters, able_to_confirm) if leader and not is_split else Support(),
     )
 
 
-def _can_lack_restored_keys(history: ClusterHistory, node: str) -> bool:
-    """Return whether an etcd node had a snapshot, which can be from a restore, and then starts with only its WAL."""
-    starts = history.all("started", node) if history.is_etcd else []
-    origin = next((it for it in reversed(starts) if it.restored or it.has_no_data), None)
-    if origin and origin.has_no_data:
-        return False  # This node's data doesn't come from a restore.
-    starts = [it for it in starts if it.id == starts[-1].id and (not origin or it.at_us >= origin.at_us)]
-    # etcd compares its database with a snapshot only if it has a snapshot.
-    errors = (it for it in history.all("damaged-files", node) if it.logged.behind)
-    snapshot = origin or next((it for it in starts if it.applied), None) or next(errors, None)
-    later = (it.at_us for it in starts if snapshot and it.at_us > snapshot.at_us and not it.applied)
-    opened = (history.first("database-opened", node, it, it + START_TIME) for it in later)
-    return any(not it or it.logged.revision == "1" for it in opened)  # etcd 3.4 logs no revision.
+def _keeps_its_data(history: ClusterHistory, start: Sign) -> bool:
+    """Return whether the node has a snapshot at each later start, and finds no damaged file."""
+    has_snapshots = all(it.applied for it in history.all("started", start.node, start.at_us))
+    return has_snapshots and not history.first("damaged-files", start.node, start.at_us)
 
 
 def _last_win(history: ClusterHistory) -> Sign | None:

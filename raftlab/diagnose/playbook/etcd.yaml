@@ -698,7 +698,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If several nodes have wrong values, or if you can't replace the bad node, stop the clients. Choose the node with the fewest wrong values, and run `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot.
       wipes: true
       purpose: new-cluster
-      command: |-
+      command: &restore-file |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
@@ -1188,6 +1188,32 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?exits}On each running node, find the client that has the most connections. One client can use up the open files of several nodes."
       outlasts_restart: true
       reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
+  new-database:
+    - text: Read a few old keys on each node. If each node has them, or if nobody has ever restored this cluster, skip the next steps. Otherwise stop the clients.
+      command: etcdctl --endpoints=CLIENT_URL get OLD_KEY --consistency=s
+      reason: OLD_KEY is a key that clients wrote before the last restore, and have never changed or deleted. Keep all backups.
+    # A leader with a new database would give an added node only its log. So all such nodes must leave first.
+    - text: "{?several}If a majority of the voters has the old keys, remove all nodes that lack them. Then stop these nodes, add each one again, and read the old keys on it."
+      wipes: true
+      purpose: add-node
+      command: *remove-and-add
+      risk: "Risk: until these nodes run again, another failure can stop the cluster."
+      reason: *add-one-by-one
+    - text: "{?several}If some nodes have the old keys and others still lack them, choose a node that has them. Save its snapshot with `etcdctl --endpoints=HOST:PORT snapshot save FILE`. Use a new file name. Then stop all nodes, and keep their data. Restore each node from this snapshot."
+      wipes: true
+      purpose: new-cluster
+      command: *restore-file
+      risk: "Risk: nobody can read or write until a majority of the restored nodes runs."
+    - text: If no node has the old keys, find the backup that you used for the last restore. Restore it as a separate cluster with one node. Start this node, and save its keys in `keys.json`.
+      command: *save-keys
+      reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that backup. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. If you have a newer backup that has the old keys, use that one.
+    - <<: *put-keys
+      text: "If you have saved keys in `keys.json`, add those that the repaired cluster lacks. This script never overwrites or deletes a key."
+    - text: If you have added keys, list the writes since the restore. If the last write of an added key is a `del`, delete this key again. Also check the keys of each transaction.
+      command: raftlab etcd writes DATA_DIR --last 100000
+      reason: The new database lacked the old keys, and had other revisions. So a transaction with a condition can have had a different result there. Ignore the transactions of the previous step, at the end of the list.
+    - text: After the repair, check that all nodes have the same hash and your old keys. Then start the clients, and restart all programs that watch keys.
+      command: etcdctl endpoint hashkv --cluster
   restored:
     - <<: *newer-writes
       text: The restored data can lack the last confirmed writes. So list the writes that the restored file can lack. Read the commands, and run them in their order. If possible, do this before you start the clients.

@@ -866,6 +866,22 @@ wiped:
   unless: [node]
   headline: "{node} restarted without its data: its log was empty."
   steps: {first: "{node} starts without its data.", stop: *stops}
+new-database:
+  traits: [data-can-differ, shows-its-setting]
+  sign: started
+  about: cluster
+  when: [find_new_databases]
+  headline:
+    - "{?low_revision}{nodes} started with an empty database, so old keys can be missing."
+    - "{nodes} started without <nodes:its snapshot|their snapshots>, so perhaps old keys are missing."
+  effect:
+    - "{?low_revision}{?last_restored}etcd fills an empty database from the Raft log on disk (the WAL). But the WAL lacks the keys that came from the restored snapshot. A node without these keys still looks healthy."
+    - "{?low_revision}etcd fills an empty database from the Raft log on disk (the WAL). If the cluster was ever restored from a snapshot, the WAL lacks that snapshot's keys. A node without these keys still looks healthy."
+    - "The files don't show whether each database was still there. If a database is missing, etcd makes a new one from the Raft log on disk (the WAL). If the cluster was ever restored from a snapshot, the WAL lacks that snapshot's keys. A node without these keys still looks healthy."
+  steps:
+    first: ["{first} starts without a snapshot. Its log has {first.commit} committed entries.", "{first} starts without a snapshot."]
+    low_revision: "{low_revision}'s database has revision 1, so it has no keys."
+    last_restored: "{last_restored} starts from a restored snapshot."
 different-snapshots:
   traits: [data-can-differ]
   until: unknown
