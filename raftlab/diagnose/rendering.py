@@ -78,7 +78,8 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             add(_once(action.note, noted), below)
             add(action.risk, below)
             lines += indent(action.command, below + "  ").splitlines()
-            add(action.reason, below)
+            for paragraph in action.reason.splitlines():
+                add(paragraph, below)
         add("" if number else diagnosis.write_test, "  ")
     return "\n".join(lines) or diagnosis.headline
 

@@ -50,7 +50,7 @@ def test_a_text_names_the_data_directory_only_if_the_files_show_it(directory: st
         ("torn-35", "First stop all nodes and clients, and copy each node's data directory"),
         ("torn-35", "3b. If half or more of the voters can't start with their data, rebuild"),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
-        ("emptymajority-35", "7. If you haven't got a working cluster with your old keys, make sure that all nodes"),
+        ("emptymajority-35", "7. If you haven't got a working cluster with your old keys, stop the nodes"),
         ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
         ("forcenew-35", "Start the other nodes with their old data. They can start, because only"),
     ],
@@ -537,7 +537,7 @@ def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     [
         ("copyrun-34", "Risk: n2 is down at the end of these files. So this step stops all writes"),
         ("copyrun-34", "Probably the process at n3's address confirmed them with n2's ID."),
-        ("twodamaged-34", "Do this first: Copy the data directory of e2 to a safe place. Do this step for e3, too."),
+        ("twodamaged-34", "on e2's machine, and look for disk errors. Do this step for e3, too."),
         ("twodamaged-34", "snapshot restore DB --name NAME"),
         ("torn-35", "etcdctl member add n2 --peer-urls="),
         ("oneway-35", "Run this command on the machine of n1."),
@@ -617,7 +617,7 @@ ALONE = "22 a gives-up 2; 23 a asks 3; 25 a asks 4; 27 a asks 5; 40 a asks 6"
     ("outage", "advice"),
     [
         (f"healthy; 20 c {CRC}; {ALONE}", "but b didn't answer. Check that its machine.*rebuild the cluster"),
-        (f"healthy; 20 a reads-eof c; 21 a is-refused c; {ALONE}", "Check that b's machine.*If c is still down, start"),
+        (f"healthy; 20 a reads-eof c; 21 a is-refused c; {ALONE}", "If c is still down, start.*Check that b and c"),
         (f"healthy; 20 a reads-eof b; 21 a is-refused b; 21 c {CRC}; {ALONE}", "Also found.*Find out why b stopped"),
         (
             f"0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2; 10 b stops; 20 c {CRC}; 40 a connects d",

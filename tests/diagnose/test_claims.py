@@ -356,7 +356,7 @@ def test_the_advice_expects_no_majority_if_too_few_nodes_have_good_data() -> Non
     text = as_text(diagnosed(OUTAGES / "twodamaged-34"), 500)
 
     assert "If the cluster has a majority" not in text
-    assert "2. Rebuild the cluster: without e2 and e3, too few voters can start." in text
+    assert "1. Do this first: Rebuild the cluster: without e2 and e3, too few voters can start." in text
 
 
 FAILED_START = "healthy; 20 c stops; 20.1 c fails listen tcp c:1: bind: address already in use; 30 a connects b"
@@ -480,7 +480,7 @@ def test_a_lost_majority_shows_the_last_stop_and_does_not_ask_about_a_logged_err
     (lost,) = (it for it in diagnosed(tmp_path / "logs").findings if it.kind == "majority-lost")
 
     assert lost.headline == "a and b were down, so the cluster of 3 nodes lost its majority. Later, c stopped too."
-    assert "c stopped at this time or earlier." in [it.text for it in lost.steps]
+    assert "c begins a new start. So its old process has ended before this time." in [it.text for it in lost.steps]
     assert [it.text for it in lost.do_first] == ["Find out why b and c stopped."]
 
 

@@ -18,7 +18,7 @@ from tests.diagnose.test_ways_through_the_advice import REPAIRS, answer
     [
         ("new-databases", "n1, n2 and n3 started with an empty database"),
         ("new-databases-last-start", "n1, n2 and n3 started with an empty database"),
-        ("new-databases-34", "n1, n2 and n3 started without their snapshots, so perhaps"),
+        ("new-databases-34", "n1, n2 and n3 started without their snapshots, and perhaps"),
         ("restored-then-new-database", "n3 started with an empty database"),
     ],
 )

@@ -51,6 +51,7 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "already-removed",
         "added-again",
         "left-out",
+        "data-gone",
         "leader-unknown",
         "unused-voter",
         "two-voters",

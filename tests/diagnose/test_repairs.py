@@ -43,7 +43,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
                 assert it.wipes, it.text
                 # These are no kinds of trouble. The state of the voters decides whether they appear.
                 groups = ("already-removed", "added-again", "not-promoted", "rebuild", "rebuilt", "empty-voter")
-                assert kind in (*groups, "left-out") or kinds()[kind].until, kind
+                assert kind in (*groups, "left-out", "data-gone") or kinds()[kind].until, kind
 
 
 @pytest.mark.parametrize(

@@ -100,7 +100,8 @@ def with_start_after_a_crash(known: Evidence, findings: tuple[Finding, ...]) -> 
     main, down = findings[0], known.down_without_trouble(findings)
     if main.kind != "killed" or known.ending.cannot_commit or not down or {*main.nodes} & {*down}:
         return main
-    return main.with_action(0, _start_of(down))
+    without_data = (filled(it, {}) for it in known.system.advice.get("data-gone", ()))
+    return replace(main, do_first=(_start_of(down), *without_data, *main.do_first))
 
 
 def with_safe_stops(known: Evidence, finding: Finding, findings: tuple[Finding, ...]) -> Finding:

@@ -200,6 +200,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If {learner} should be the third voter, promote it."
       command: etcdctl member promote ID
       reason: etcd refuses this command until the learner has almost all entries.
+  data-gone:
+    - text: If the cluster has a leader and a node's data is gone, remove this node from the cluster. When you have removed all such nodes, add each one again.
+      is_fallback: true
+      wipes: true
+      purpose: add-node
+      command: &remove-and-add |-
+        etcdctl member remove ID
+        etcdctl member add NAME --peer-urls=PEER_URL
+      reason: &add-one-by-one "If the list shows a node without a name, recognize it by its peer URL. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
       starts: [still_stopped]
@@ -315,7 +324,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
         risk: "Risk: a file with a higher revision can lack the keys of the other version. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
-    - text: "If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. Move this node's `member/snap` away, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
+    - text: "If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. If you haven't moved this node's `member/snap` away yet, do that now, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
       reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
     - &restore-chosen
@@ -359,13 +368,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           purpose: repeat-writes
           command: raftlab etcd writes OLD_DIR --after DB
           risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-          reason: If the cluster has several nodes, give the old directories of all nodes. Read raftlab's notes. They say whether entries are missing. If the old cluster was restored after you saved DB, use `--last 100000` instead of `--after`. Then delete the writes that the cluster already has. If you restored the file to undo a mistake, leave out that mistake. Also leave out the keys that clients have changed since the restore. Save the commands in `writes.sh`, and run them with `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. A command that begins with `#` doesn't run, and a comment says why. After a crash, the last confirmed write is often such a command. If it is right and you need it, remove its `#`.
+          reason: "If DB is from before an earlier restore, use `--last 100000` instead of `--after`. In that case, leave out the writes that the cluster already has.\nSave the commands in `writes.sh`, and read raftlab's notes. Leave out the keys that clients have changed since the restore, and any mistake that you wanted to undo. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`."
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
           risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a leader lacked the old data, its followers' WALs can end with its writes. To find these writes, also list that leader's WAL."
-          reason: Each WAL can have confirmed writes that no database has. Run the command for one directory at a time. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. A command that begins with `#` doesn't run, and a comment says why. After a crash, the last confirmed write is often such a command. If it is right and you need it, remove its `#`. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+          reason: Each WAL can have confirmed writes that no database has. Run the command for one directory at a time. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
       - text: "If you have kept the restored cluster of {later_restore}, add each node that this cluster lacks."
@@ -407,16 +416,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: add-node
       skips_through: new-cluster
-      command: &remove-and-add |-
-        etcdctl member remove ID
-        etcdctl member add NAME --peer-urls=PEER_URL
-      reason: &add-one-by-one "If the list shows a node without a name, recognize it by its peer URL. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed. Wait until the node runs before you add the next one."
+      command: *remove-and-add
+      reason: *add-one-by-one
     - text: "{?!high_revision}{?!other_voters}If the cluster now has a leader and your old keys, start the clients."
       skips_through: new-cluster
-    - text: "If you haven't got a working cluster with your old keys, make sure that all nodes are stopped. The next steps rebuild the cluster."
+    - &keep-all-stopped
+      text: "{?high_revision}Keep all nodes stopped. The next steps rebuild the cluster."
       wipes: true
       purpose: prepare-restore
       reason: &find-old-key Check whether a copy has the old keys. Go to the copied directory, and run `grep -cF OLD_KEY member/snap/db`. OLD_KEY is one of the last keys that clients created before the trouble. If the result is above 0, you can probably restore this key. If it is 0, look for the key in the WAL with `raftlab etcd writes . --last 100000 | grep -F OLD_KEY`.
+    - <<: *keep-all-stopped
+      text: "{?!high_revision}If you haven't got a working cluster with your old keys, stop the nodes that you have started. The next steps rebuild the cluster."
     - &restore [*choose-file, *restore-chosen]
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   lost-commits:
@@ -549,7 +559,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [node]
     - *repair
   damaged-files:
-    - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {data_dir} BACKUP_DIR"}
+    - &copy {text: "{?!rebuild_is_certain}Copy the data directory of {node} to a safe place.", command: "cp -a {data_dir} BACKUP_DIR"}
     - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, put the file back while {node} isn't running. If {node} can start then, skip the next steps."
       stops: [node]
       reason: You can overwrite the empty `db` that etcd has made in its place.
@@ -1205,6 +1215,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore-file
       risk: "Risk: nobody can read or write until a majority of the restored nodes runs."
     - text: If no node has the old keys, find the backup that you used for the last restore. Restore it as a separate cluster with one node. Start this node, and save its keys in `keys.json`.
+      wipes: true
       command: *save-keys
       reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that backup. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. If you have a newer backup that has the old keys, use that one.
     - <<: *put-keys

@@ -140,7 +140,7 @@ advice:
       reason: "This command tests the connection to {node}. Run it on {first}. Then run it on {node}, with the address of {first}."
   mute-leader: [*network]
   no-majority:
-    - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
+    - {<<: *hangs, text: "{?added}Check that {quiet}'s machine and its process are running."}
     - text: "{?!added}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       purpose: start-if-down
       starts: [also_down]

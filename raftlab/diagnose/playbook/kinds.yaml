@@ -868,16 +868,17 @@ wiped:
   steps: {first: "{node} starts without its data.", stop: *stops}
 new-database:
   traits: [data-can-differ, shows-its-setting]
+  until: unknown
   sign: started
   about: cluster
   when: [find_new_databases]
   headline:
     - "{?low_revision}{nodes} started with an empty database, so old keys can be missing."
-    - "{nodes} started without <nodes:its snapshot|their snapshots>, so perhaps old keys are missing."
+    - "{nodes} started without <nodes:its snapshot|their snapshots>, and perhaps lost old keys."
   effect:
     - "{?low_revision}{?last_restored}etcd fills an empty database from the Raft log on disk (the WAL). But the WAL lacks the keys that came from the restored snapshot. A node without these keys still looks healthy."
     - "{?low_revision}etcd fills an empty database from the Raft log on disk (the WAL). If the cluster was ever restored from a snapshot, the WAL lacks that snapshot's keys. A node without these keys still looks healthy."
-    - "The files don't show whether each database was still there. If a database is missing, etcd makes a new one from the Raft log on disk (the WAL). If the cluster was ever restored from a snapshot, the WAL lacks that snapshot's keys. A node without these keys still looks healthy."
+    - "raftlab can't tell whether each database was still there. If a database is missing, etcd makes a new one from the Raft log on disk (the WAL). If the cluster was ever restored from a snapshot, the WAL lacks that snapshot's keys. A node without these keys still looks healthy."
   steps:
     first: ["{first} starts without a snapshot. Its log has {first.commit} committed entries.", "{first} starts without a snapshot."]
     low_revision: "{low_revision}'s database has revision 1, so it has no keys."
@@ -995,7 +996,7 @@ majority-lost:
     - "{?unseen}This began at {time} or earlier. Since then, nobody can write."
     - "From about {time} on, nobody can write."
   steps:
-    first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
+    first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
     stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]

@@ -45,8 +45,8 @@ def values_of(known: Evidence, case: Case, together: Collection[str]) -> dict[st
             values[f"{mark}.took"] = known.span(sign.took_us)
         if sign.unseen and known.is_untimed(sign):  # The node has stopped at this time or later, not earlier.
             values[f"{mark}.unseen"] = False
-        if sign.unseen and not (sign.observer or sign.is_back):  # The line of this stop comes from the next process.
-            values[f"{mark}.is_new_start"] = bool(known.history.unfinished_start(sign.node))
+        elif sign.unseen and not sign.observer:  # The line of this stop comes from the next process.
+            values[f"{mark}.is_new_start"] = True
         values[f"{mark}.is_earliest"] = all(sign.at_us <= it.at_us for it in marks.values())
     if case.has("exits") and known.is_untimed(marks["exits"]):
         values["exits.time"] = tr("{time} or later", time=values["exits.time"])

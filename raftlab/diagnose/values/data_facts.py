@@ -117,6 +117,11 @@ class DataFacts:
         damaged = {node for node, it in errors if it.database or (it.wal and (it.bad_sum or it.bad_length))}
         return [] if is_majority({*self._voters} - damaged, self._voters) else sorted(damaged & {*self._voters})
 
+    @property
+    def rebuild_is_certain(self) -> bool:
+        """The advice rebuilds the cluster in any case. The rebuild begins with a copy of each data directory."""
+        return self.can_need_rebuild and bool(self.too_damaged)
+
     @cached_property
     def _wanted(self) -> list[str]:
         """The voters in `_startable`, if their start can give a majority."""

@@ -121,7 +121,7 @@ def _advice(action: Action, title: str) -> list[Line]:
     lines: list[Line] = [(Piece(title, "gold_text", BOLD),)]
     lines += [(Piece(it, "muted"),) for it in (action.note, action.risk) if it]
     lines += [(ShellCommand(action.command, "ink", BOLD),)] if action.command else []
-    return lines + (_muted(action.reason) if action.reason else [])
+    return lines + [line for it in action.reason.splitlines() for line in _muted(it)]
 
 
 def line_name(timeline: Timeline, file: str, line: int) -> str:
