@@ -63,7 +63,8 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
         notes.append(
             tr(
                 "raftlab prints only comments for {count} of the writes, so a shell skips them. "
-                "Check these writes yourself. If a command is right and you need it, remove its `#`",
+                "After a crash, they often include the last confirmed write. Compare them with the records of your "
+                "clients. To run a command, remove its `#`",
                 count=count,
             )
         )
