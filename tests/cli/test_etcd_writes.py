@@ -81,7 +81,8 @@ def test_a_write_becomes_a_command_with_its_whole_value(request_data: bytes, com
 
     note = (
         "note: raftlab prints only comments for 1 of the writes, so a shell skips them. "
-        "Check these writes yourself. If a command is right and you need it, remove its `#`"
+        "After a crash, they often include the last confirmed write. Compare them with the records of your clients. "
+        "To run a command, remove its `#`"
     )
 
     assert _commands(wal, tmp_path) == command.splitlines() + [note] * command.startswith("#")
