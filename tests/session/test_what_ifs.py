@@ -402,6 +402,24 @@ def test_the_key_o_shows_the_other_answer_of_the_bridge() -> None:
     assert scene_after("bridge-partition", "", "o > >").sentence == "n2 says yes, although it still hears leader n1."
 
 
+def test_the_deciding_pre_vote_fills_the_bar_before_the_election_starts() -> None:
+    show = presenter_after("bridge-partition", "", "o").player.show
+    ends = [show.act(it).end for it in range(2, len(show.beats))]
+
+    assert [bar.label for it in ends[:2] for bar in it.bars] == ["2 of 3 pre-votes", "1 of 3 votes"]
+    assert [it.rows[2].term for it in ends] == [7, 8, 8, 9, 10, 11]
+
+
+def test_a_leader_that_leaves_stores_commits_and_steps_down_in_three_steps() -> None:
+    leaders = [scene_after(JOINT, it, "").after.rows[0] for it in ("store entry 4", "So n1 commits", "steps down")]
+
+    assert [(it.log[-1].state == "committed", it.has_crown) for it in leaders] == [
+        (False, True),
+        (True, True),
+        (True, False),
+    ]
+
+
 @pytest.mark.parametrize(
     ("name", "caption", "keys", "reason"),
     [
@@ -438,3 +456,10 @@ def test_slow_entries_stay_in_the_picture_when_their_sender_crashes() -> None:
 
     assert [it.flight.target for it in scene.flying] == ["n5", "n6"]
     assert shapes["entry n1 n5"].x + shapes["entry n1 n5"].width < shapes["n5 group gap"].x
+
+
+def test_a_slow_entry_waits_in_the_row_of_its_receiver() -> None:
+    frame = Drawing(DARK).frame(scene_after(JOINT, "n5 confirms", ""))
+    shapes: dict[str, Any] = {it.key: it for it in frame.still + frame.moving}
+
+    assert shapes["entry n1 n6"].y + shapes["entry n1 n6"].height / 2 == pytest.approx(shapes["n6 disc"].y)

@@ -101,13 +101,23 @@ def _waiting_index(cluster: Cluster, arrival: e.MessageReceived) -> int:
 def show_arrival(director: Director, position: int) -> Act:
     """Show how the message at `position` arrives, and how its receiver reacts. A candidate's bar counts its votes."""
     flight, candidate, lit, near = _look_of(_arrival_at(director, position))
-    before, after = director.before(position), director.after(position)
+    before, after = director.before(position), _end_of_count(director, position)
     start, end = director.show(before, lit, near=near), director.show(after, lit, near=near)
     if candidate:
-        if [type(director.timeline.event(it)) for it in (after - 1, after)] == [e.VoteCounted, e.BecameFollower]:
-            after -= 1  # In etcd, a candidate gives up after the deciding "no", and forgets its votes.
         start, end = director.with_votes(start, before, candidate), director.with_votes(end, after, candidate)
     return Act(start, end, (replace(flight, back=is_back(start, flight.target)),))
+
+
+def _end_of_count(director: Director, position: int) -> int:
+    """Return the end of the receiver's step. If a count makes it a candidate or a follower, stop at this count.
+
+    The node forgets the count in its new role, so people would never see the deciding pre-vote or confirmation.
+    """
+    last = director.after(position)
+    events = enumerate(director.timeline.events(position, last + 1), position)
+    count = next((at for at, it in events if isinstance(it, e.VoteCounted | e.CommitAdvanced)), last)
+    rest = director.timeline.events(count, last + 1)
+    return count if any(isinstance(it, e.BecameCandidate | e.BecameFollower) for it in rest) else last
 
 
 def _arrival_at(director: Director, position: int) -> e.MessageReceived:

@@ -78,6 +78,9 @@ def draw_flying(layout: Layout, flying: Flying) -> list[Shape]:
     way = way_of(layout, flight)
     if way is None:
         return []
+    if flight.is_slow:  # It waits in its receiver's row. Between two rows, it could be for either node.
+        y = way.start_y + (way.end_y - way.start_y) / ease(STAYS_AT)
+        way = way._replace(in_y=y, end_y=y)
     key, colour = f"{flight.name} way", trail_colour(flight, layout.theme)  # not translated
     if flight.stays and not flight.is_slow and flight.source != flight.target:
         back = 20 if way.in_x > way.end_x else -20
