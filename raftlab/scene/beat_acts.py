@@ -74,6 +74,11 @@ class BeatActs:
         self._is_what_if = story.start > 0
         self._acts: dict[int, Act] = {}
 
+    @property
+    def _is_lesson(self) -> bool:
+        """Return whether a lesson or `raftlab break` shows the beats. Outside a lecture, only they add details."""
+        return bool(self.details) and not self._lecture
+
     def add_detail(self, detail: Detail) -> None:
         self.details.append(detail)
         self._acts.clear()
@@ -157,7 +162,7 @@ class BeatActs:
             act = detail(act, beat, self._timeline)
         if self._lecture and beat.is_about("message"):
             act = with_check_answer(act)
-        if self.details and not self._lecture and number and beat.is_about("entry.yes", "stays", *COMMIT_KINDS):
+        if self._is_lesson and number and beat.is_about("entry.yes", "stays", *COMMIT_KINDS):
             # A lesson's text can be about a deletion, so the last picture must still show it.
             act = act.changed(lambda it: replace(it, deleted=self.act(number - 1).end.deleted))
         return act
@@ -189,22 +194,14 @@ class BeatActs:
         return self._beats[number].at_us if self._order is None else self._timeline.time_of(self.last_of(number))
 
     def slow_messages(self, number: int) -> list[Flight]:
-        """Return the new entries that an earlier beat has sent, and that are still on their way."""
-        end, is_lesson = self.act(number).end, self.details and not self._lecture
-        if self._is_what_if and self._order and not is_lesson and self._beats[number].is_about("fault"):
-            return entries_on_their_way(end, self._timeline.state(self.last_of(number)))
-        if not self._lecture:
-            return self._still_slow(number)
-        # In other kinds of beats, a message that stays has arrived. For example, its receiver has refused it.
-        sending = (at for at in range(number) if self._beats[at].is_about("entry.send"))
-        recent = (at for at in sending if self.clock_us(number) - self._beats[at].at_us < SOON_US)
-        stored = {(row.name, cell.text) for row in end.rows for cell in row.log}
-        return [it for at in recent for it in self.act(at).flights if it.stays and (it.target, it.text) not in stored]
-
-    def _still_slow(self, number: int) -> list[Flight]:
         """Return the entries that earlier beats have shown as slow, if the same messages are still in the network."""
-        act, found = self.act(number), list[Flight]()
-        now = messages_on_their_way(self._timeline.state(self.last_of(number))) if self._order else []
+        if self._order is None:
+            return []
+        cluster = self._timeline.state(self.last_of(number))
+        if self._is_what_if and not self._is_lesson and self._beats[number].is_about("fault"):
+            # The beats before a teacher's action are in another story. So only the network knows these messages.
+            return entries_on_their_way(self.act(number).end, cluster)
+        act, now, found = self.act(number), messages_on_their_way(cluster), list[Flight]()
         for at in reversed(range(number)):
             now = [it for it in now if it in messages_on_their_way(self._timeline.state(self.last_of(at)))]
             if not (ways := {(it.node, it.to) for it in now if isinstance(it.message, AppendEntries)}):
