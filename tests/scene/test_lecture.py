@@ -901,6 +901,15 @@ def test_a_vote_request_does_not_blink_when_it_arrives() -> None:
         assert visible(show, step, at_ms, "vote?") == pytest.approx(4), at_ms
 
 
+def test_the_copies_of_a_vote_request_leave_as_one_box_and_fade_in() -> None:
+    show = scene(2)
+    step = steps(show, "elect.start")[0]
+    copies = [visible(show, step, show.reading_ms(step) + at_ms, "vote?") for at_ms in range(2, 600, 2)]
+
+    assert (copies[0], copies[-1]) == pytest.approx((1, 4))
+    assert all(0 <= later - earlier < 0.5 for earlier, later in pairwise(copies))
+
+
 def test_a_new_entry_waits_at_its_node_while_the_old_one_is_crossed_out() -> None:
     show = scene(8)
     (step,) = steps(show, "log.drop")

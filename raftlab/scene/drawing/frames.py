@@ -15,7 +15,7 @@ from raftlab.scene.lecture.tickets import draw_tickets
 from raftlab.scene.movement import ease
 from raftlab.scene.places import Places, wide
 from raftlab.scene.scene import Flying
-from raftlab.scene.shapes import Shape, Text, between, faded
+from raftlab.scene.shapes import Box, Shape, Text, between, faded
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -76,33 +76,32 @@ class Drawing:
         else:
             before = self._picture(scene.before, scene.after)
             still = before if scene.change <= 0 else between(before, after, scene.change)
-        moving = without_covered_copies([(it.flight, self._flying(it, scene)) for it in scene.flying])
+        moving = without_covered_copies([(it.flight, *self._flying(it, scene)) for it in scene.flying])
         if moving and all(it.flight.kind == "entry" for it in scene.flying):
             nodes_x = self._places(len(scene.after.columns)).follower_x
             if any(isinstance(it, Text) and it.key.endswith("remark") and it.x < nodes_x for it in still):
                 moving = [it for it in moving if not is_trail(it)]  # A trail would cross these words.
         for flight, opacity in scene.fading:  # If the receiver moves, the message must not jump after it.
-            moving += (faded(it, opacity) for it in draw_flying(self.painting(scene.before), Flying(flight, 1)))
+            moving += (faded(it, opacity) for it in draw_flying(self.painting(scene.before), Flying(flight, 1))[1])
         for flight in scene.arrived:
             moving += draw_arrived(self.painting(scene.nearer), flight)
         moving.sort(key=is_trail, reverse=True)  # Trails go first, so that they cross no label.
         return Frame(still, moving)
 
-    def _flying(self, flying: Flying, scene: Scene) -> list[Shape]:
-        """Draw a message. If it stays in the picture, its arrow follows a node that moves to the other column."""
+    def _flying(self, flying: Flying, scene: Scene) -> tuple[Box | None, list[Shape]]:
+        """Return a message's box and its shapes. If it stays, its arrow follows a node that moves to another column."""
         # An answer starts where its request lies. So the request is hidden until the answer has left this place.
         answers = (it for it in scene.flying if it.flight.is_paired and it.flight.after_ms > flying.flight.after_ms)
         opacity = min((ease(4 * (it.progress - 0.5)) for it in answers if flying.flight.is_paired), default=1)
+        box, shapes = draw_flying(self.painting(scene.nearer), flying)
         if flying.flight.stays and 0 < scene.change < 1:
-            before, after = (draw_flying(self.painting(it), flying) for it in (scene.before, scene.after))
+            before, after = (draw_flying(self.painting(it), flying)[1] for it in (scene.before, scene.after))
             shapes = between(before, after, scene.change)
             old, new = scene.before.row(flying.flight.target), scene.after.row(flying.flight.target)
             if old and new and old.role != new.role == "follower":
                 # The receiver steps back through the message. So the message is visible only at the start and the end.
                 opacity *= max(0.0, 1 - 8 * min(scene.change, 1 - scene.change))
-        else:
-            shapes = draw_flying(self.painting(scene.nearer), flying)
-        return [it if is_trail(it) else faded(it, opacity) for it in shapes]
+        return box, [it if is_trail(it) else faded(it, opacity) for it in shapes]
 
     def painting(self, picture: Picture, later: Picture | None = None) -> Painting:
         """Return the `Painting` that lays out and draws a picture. `later` is the picture that comes next."""

@@ -72,12 +72,12 @@ def is_trail(shape: Shape) -> bool:
     return " way" in shape.key
 
 
-def draw_flying(layout: Layout, flying: Flying) -> list[Shape]:
-    """Draw a flying message and the trail behind it. A message that stays in the picture gets a whole arrow."""
+def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]]:
+    """Return a flying message's box, and all its shapes with the trail. A message that stays gets a whole arrow."""
     flight = flying.flight
     way = way_of(layout, flight)
     if way is None:
-        return []
+        return None, []
     if flight.is_slow:  # It waits in its receiver's row. Between two rows, it could be for either node.
         y = way.start_y + (way.end_y - way.start_y) / ease(STAYS_AT)
         way = way._replace(in_y=y, end_y=y)
@@ -90,30 +90,28 @@ def draw_flying(layout: Layout, flying: Flying) -> list[Shape]:
         trail = [Path(key, 0.85 if flight.back else 0.5, points_of(way, flying.progress), colour, 6)]
     if flight.is_slow and way.start_x < way.end_x:  # Without an arrow's head, the message could be an answer.
         flight = replace(flight, text=f"{flight.text} →")
-    message = draw_message(flight, layout.theme)
-    box = message[0]
+    box, *words = draw_message(flight, layout.theme)
     assert isinstance(box, Box)
-    return [*trail, *moved(message, *_place(layout, flying, way, box.width / 2))]
+    x, y = _place(layout, flying, way, box.width / 2)
+    box = replace(box, x=box.x + x, y=box.y + y)
+    return box, [*trail, box, *moved(words, x, y)]
 
 
-def without_covered_copies(messages: list[tuple[Flight, list[Shape]]]) -> list[Shape]:
+def without_covered_copies(messages: list[tuple[Flight, Box | None, list[Shape]]]) -> list[Shape]:
     """Return the shapes of these messages. If equal messages cover each other's text, show only the top one.
 
     So a message to several nodes leaves as one, and each copy fades in when it has room. All trails stay visible.
     """
-    boxes = [(flight, it, shapes) for flight, shapes in messages for it in shapes if it.key == flight.name]
     found = list[Shape]()
-    for place, (flight, box, shapes) in enumerate(boxes, 1):
-        copies = (it for other, it, _ in boxes[place:] if (other.kind, other.text) == (flight.kind, flight.text))
-        opacity = min((ease(10 * (_distance(box, it) - 0.72)) for it in copies), default=1)
+    for place, (flight, box, shapes) in enumerate(messages, 1):
+        copies = (it for other, it, _ in messages[place:] if (other.kind, other.text) == (flight.kind, flight.text))
+        opacity = min((ease(10 * (_distance(box, it) - 0.72)) for it in copies if box and it), default=1)
         found += (it if is_trail(it) else faded(it, opacity) for it in shapes)
     return found
 
 
-def _distance(one: Shape, other: Shape) -> float:
+def _distance(one: Box, other: Box) -> float:
     """Return the distance between the boxes of two messages: 0 if they are in one place, and 1 if they just touch."""
-    assert isinstance(one, Box)
-    assert isinstance(other, Box)
     return max(abs(one.x - other.x) / max(one.width, other.width), abs(one.y - other.y) / one.height)
 
 
@@ -142,7 +140,7 @@ def _place(layout: Layout, flying: Flying, way: Curve, half_width: float) -> tup
 
 def draw_arrived(layout: Layout, flight: Flight) -> list[Shape]:
     """Draw the arrow of a message that has arrived. A confirmation also gets words at its sender, if they fit."""
-    found = [it for it in draw_flying(layout, Flying(replace(flight, stays=True), 1)) if is_trail(it)]
+    found = [it for it in draw_flying(layout, Flying(replace(flight, stays=True), 1))[1] if is_trail(it)]
     if flight.kind == "vote" and (way := way_of(layout, flight)) and way.start_x - way.end_x > 200:
         key = f"{flight.name} answer"  # not translated
         x = way.start_x - tag_width(_HAS_IT) / 2 + layout.places.message_gap - 4
