@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from raftlab.core import events as e
@@ -9,6 +11,7 @@ from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import Bar, Picture
+from raftlab.session import open_traces
 from raftlab.trace import Timeline
 from tests.stories import timeline as told
 from tests.tui.screens import recorded
@@ -103,3 +106,10 @@ def test_every_event_can_be_drawn(size: tuple[int, int]) -> None:
         for position in range(-1, len(timeline), 7):
             canvas = drawing.draw(moments.scene(position, "x"))
             assert (canvas.width, canvas.height) == size
+
+
+def test_a_node_that_is_down_with_both_of_its_ids_has_only_the_row_of_its_last_crash() -> None:
+    timeline = open_traces([str(Path(__file__).parents[1] / "data" / "during-repairs" / "foreign-directory")]).timeline
+    timeline.append(e.NodeCrashed(timeline.end_us, "n3+", None, None))
+
+    assert [it.name for it in picture(timeline, len(timeline) - 1).rows] == ["n1", "n2", "n3+"]

@@ -11,12 +11,13 @@ from textual.events import Key
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced
+from raftlab.core.model import original_name
 from raftlab.session import open_traces
 from raftlab.session.debug.view import words_of
 from raftlab.session.places import parse_place
 from raftlab.trace import TraceHeader, TraceLoader
 from raftlab.trace.codec import VERSION
-from raftlab.tui.app import TooSmall
+from raftlab.tui.app import RaftlabApp, TooSmall
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.debug.details import DETAILS
 from raftlab.tui.debug.event_list import EventList
@@ -24,6 +25,7 @@ from raftlab.tui.debug.time_scale import TimeScale
 from raftlab.tui.help import KeyHelp
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.prompt import Prompt
+from raftlab.tui.scene_view import SceneView
 from raftlab.tui.watch import WatchScreen
 from tests.own_raft.lines import ELECTED, recording
 from tests.runs import timeline_of, write_trace
@@ -528,6 +530,13 @@ async def test_an_old_leader_that_is_still_paused_gets_no_second_bar() -> None:
         assert words_in(app, "#scale").count("n3") == 1
 
 
+def nodes_of_rows(app: RaftlabApp) -> list[str]:
+    """Return the node of each row in the picture. A node's old ID and new ID give the same name."""
+    scene = app.screen.query_one(SceneView)._scene
+    assert scene is not None
+    return [original_name(it.name) for it in scene.after.rows]
+
+
 @pytest.mark.parametrize(("folder", "node"), [("during-repairs/foreign-directory", "n3"), ("outages/cid-34", "n1")])
 async def test_a_node_with_the_data_of_another_cluster_keeps_its_name_and_has_one_row(folder, node) -> None:
     opened = open_traces([str(ETCD[0].parents[2] / folder)])
@@ -535,7 +544,7 @@ async def test_a_node_with_the_data_of_another_cluster_keeps_its_name_and_has_on
         await pilot.press("end")
 
         assert f"{node} (new ID)" in words_in(app, "#scene")
-        assert "old ID" not in words_in(app, "#scene")
+        assert nodes_of_rows(app) == ["n1", "n2", "n3"]
         assert (words_in(app, "#scene").count("×"), words_in(app, "#scale").count("×")) == (0, 1)
 
 
@@ -544,7 +553,7 @@ async def test_a_node_gets_no_second_row_for_its_id_in_another_cluster() -> None
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
         await pilot.press("end")
 
-        assert "87a" not in words_in(app, "#scene")  # The new cluster of n2 and n3 has this ID for n1.
+        assert nodes_of_rows(app) == ["n1", "n2", "n3"]  # The new cluster of n2 and n3 has the ID 87a… for n1.
 
 
 def test_a_time_without_a_fraction_leads_to_the_first_event_in_that_second() -> None:
