@@ -161,7 +161,7 @@ def test_only_a_wrong_value_is_red(caption: str, keys: str, colour: str) -> None
 
 
 @pytest.mark.parametrize(
-    ("caption", "lacking"), [("Can n1 commit", ["n5", "n6"]), ("No. Only", ["n5", "n6"]), ("Now each old", ["n6"])]
+    ("caption", "lacking"), [("Can n1 commit", ["n5", "n6"]), ("No. Only", ["n5", "n6"]), ("In both lists", ["n6"])]
 )
 def test_the_slow_new_voters_lack_the_joint_entry(caption: str, lacking: list[str]) -> None:
     rows = scene_after("joint-consensus", caption, "").after.rows
@@ -418,6 +418,13 @@ def test_a_leader_that_leaves_stores_commits_and_steps_down_in_three_steps() -> 
         (True, True),
         (True, False),
     ]
+
+
+def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down() -> None:
+    player = presenter_after(JOINT, "steps down", "").player
+    act = player.show.act(player.scene().beat)
+
+    assert [it.group for it in act.start.rows] == [it.group for it in act.end.rows]
 
 
 @pytest.mark.parametrize(
