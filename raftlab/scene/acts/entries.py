@@ -98,7 +98,9 @@ def show_commit(director: Director, beat: Commit) -> Act:
     full = director.entry_bars(director.state(done), node, (*own, *who), index)
     end = director.show(done, index, about=(node, *own, *who), bars=full)
     answers = answer_flights(who, node, bars[0].term, ROUND_TRIP_MS)
-    return Act(start, end, director.entry_flights(cluster, node, who, index) + answers)
+    act = Act(start, end, director.entry_flights(cluster, node, who, index) + answers)
+    # The sentence names the older entry, so this entry needs the highlight, too.
+    return act if index == beat.index else act.changed(lambda it: replace(it, also_lit=(beat.index, index)))
 
 
 def _counted_index(director: Director, beat: Commit) -> int:

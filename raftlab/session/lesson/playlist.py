@@ -8,6 +8,8 @@ from msgspec import Struct
 
 from raftlab.language import tr
 from raftlab.scene.reach import longer_logs
+from raftlab.scene.story.beat_families import ElectionResult
+from raftlab.scene.story.explanations.surprises import explain_newer_log
 
 if TYPE_CHECKING:
     from raftlab.scene.show import Show
@@ -75,6 +77,7 @@ class Playlist(Struct):
 def adapt_beats(play: LessonPlay, show: Show) -> None:
     """Change the captions of the beats, and the moments at which they appear, for the current step."""
     is_open_task = play.step.is_task and play.verdict is None
+    compares_terms = play.step.is_task and not (play.lesson.has_simple_commits or show.timeline.header.modified)
     for beat in show.beats:
         beat.look.is_side_by_side = len(play.session.lanes) > 1 and beat.kind == "custom"
         if beat.kind == "fault" and play.step.tables:
@@ -82,6 +85,8 @@ def adapt_beats(play: LessonPlay, show: Show) -> None:
             beat.wording.is_immediate = beat.wording.reason_waits = True
         if beat.kind == "elect.win":  # The winner gets its crown only at the end of the beat.
             beat.wording.lead_in = tr("{node} counts its votes.", node=beat.node)
+            if compares_terms and isinstance(beat, ElectionResult):
+                explain_newer_log(show.timeline, beat)
         if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
             beat.reason = ""  # The reason says how to repair the logs, and this can be the task.
     if play.lesson.has_simple_commits:

@@ -78,7 +78,7 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int, seen: 
         beat.reason = sentences(beat.reason, _second_commit(beat, following))
     for beat in beats:
         if isinstance(beat, ElectionResult) and beat.is_about("elect.win"):
-            _explain_shorter_log(timeline, beat)
+            explain_newer_log(timeline, beat)
         elif beat.is_about("elect.start"):
             beat.reason = _why_term_is_old(timeline.state(beat.position), beat.node, beat.term) or beat.reason
         elif beat.is_about("down.quorum"):
@@ -177,13 +177,16 @@ def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
     return timeline.state(max(0, timeline.step_start(beat.position) - 1)).nodes
 
 
-def _explain_shorter_log(timeline: Timeline, win: ElectionResult) -> None:
-    """If a node with more entries has voted for the winner, say why, and mark the last entries of both nodes."""
+def explain_newer_log(timeline: Timeline, win: ElectionResult) -> None:
+    """If only the last terms made a node vote for the winner, say so, and mark the last entries of both nodes."""
     nodes = _nodes_before(timeline, win)
     winner = nodes[win.node]
-    longer = (nodes[name] for name in win.voters if nodes[name].log.last_index > winner.log.last_index)
-    if voter := next((it for it in longer if it.log.last_term < winner.log.last_term), None):
-        text = tr("{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term.")
+    older = (nodes[name] for name in win.voters if nodes[name].log.last_term < winner.log.last_term)
+    voter = max(older, key=lambda it: it.log.last_index, default=None)
+    if voter and voter.log.last_index >= winner.log.last_index:
+        text = tr("{node}'s log is newer than {voter}'s, because its last entry has a higher term.")
+        if voter.log.last_index > winner.log.last_index:
+            text = tr("{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term.")
         win.reason = text.format(voter=voter.name, node=winner.name)
         win.look.marked = Marks(compared=(winner.name, voter.name))
 
