@@ -58,6 +58,10 @@ class Board(Struct, frozen=True):
         """
         raise NotImplementedError
 
+    def slide(self, before: Self) -> Sheet:
+        """Return the sheet for a lecture hall, where nobody moves a cursor. `before` is the state before this one."""
+        return self.sheet()
+
     def shows_modified_raft(self) -> bool:
         """Return whether the board's nodes break a rule of Raft on purpose."""
         return False

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import zip_longest
 from typing import TYPE_CHECKING, Self
 
 from msgspec.structs import replace
@@ -9,10 +10,10 @@ from msgspec.structs import replace
 from raftlab.boards.board import Board, Key
 from raftlab.core.errors import CommandError
 from raftlab.lab.config_check import check
-from raftlab.lab.config_file import Address, ConfigFile, read_config
+from raftlab.lab.config_file import Address, ConfigFile, Line, read_config
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.sheet import Box, Sheet
-from raftlab.scene.words import list_or_count
+from raftlab.scene.words import first_sentence_and_rest, list_or_count
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -62,6 +63,19 @@ class EtcdConf(Board, frozen=True):
         off = tr("The # at the start turns this line off.") if line.is_comment else ""
         reason = tr("Selected line: {explanation}", explanation=sentences(config.explain(line), off))
         return Sheet(sentence, f"▸ {reason}", tuple(rows), cursor, moves=tuple(moves))
+
+    def slide(self, before: Self) -> Sheet:
+        config, old = self.configs[self.shown], before.configs[self.shown].lines[self.cursor]
+        sentence, reason, lit = self._result() if self.tried else "", "", ""
+        if (line := config.lines[self.cursor]) != old:
+            (sentence, reason), lit = _change(config.value("name"), old, line), line.name
+        elif self.tried and _error(config):
+            sentence, reason = first_sentence_and_rest(sentence)
+            first_finding = [it.line for it in check([config])[:1] if it.level == "error"]
+            lit = next((it.name for it in config.lines if it.number in first_finding), "")
+        sheet = self.sheet() if len(self.configs) == 1 else _side_by_side(self.configs)
+        cursor = sheet.moves.index("line " + lit) if lit else None
+        return Sheet(sentence, reason, sheet.rows, cursor)
 
     def facts(self) -> dict[str, object]:
         runs = self.tried and not any(map(_error, self.configs))
@@ -141,6 +155,28 @@ class EtcdConf(Board, frozen=True):
             if are_majority and founders[0] == config:  # Only the first founder adds the cluster to the list.
                 clusters.append([it.value("name") for it in same if it in founders or it in joining])
         return clusters
+
+
+def _change(node: str, old: Line, new: Line) -> tuple[str, str]:
+    """Return the sentence and the reason for a line that has changed."""
+    sentence = tr("We change `{name}` on {node}.", name=new.name, node=node)
+    if old.value != new.value:
+        return sentence, tr("The value was `{old}`. Now it is `{new}`.", old=old.value, new=new.value)
+    if new.is_comment:
+        return sentence, tr("The # at the start turns this line off.")
+    return sentence, tr("Without the # at the start, etcd reads this line.")
+
+
+def _side_by_side(configs: tuple[ConfigFile, ...]) -> Sheet:
+    """Return a table with a column for each file. Each setting has a row with its name, and then its values."""
+    files = [{it.name: it.value for it in config.lines if not it.is_comment} for config in configs]
+    rows, moves = list[tuple[Box, ...]](), list[str]()
+    for name in dict.fromkeys(line.name for config in configs for line in config.lines):
+        parts = zip_longest(*(it.get(name, "").split(",") for it in files), fillvalue="")
+        values = [tuple(map(Box, it)) for it in parts]
+        rows += [(Box(name, "muted"),), *values]
+        moves += ["", *["line " + name] * len(values)]
+    return Sheet(rows=tuple(rows), moves=tuple(moves))
 
 
 def _hears(config: ConfigFile, flag: str, address: Address) -> bool:

@@ -54,6 +54,14 @@ class EtcdRestore(Board, frozen=True):
         rows += [(Box(node, "strong"), Box(tr("not restored yet"), "muted")) for node in _NODES[len(self.files) :]]
         return Sheet(self._sentence(), rows=tuple(rows))
 
+    def slide(self, before: Self) -> Sheet:
+        if len(self.files) == len(_NODES):
+            return self.sheet()
+        if not self.files:
+            return Sheet(rows=self.sheet().rows)
+        node, file = _NODES[len(self.files) - 1], _FILES[self.files[-1]].title
+        return Sheet(tr("We restore {node} from {file}.", node=node, file=file), rows=self.sheet().rows)
+
     def _sentence(self) -> str:
         if len(self.files) < len(_NODES):
             return tr("Choose a file for {node}.", node=_NODES[len(self.files)])

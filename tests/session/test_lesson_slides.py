@@ -107,6 +107,7 @@ def test_a_hall_reads_what_to_do_without_the_keys_of_the_terminal() -> None:
 
 def test_a_hall_reads_what_to_do_without_the_buttons_of_the_site() -> None:
     assert paragraphs('Press "Watch" (`enter`), and count the votes.') == ("Watch, and count the votes.",)
+    assert paragraphs("先按“切断网络”（`/`）。哪个？按“观看”（`enter`）。") == ("哪个？",)
     assert paragraphs("按“观看”（`enter`），数一数选票。") == ("数一数选票。",)
 
 
@@ -355,3 +356,101 @@ def test_a_hall_sees_the_table_of_a_summary(lesson: str, words: str) -> None:
 
 def test_a_summary_does_not_repeat_the_table_of_the_last_question() -> None:
     assert len(parts_of("commit")[-1].open().show.slides) == 1
+
+
+def step_of(lesson: str, step: str) -> Presenter:
+    return Presenter([replace(part, player=None) for part in parts_of(lesson) if part.name == step])
+
+
+def words_at(lesson: str, step: str, sentence: str) -> str:
+    it = step_of(lesson, step)
+    it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if sentence in beat.sentence))
+    return words_on(it.view())
+
+
+def test_a_teacher_starts_an_election_on_a_chosen_node() -> None:
+    it = step_of("vote-rule", "worst-winner")
+    assert ("e", "election") in it.view().keys
+
+    it.press("4")
+    assert ("e", "election") in it.view().keys
+    it.press("e")
+    it.player.finish()
+    it.player.go_to_end()
+
+    assert it.view().scene.sentence == "You have reached the goal."
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "has_keys"),
+    [
+        ("tuning", "closer", False),
+        ("etcd-from-zero", "quota", False),
+        ("uses", "take-the-lock", False),
+        ("split-votes", "elect-n3", True),
+    ],
+)
+def test_a_hall_solves_a_task_in_its_head_if_the_window_lacks_a_key(lesson: str, step: str, has_keys: bool) -> None:
+    view = step_of(lesson, step).view()
+
+    assert ("in your head" not in words_on(view)) == has_keys
+    assert (len(view.keys) > 1) == has_keys
+
+
+def test_no_slide_asks_for_typing_or_for_a_key() -> None:
+    slides = [it for name in lesson_names() for part in parts_of(name) for it in part.open().show.slides]
+    lines = {line for it in slides for line in (it.sheet.sentence, it.sheet.reason, *it.text)}
+    asks = r'Type |Press |`space`|`enter`|\("more"\)|[Ss]elected line|Watch the run again|waits for you|Choose a file'
+
+    assert [it for it in lines if re.search(asks, it)] == []
+
+
+def test_a_hall_sees_each_error_of_etcd_and_then_its_repair() -> None:
+    show = step_of("etcd-from-zero", "three-mistakes").player.show
+    error, repair, *rest = (it.sheet for it in show.slides if not it.is_still)
+
+    assert "It must be at least 5 times" in error.reason
+    assert error.rows[error.cursor][0].text == "ETCD_ELECTION_TIMEOUT=300"
+    assert repair.reason == "The value was `300`. Now it is `1000`."
+    assert [it.sentence for it in rest].count("n1 doesn't start.") == 2
+
+
+def test_a_hall_compares_the_settings_of_all_nodes_on_one_slide() -> None:
+    sheets = step_of("etcd-from-zero", "why-alone").player.show.sheets
+    repair = next(it for it in sheets if it.sentence.startswith("We change"))
+
+    assert "shop-1 shop-2 shop-1" in words_at("etcd-from-zero", "why-alone", "Compare the settings.")
+    assert [it.text for it in repair.rows[repair.cursor]] == ["shop-1"] * 3
+
+
+@pytest.mark.parametrize("name", lesson_names())
+@pytest.mark.sample
+def test_the_line_below_a_question_needs_no_earlier_sentence(name: str) -> None:
+    lines = [it.sheet.reason for part in parts_of(name) for it in part.open().show.slides if it.question]
+
+    assert [it for it in lines if re.match("(So|But|And|That|It|They|Lesson) |The same ", it)] == []
+
+
+def test_the_commit_of_an_older_entry_highlights_this_entry() -> None:
+    sheets = step_of("etcd-from-zero", "recover").player.show.sheets
+
+    assert next(it for it in sheets if it.sentence == "n1 commits `x=2`.").act.end.also_lit == (4, 5)
+
+
+def test_a_slide_says_only_once_that_raft_is_modified() -> None:
+    assert words_at("vote-rule", "by-length", "n3 deletes").count("modified Raft") == 1
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "terms"),
+    [("vote-rule", "shorter-wins", ("term 2", "term 1")), ("figure-8", "erase", ("term 3", "term 2"))],
+)
+def test_a_solution_compares_the_last_terms_at_a_surprising_win(lesson: str, step: str, terms: tuple[str, str]) -> None:
+    words = words_at(lesson, step, "becomes the leader")
+
+    assert "its last entry has a higher term" in words
+    assert re.search("The last entries: > {} .*{}".format(*terms), words)
+
+
+def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
+    assert "Goal: Erase" in words_at("figure-8", "erase", "Goal:")

@@ -316,16 +316,16 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number, and then c, r, z, w or /. \
+?: one 0 1-3 c r z w / x e u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
 To cut off several nodes, press / first.
 x: one 0 The network isn't cut.
-h: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number, and then c, r, z, w or /. \
+h: one 0 1-3 c r z w / x e u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
 To cut off several nodes, press / first.
 home: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number, and then c, r, z, w or /. \
+?: one 0 1-3 c r z w / x e u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
 To cut off several nodes, press / first.
 ?: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number, and then c, r, z, w or /. \
+?: one 0 1-3 c r z w / x e u End PageDown PageUp F5 b s esc Press a node's number, and then a command's key. \
 To cut off several nodes, press / first.
 escape: one 0
 s: '': [One] Two
@@ -369,12 +369,12 @@ x: 'x':
 1: 'x1':
 """,
     "nodes and the cut": """
-1: one 0 n1 c z /
+1: one 0 n1 c z / e
 4: one 0 No node has the number 4.
-1: one 0 n1 c z /
+1: one 0 n1 c z / e
 q: one 0
-1: one 0 n1 c z /
-3: one 0 n3 c z /
+1: one 0 n1 c z / e
+3: one 0 n3 c z / e
 escape: one 0
 /: one 0 cut 1 ↑ ↓ 1-3 enter
 up: one 0 cut 1 ↑ ↓ 1-3 enter
@@ -432,11 +432,11 @@ def test_keys_do_things_to_the_cluster(before: tuple[Any, ...], keys: tuple[str,
 @pytest.mark.parametrize(
     ("commands", "keys"),
     [
-        ((), "cz/"),
+        ((), "cz/e"),
         ((Crash("n1"),), "r"),
         ((Pause("n1"),), "zc"),
-        ((Partition((("n1",), ("n2", "n3"))),), "czx"),
-        ((Partition((("n1", "n2"), ("n3",))),), "cz/"),
+        ((Partition((("n1",), ("n2", "n3"))),), "czxe"),
+        ((Partition((("n1", "n2"), ("n3",))),), "cz/e"),
     ],
 )
 def test_a_chosen_node_shows_what_can_happen_to_it(commands: tuple[Any, ...], keys: str) -> None:

@@ -383,7 +383,7 @@ def test_a_click_on_a_node_in_the_hall_chooses_it():
 def test_the_keys_of_the_hall_say_how_to_crash_and_restart_a_node():
     hall = Reader("#/present/lecture?scene=5")
     press(hall, "?")
-    assert "number, and then c, r, z, w or /" in hall.view.text
+    assert "number, and then a command's key" in hall.view.text
     assert "ccrashrrestart" in hall.view.text
 
 

@@ -82,6 +82,11 @@ def paper_text() -> str:
     return tr("The paper: “In Search of an Understandable Consensus Algorithm”, Ongaro and Ousterhout, 2014")
 
 
+def _upper_keys(view: LectureScreen) -> tuple[Key, ...]:
+    """Return the hints that go above the picture. They hide the sentence, so a single hint stays below."""
+    return view.keys[:-_KEYS_IN_LINE] if len(view.keys) > _KEYS_IN_LINE + 1 else ()
+
+
 class LectureDrawing:
     """Draws the content of the lecture window as shapes."""
 
@@ -107,7 +112,7 @@ class LectureDrawing:
         frame = self._drawing.frame(view.scene)
         moving = frame.moving
         if view.keys:
-            covered = ("beat", "clock", "sentence") if len(view.keys) > _KEYS_IN_LINE else ("beat", "clock")
+            covered = ("beat", "clock", "sentence") if _upper_keys(view) else ("beat", "clock")
             moving = [shape for shape in moving if not shape.key.startswith(covered)] + self._keys(view)
         if view.is_modified and not view.is_rule:  # The label would cover the rule's frame.
             moving = [*moving, *self._modified_label(names_check_quorum=view.lacks_only_check_quorum)]
@@ -158,8 +163,8 @@ class LectureDrawing:
         if view.node is not None:
             name = Text("keys node", 1, MARGIN, 1051, view.node, 40, self.theme.ink, bold=True)
             return [name, *self._key_line(view.keys, 112 + width_of(view.node, 40, bold=True), 1008)]
-        upper, lower = view.keys[:-_KEYS_IN_LINE], view.keys[-_KEYS_IN_LINE:]
-        return self._key_line(upper, MARGIN, 70) + self._key_line(lower, MARGIN, 1008)
+        upper = _upper_keys(view)
+        return self._key_line(upper, MARGIN, 70) + self._key_line(view.keys[len(upper) :], MARGIN, 1008)
 
     def _key_line(self, keys: tuple[Key, ...], x: float, y: float) -> list[Shape]:
         theme, found = self.theme, list[Shape]()

@@ -19,7 +19,7 @@ _SENTENCE: Final = re.compile(
 _KEY: Final = r"`(?:[a-z/]|enter|space)`"
 _BUTTON: Final = re.compile(rf'(?:(?<=[Pp]ress )|(?<=\w with ))"[^"]+" \(({_KEY})\)')
 """This matches a button with its key. Only the key stays, so that the next patterns can find it."""
-_CHINESE_BUTTON: Final = re.compile(rf"按“[^”]+”（{_KEY}）(?!。)，?|(?:^|(?<=。))请?按“[^”]+”（`enter`）。")
+_CHINESE_BUTTON: Final = re.compile(rf"按“[^”]+”（{_KEY}）(?!。)，?|(?:^|(?<=[。？]))[请先]?按“[^”]+”（{_KEY}）。")
 _KEYS: Final = re.compile(
     rf"(?:^| )Press `enter`\.|Begin with {_KEY}\."
     rf"| with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ | with ← and →"

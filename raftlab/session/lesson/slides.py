@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from functools import partial
-from itertools import islice
+from itertools import islice, pairwise
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
 from raftlab.core.commands import Propose
 from raftlab.core.widths import words_to_read
+from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.details.checks import with_check_answer
@@ -37,7 +38,7 @@ if TYPE_CHECKING:
 
 _BOLD_WORDS: Final = 5
 """If a bold text has this many words, its sentence becomes the heading of a slide."""
-_GOES_ON: Final = ("So ", "But ", "And ")  # not translated
+_GOES_ON: Final = ("So ", "But ", "And ", "That ", "It ", "They ", "所以", "但", "于是", "它")  # not translated
 """A sentence that begins with such a word needs the sentence before it."""
 
 
@@ -90,7 +91,7 @@ def _solution(show: LessonShow) -> list[Slide]:
     show.solve()
     if show.board is not None:
         title = play.words.clusters[play.step.board] if show.players else play.label
-        slides += [Slide(replace(it, reason=plain(it.reason)), title) for it in show.board.show.sheets[1:]]
+        slides += [Slide(replace(it, reason=plain(it.reason)), title) for it in _board_sheets(play)[1:]]
     for number, player in enumerate(show.players):
         if player is not resting[number]:
             slides += [_beat(show, number, beat) for beat in range(len(player.show.beats))]
@@ -100,11 +101,18 @@ def _solution(show: LessonShow) -> list[Slide]:
     return slides
 
 
+def _board_sheets(play: LessonPlay) -> list[Sheet]:
+    """Return a sheet for each state of the step's board. A sheet without a sentence gets the board's title."""
+    sheets = (board.slide(before) for before, board in pairwise((play.boards[0], *play.boards)))
+    return [replace(it, sentence=it.sentence or play.words.clusters[play.step.board]) for it in sheets]
+
+
 def _task(play: LessonPlay, last_slide: int) -> Task:
-    given = (it.command for it in play.step.solution if isinstance(it, Give))
+    given = [it.command for it in play.step.solution if isinstance(it, Give)]
+    needed = frozenset(map(word_of, given)) | {"other" for it in play.step.solution[:1] if not isinstance(it, Give)}
     commands = tuple(it.text for it in given if isinstance(it, Propose))
     first = play.session.lanes[0].position if play.session.lanes else 0
-    return Task(play.step.allow, commands, last_slide, partial(_reaches_goal, play.step, first))
+    return Task(play.step.allow, needed, commands, last_slide, partial(_reaches_goal, play.step, first))
 
 
 def _reaches_goal(step: LessonStep, first: int, timeline: Timeline, last: int) -> bool:
@@ -140,10 +148,14 @@ def _text_slides(page: Slide, text: str, *, title: str) -> list[Slide]:
 
 
 def _reminder(text: str) -> str:
-    """Return the last sentences of a situation, as many as fit into the line below its question, or at least one."""
+    """Return the last sentences of a situation, as many as fit into the line below its question.
+
+    Return "" if these sentences need an earlier one: alone, they could look like a hint at the answer.
+    """
     found = [it for paragraph in paragraphs(text) for it in sentences_of(paragraph) if it[0] not in "(（"]
     endings = [sentences(*found[first:]) for first in range(len(found))]
-    return next((it for it in endings if fits_one_line("", it) and not it.startswith(_GOES_ON)), "".join(endings[-1:]))
+    fitting = [it for it in endings if fits_one_line("", it)] or endings[-1:]
+    return next((it for it in fitting if not it.startswith(_GOES_ON)), "")
 
 
 def _with_caption(page: Slide, sentence: str, reason: str = "") -> Slide:
@@ -161,7 +173,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
         tables.remove(table)
         values = Values(table.names[0], of_each_node(story.timeline.state(moment[1]), table.names[0]))
     rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
-    title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
+    title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else ""
     if isinstance(beat, Deletion) and act.end.check:  # The students must look at the conflict, and not at the check.
         act = replace(act, end=replace(act.end, check=None, lit=beat.index))
     elif act.flights and (check := act.end.check) and check.node == act.end.rows[-1].name:  # Its arrows have room.
@@ -173,7 +185,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
 def _page(show: LessonShow) -> Slide:
     """Return a slide with the last picture of the step's clusters and board. Nothing moves on this slide."""
     lasts = [_beat(show, number, len(it.show.beats) - 1) for number, it in enumerate(show.players)]
-    board = show.board.show.sheets[-1] if show.board else None
+    board = _board_sheets(show.play)[-1] if show.board else None
     if board and not lasts:
         lasts = [Slide(board, show.play.label or board.sentence)]
     elif board and board.act:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import Crash, Heal, Partition, Pause, Restart, Resume
+from raftlab.core.commands import Crash, Heal, Partition, Pause, Restart, Resume, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
@@ -97,6 +97,8 @@ class ChosenNode(Layer):
             action.give(Crash(name))
         elif key == "z":
             action.give(Resume(name) if node.status is PAUSED else Pause(name))
+        elif key == "e":
+            action.give(SetTimer(name, 0))
         elif key == "/":
             action.give(presenter.offers.partition((name,)))
         elif key == "x":

@@ -19,6 +19,7 @@ CRASH: Final = ("c", tr("crash"))
 RESTART: Final = ("r", tr("restart"))
 PAUSE: Final = ("z", tr("pause"))
 RUN_AGAIN: Final = ("z", tr("run again"))
+ELECT: Final = ("e", tr_as("key", "election"))
 WRITE: Final = ("w", tr("write"))
 CUT: Final = ("/", tr_as("action", "cut"))
 REPAIR: Final = ("x", tr("repair"))
@@ -26,6 +27,7 @@ UNDO: Final = ("u", tr("undo"))
 
 COMMAND_HINTS: Final = {
     "crash": CRASH, "restart": RESTART, "pause": PAUSE, "propose": WRITE, "partition": CUT, "heal": REPAIR,
+    "timer": ELECT,
 }  # fmt: skip
 """The hint for each command that a teacher can give, by the command's word in a lesson."""
 COMMAND_KEYS: Final = tuple(key for key, _ in COMMAND_HINTS.values())

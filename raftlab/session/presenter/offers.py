@@ -13,7 +13,18 @@ from raftlab.scene.lecture.screens import Key
 from raftlab.scene.reach import has_majority, longer_logs, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.status import why_request_waits
-from raftlab.session.presenter.keys import COMMAND_HINTS, CRASH, GO_ON, PAUSE, REPAIR, RESTART, RUN_AGAIN, UNDO, WRITE
+from raftlab.session.presenter.keys import (
+    COMMAND_HINTS,
+    CRASH,
+    ELECT,
+    GO_ON,
+    PAUSE,
+    REPAIR,
+    RESTART,
+    RUN_AGAIN,
+    UNDO,
+    WRITE,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -29,6 +40,11 @@ _BUYERS: Final = ("Kim", "Mia", "Max", "Zoe", "Sam", "Amy", "Joe", "Liz", "Ben",
 def has_dashed_entry(scene: Scene) -> bool:
     """Return whether the picture's leader has an entry that waits for its commit."""
     return any(it.state == "waiting" for row in scene.after.rows if row.role == "leader" for it in row.log)
+
+
+def has_keys_for(task: Task) -> bool:
+    """Return whether a teacher can give each command of the task's solution."""
+    return task.needed <= COMMAND_HINTS.keys()
 
 
 class Offers:
@@ -169,14 +185,16 @@ class Offers:
             return (RUN_AGAIN, CRASH)
         is_cut_off = all(cluster.is_cut(name, other) for other in cluster.nodes if other != name)
         hints = (CRASH, PAUSE, REPAIR if is_cut_off else ("/", tr_as("action", "cut off")))
-        return (*hints, WRITE) if node.role is LEADER else hints
+        if node.role is LEADER:
+            return (*hints, WRITE)
+        return (*hints, ELECT) if self.player.lane.can_fork else hints  # We can't set the timer of a real node.
 
     def task_hints(self, task: Task) -> tuple[Key, ...]:
         player = self.player
         solution_follows = player.at_end if player.has_acted else player.beat == task.last_slide
         go_on = ("PageDown", tr("show a solution")) if solution_follows else GO_ON
         own = [COMMAND_HINTS[it] for it in task.allowed if it in COMMAND_HINTS and player.can_act]
-        return (self.digits_hint(), *own, go_on) if own else (go_on,)
+        return (self.digits_hint(), *own, go_on) if own and has_keys_for(task) else (go_on,)
 
     def hints_without_majority(self) -> tuple[Key, ...]:
         """Return the keys that can bring a majority back, and what the next PageDown will do."""

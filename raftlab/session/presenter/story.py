@@ -14,9 +14,9 @@ from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture.screens import Key, LectureScreen
 from raftlab.session.presenter.acting import PlannedCut, TeacherAction
-from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, HELP, NEXT, UNDO, WRITE
+from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, ELECT, HELP, NEXT, UNDO, WRITE
 from raftlab.session.presenter.layer import Layer
-from raftlab.session.presenter.offers import has_dashed_entry
+from raftlab.session.presenter.offers import has_dashed_entry, has_keys_for
 from raftlab.session.presenter.part_list import PartList
 from raftlab.session.real_player import RealPlayer
 
@@ -27,7 +27,9 @@ if TYPE_CHECKING:
 _NODE_FIRST: Final = tr(
     "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
 )
-_HELP: Final = tr("Press a node's number, and then c, r, z, w or /. To cut off several nodes, press / first.")
+_ELECTION: Final = tr("Press a node's number first. Then e starts an election on this node.")
+_HELP: Final = tr("Press a node's number, and then a command's key. To cut off several nodes, press / first.")
+_IN_YOUR_HEAD: Final = tr("Solve this task in your head. Then you will see a solution.")
 _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
@@ -133,6 +135,8 @@ class Story(Layer):
             action.repair()
         elif key == "w":
             action.write()
+        elif key == "e":
+            reply.message = sentences(_ELECTION, presenter.offers.how_to_count())
         else:
             reply.message = sentences(_NODE_FIRST, presenter.offers.how_to_count())
 
@@ -191,8 +195,8 @@ class Story(Layer):
             hints = (("o", tr("rule off")), *hints)
         if not player.can_act:
             return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
-        undo = (UNDO,) if player.lane.can_fork else ()
-        hints = (presenter.offers.digits_hint(), *COMMAND_HINTS.values(), *undo, *hints)
+        commands = (it for it in (*COMMAND_HINTS.values(), UNDO) if player.lane.can_fork or it not in (ELECT, UNDO))
+        hints = (presenter.offers.digits_hint(), *commands, *hints)
         return LectureScreen(self.scene(), keys=hints, message=sentences(_HELP, presenter.offers.how_to_count()))
 
     def _first_view(self, scene: Scene) -> LectureScreen:
@@ -206,7 +210,9 @@ class Story(Layer):
         presenter, player = self.presenter, self.presenter.player
         if player.has_acted and player.at_end and task.is_solved(player.lane.timeline, player.lane.position):
             scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
-        return LectureScreen(scene, keys=presenter.offers.task_hints(task), message=presenter.reply.message)
+        heading = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD
+        hints = presenter.offers.task_hints(task)
+        return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
 
     def _beat_view(self, scene: Scene) -> LectureScreen:
         offers, reply, rule = self.presenter.offers, self.presenter.reply, self.presenter.part.rule
