@@ -39,7 +39,6 @@ import os
 import re
 import threading
 import time
-import types
 import zlib
 
 FILE = open(os.environ["RAFTLAB"], "ab", buffering=0) if os.environ.get("RAFTLAB") else None  # noqa: SIM115
@@ -89,7 +88,7 @@ class Record:
         line = {"first": 1, **self.state()}
         log = list(line.pop("log"))
         line["last"] = line["first"] + len(log) - 1
-        return line, log, (line["term"], line.get("vote"), line["last"], [(it[0], _text(it[1])) for it in log[-1:]])
+        return line, log, (line["term"], line.get("vote"), line["last"], [term for term, _ in log[-1:]])
 
     def __enter__(self):
         self.lock.acquire()
@@ -119,8 +118,7 @@ def _sum(command):
     """Return a checksum of the command as JSON, or 0 for none. It is negative if JSON changes a type in the command."""
     try:
         copy = json.loads(json.dumps(command, default=_plain))
-        is_plain = repr(copy) == repr(command) or isinstance(command, types.SimpleNamespace)
-        return zlib.crc32(json.dumps(copy, sort_keys=True).encode()) * (1 if is_plain else -1)
+        return zlib.crc32(json.dumps(copy, sort_keys=True).encode()) * (1 if repr(copy) == repr(command) else -1)
     except Exception:
         return 0
 

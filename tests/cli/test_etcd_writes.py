@@ -473,7 +473,9 @@ def test_wals_of_different_logs_are_not_mixed(other: Writer, tmp_path: Path) -> 
     assert "Give only one DIR" in result.output
 
 
-@pytest.mark.parametrize(("other_node", "commit", "keys"), [(0xB, 9, "ad"), (0xB, 3, "a"), (0xA, 9, "")])
+@pytest.mark.parametrize(
+    ("other_node", "commit", "keys"), [(0xB, 4, "ad"), (0xB, 9, "ad"), (0xB, 3, "a"), (0xA, 9, "")]
+)
 def test_two_damaged_wals_prove_the_writes_that_both_have(other_node: int, commit: int, keys: str, tmp_path) -> None:
     wals = []
     for node, damaged, commit_index in ((0xA, b"bbb", 9), (other_node, b"ccc", commit)):

@@ -100,6 +100,9 @@ def test_wals_that_end_before_the_database_get_a_note(last_entry: int, has_note:
         ({19: b"x", 20: b"c"}, 20, 0xB, "this entry's data$"),  # The node has joined later.
         ({19: b"c", 20: b"x"}, 20, 0xA, "this entry's data$"),  # A database can lack the data of its last entry.
         ({19: b"a", 20: b"b", 21: b"c"}, 21, 0xA, "doesn't match"),
+        ({19: b"x", 20: b"c", 21: b"cc"}, 21, 0xA, "this entry's data$"),
+        ({20: b"a"}, 20, 0xB, "no node in common"),
+        ({18: b"a", 20: b"b"}, 20, 0xA, "can't check"),  # Entry 19 is unknown.
         ({19: b"x", 20: b"c", 21: b"c"}, 21, 0xA, "can't check"),
         ({19: b"a", 20: b"b"}, 19, 0xA, "can't check"),  # Perhaps a leader has replaced entry 20.
         ({18: b"a", 19: b"b"}, 19, 0xA, "can't check"),  # Entry 20 is unknown.
@@ -117,7 +120,7 @@ def test_the_last_puts_show_whether_a_file_belongs_to_the_wal(puts, commit, node
     result = CliRunner().invoke(main, ["etcd", "writes", str(tmp_path), "--after", str(file)])
 
     assert re.search(answer, " ".join(result.stderr.split()).rstrip("."))
-    assert bool(result.exit_code) == (answer == "doesn't match")
+    assert bool(result.exit_code) == (answer in ("doesn't match", "no node in common"))
 
 
 def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
@@ -126,4 +129,4 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
     wal.write(tmp_path / "wal")
     file = written(tmp_path, meta(1, 3), b"?", leaf({b"a": b"", b"b": b""}), buckets(20, members_page=2))
 
-    assert "had other nodes" in read_writes([tmp_path], file)[1][-1]
+    assert "had other nodes" in read_writes([tmp_path, tmp_path / "wal"], file)[1][-1]

@@ -93,7 +93,7 @@ def _use_first_texts(lines: list[FileLine]) -> None:
 
 
 def _contradict(one: object, other: object) -> bool:
-    """Return whether each text has a word that the other lacks. JSON can only remove words, such as an Enum's name."""
+    """Return whether each text has a word that the other lacks. A copy after JSON often only lacks some words."""
     if one == other:
         return False
     first, second = command_words(str(one)), command_words(str(other))

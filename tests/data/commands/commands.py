@@ -1,4 +1,5 @@
 import sys
+from collections import OrderedDict
 from dataclasses import dataclass, make_dataclass
 from enum import Enum
 from types import SimpleNamespace
@@ -55,6 +56,7 @@ SAME.append((Get("x"), SimpleNamespace(key="x")))
 PAIRS["OtherClass"] = [([Get("x"), Delete("y")], [Get("x"), Get("y")])]
 SAME.append(([UUID(int=1)], [str(UUID(int=1))]))
 SAME.append((Op(Kind.PUT, Get("x")), Op(1, {"key": "x"})))
+SAME.append(([Get("x"), Get("y")], [SimpleNamespace(key="x"), OrderedDict(key="y")]))
 PAIRS["OtherFunction"] = [((dataclass, "x"), (make_dataclass, "x"))]
 PAIRS["Empty"] = [("x=1", "")]
 for node, role in enumerate(["leader", "follower"]):

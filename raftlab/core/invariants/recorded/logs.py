@@ -331,7 +331,7 @@ def commands_differ(one: str, other: str) -> bool:
 def command_words(command: str) -> Counter[str]:
     """Return the words of a command, without the details that can change on the way to another node."""
     command = re.sub(r"(0x|@)[0-9a-fA-F]{5,}| m=[-+]\d+\.\d{9}", "", command)  # addresses, and Go's monotonic clock
-    command = command.replace("bytearray(", "(")  # In Python, a socket can turn bytes into a bytearray.
+    command = re.sub(r"\b(bytearray|namespace|OrderedDict)\(", "(", command)  # Python's decoders can add these classes.
     # After JSON, each number can be a float. Then Go prints 1000000 as 1e+06, and a long number loses digits.
     command = re.sub(r"\b(\d(\.\d+)?e\+\d+|\d{16,})\b", lambda it: f"{float(it[0]):.0f}", command)
     return Counter(re.findall(r"-?\w+", command))
