@@ -53,7 +53,7 @@ async def test_enter_goes_on_and_b_goes_back() -> None:
     async with showing(learning) as (app, pilot):
         await pilot.press("enter")
         await pilot.pause()
-        assert "Watch: there is a leader" in words_in(app, "#text")
+        assert "Watch until: there is a leader" in words_in(app, "#text")
 
         await pilot.press("enter")
         assert screen(app).show.is_playing

@@ -152,11 +152,11 @@ class LessonControls:
 
     @property
     def goal(self) -> str:
-        """Return the step's question, or its goal in the form "Goal: ..." or "Watch: ..."."""
+        """Return the step's question, or its goal in the form "Goal: ..." or "Watch until: ..."."""
         step, text = self.play.step, self.play.goal_text
         if step.answer or not text:
             return text
-        return tr("Watch: {text}", text=text) if step.kind == "watch" else tr("Goal: {text}", text=text)
+        return tr("Watch until: {text}", text=text) if step.kind == "watch" else tr("Goal: {text}", text=text)
 
     @property
     def hints(self) -> list[str]:
