@@ -78,7 +78,8 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
         return CaseOutcome(State.REMOVED, start, nodes)
     if case.is_back or start:
         return CaseOutcome(State.PERHAPS_REPAIRED, start, nodes)
-    if not until or case.has("corrected"):
+    can_be_harmless = case.kind == "new-database" and not case.has("last_restored")
+    if not until or case.has("corrected") or can_be_harmless:
         return CaseOutcome(State.NOTHING_TO_SAY)
     return CaseOutcome(State.NO_SIGN_OF_AN_END)
 

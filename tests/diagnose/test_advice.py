@@ -537,7 +537,7 @@ def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     [
         ("copyrun-34", "Risk: n2 is down at the end of these files. So this step stops all writes"),
         ("copyrun-34", "Probably the process at n3's address confirmed them with n2's ID."),
-        ("twodamaged-34", "on e2's machine, and look for disk errors. Do this step for e3, too."),
+        ("twodamaged-34", "on the machines of e2 and e3, and look for disk errors."),
         ("twodamaged-34", "snapshot restore DB --name NAME"),
         ("torn-35", "etcdctl member add n2 --peer-urls="),
         ("oneway-35", "Run this command on the machine of n1."),

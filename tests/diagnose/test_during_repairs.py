@@ -1,7 +1,8 @@
 """Answers for real etcd log files that end before, during or just after a repair.
 
 Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
-"foreign-directory" and "own-cluster-repaired" lack most of the repeated lines about different cluster IDs.
+"foreign-directory", "own-cluster-repaired" and "directories-before-restore" lack most of the repeated lines about
+different cluster IDs.
 """
 
 from __future__ import annotations

@@ -51,3 +51,27 @@ def test_a_majority_that_is_still_down_comes_before_a_new_database(tmp_path: Pat
 
     assert kinds.index("majority-lost") < kinds.index("new-database")
     assert findings[0].place_of("prepare-rebuild") is not None
+
+
+@pytest.mark.parametrize("folder", ["two-damaged-databases", "restored-then-damaged"])
+def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str) -> None:
+    starts = [it for it in re.split(r"[.\n]", answer(folder)) if "nodes together" in it]
+
+    assert ["nobody has ever restored this cluster" in it for it in starts] == [True, True]
+    assert re.search("Risk: .*overwrite the last database with these keys", answer(folder))
+    assert re.search("the databases in your copies.*wrote long ago.*Among the files that have this key", answer(folder))
+
+
+def test_many_entries_without_keys_prove_no_loss() -> None:
+    text = answer("only-leases")
+
+    assert "perhaps lost old keys" in text
+    assert "This start is harmless if" in text
+    assert "this trouble has ended" not in text
+
+
+def test_a_new_database_comes_before_the_errors_that_it_has_ended() -> None:
+    text = answer("damaged-and-short-moved")
+
+    assert text.startswith("n1 and n2 started with an empty database")
+    assert "another problem" not in text

@@ -73,6 +73,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("three-snapshots", "n1, n2 and n3 were restored from at least 3 different snapshots"),
         ("two-empty-cannot-join", "If n2 works again now, skip the next steps."),
         ("no-databases", "Among the files that have this key"),
+        ("no-databases", "Do this step for n"),
         ("databases-made-from-wals", "check your newest keys, and the oldest keys that no client has changed."),
         ("damaged-wals-with-users", "export ETCDCTL_USER=root:PASSWORD"),
         ("open-files", "If you have raised the limit, restart n1."),
@@ -174,3 +175,35 @@ def test_the_advice_checks_a_silent_process_only_once() -> None:
 
 def test_the_way_to_repeat_the_writes_has_its_own_line() -> None:
     assert re.search(r"`--last 100000`.*\n +Save the commands in `writes.sh`", answer("no-databases"))
+
+
+@pytest.mark.parametrize("words", ["has been compacted", "PreVote", "lost its role", "log was behind"])
+def test_a_restart_of_all_nodes_causes_no_other_finding(words: str) -> None:
+    assert words not in answer("healthy-restarts-34")
+
+
+def test_a_restore_that_has_worked_does_not_explain_different_cluster_ids() -> None:
+    main, *_ = diagnosed(REPAIRS / "directories-before-restore").findings
+
+    assert main.kind == "cluster-id-mismatch"
+
+
+def test_the_user_lists_the_keys_before_trusting_a_restored_majority() -> None:
+    _, step, *_ = system_of("etcd").advice["restored-differently"]
+
+    assert "--keys-only" in step.command
+
+
+@pytest.mark.parametrize(
+    ("folder", "words", "count"),
+    [("damaged-and-short", "cp -a", 1), ("two-damaged-wals", "still need", 0)],
+)
+def test_the_advice_has_no_needless_step(folder: str, words: str, count: int) -> None:
+    assert answer(folder).partition("Also found")[0].count(words) == count
+
+
+def test_one_step_checks_the_disks_of_all_nodes_that_work_again() -> None:
+    text = answer("databases-made-from-wals")
+
+    assert "on the machines of n1, n2 and n3" in text
+    assert "The steps above" not in text

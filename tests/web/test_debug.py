@@ -1180,7 +1180,7 @@ def test_a_lost_majority_comes_before_the_trouble_of_a_node_that_it_does_not_nee
 def test_the_steps_for_the_whole_cluster_are_not_repeated_for_each_node():
     advice = texts(outage("twodamaged-34"), "aside")[0]
 
-    assert "on e2's machine, and look for disk errors. Do this step for e3, too." in advice
+    assert "on the machines of e2 and e3, and look for disk errors." in advice
     assert "restore each node from it. Do this step" not in advice.replace("`", "")
 
 

@@ -109,6 +109,12 @@ def _has_ended_before(case: Case, other: Case) -> bool:
     return _lasts(other) and (case.is_back or was_only_slow) and (is_earlier or are_fatal)
 
 
+def _has_ended_with_a_new_database(case: Case, other: Case) -> bool:
+    """Return whether a node starts again after a fatal error, but can now lack old keys."""
+    is_later = other.kind == "new-database" and case.node in other.nodes and case.start_us < other.end_us
+    return is_later and case.has("exits") and case.is_back
+
+
 def _is_a_short_silence(case: Case, other: Case) -> bool:
     """Return whether a leader didn't answer for a moment, and the cluster really lost this leader later."""
     is_same_leader = (case.kind, other.kind, other.node) == ("unreachable", "leader-lost", case.node)
@@ -132,6 +138,7 @@ _REASONS_TO_WAIT: Final = (
     _is_a_restart_during,
     _is_part_of_a_mixed_restore,
     _has_ended_before,
+    _has_ended_with_a_new_database,
     _is_a_short_silence,
     _is_shorter_than_refusals,
 )

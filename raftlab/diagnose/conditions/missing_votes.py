@@ -8,7 +8,15 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import CLUSTER_START, ELECTION_TIME, ELECTION_TIMEOUT, EVER, REPORT_DELAY, SLACK
+from raftlab.diagnose.windows import (
+    CLUSTER_START,
+    ELECTION_TIME,
+    ELECTION_TIMEOUT,
+    EVER,
+    JUST_BEFORE,
+    REPORT_DELAY,
+    SLACK,
+)
 
 
 def is_after_the_first_start(case: Case) -> bool:
@@ -24,6 +32,19 @@ def is_after_the_first_start(case: Case) -> bool:
     starts = history.all("started", ANY_NODE, win.at_us - CLUSTER_START, win.at_us)
     is_new_cluster = starts and all(it.has_no_data for it in starts)
     return not (is_near_first_win and is_new_cluster)
+
+
+def is_after_a_full_restart(case: Case) -> bool:
+    """Check that the case isn't only about the first elections after a restart of all nodes, whose terms can differ."""
+    history, nodes = case.history, {*case.history.files, *case.voters}
+    for sign in case.signs:
+        late_us = SLACK if sign.name == "search" else ELECTION_TIME  # A refusal to vote can come after the win.
+        win = history.first("new-leader", start_us=sign.end_us - late_us)
+        since_us = max(win.at_us, sign.end_us) - JUST_BEFORE if win else EVER
+        starts = (history.last("started", it, since_us, sign.at_us) for it in nodes)
+        if not all(it and not it.has_no_data for it in starts):
+            return True
+    return False
 
 
 def keeps_asking(case: Case) -> bool:

@@ -21,9 +21,9 @@ _OWN_ENTRIES: Final = 10
 
 
 def find_restored_start(case: Case) -> bool:
-    """Find the node's last start, if this start was from a restored snapshot."""
+    """Find the node's last start, if this start was from a restored snapshot, and can have caused the errors."""
     start = case.history.last("started", case.node, end_us=case.first.at_us + SLACK)
-    return bool(start and start.restored) and case.mark("start", start)
+    return bool(start and start.restored) and not _restore_has_worked(case) and case.mark("start", start)
 
 
 def add_later_repair(case: Case) -> None:
@@ -56,7 +56,18 @@ def find_different_restores(case: Case) -> bool:
     if all(_works_after(case.history, it, case.end_us) for it in case.nodes):
         # The repair has worked. So a start after the last error is the repair, even if it comes within `SLACK`.
         early &= {it.node for it in starts if it.at_us <= case.end_us}
-    return len(early.intersection(case.nodes)) > 1
+    return len(early.intersection(case.nodes)) > 1 and not _restore_has_worked(case)
+
+
+def _restore_has_worked(case: Case) -> bool:
+    """Return whether the two nodes of the first error were in one cluster after the last restore."""
+    history, error = case.history, case.first
+    since_us = max((it.at_us for it in history.all("started", end_us=error.at_us + SLACK) if it.restored), default=EVER)
+    own, other = (
+        {node, *(it.peer for it in history.all("follows", node, since_us, error.at_us))}
+        for node in (error.node, error.peer)
+    )
+    return not own.isdisjoint(other)
 
 
 def _starts_of_the_last_attempt(case: Case) -> list[Sign]:

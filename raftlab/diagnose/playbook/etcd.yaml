@@ -30,6 +30,7 @@ signs:
   harmless:  # These lines show no trouble, but the patterns below would match them.
     - 'leadership transfer failed|failed to transfer leadership|skipped revision in compaction hash'
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
+    - 'failed to apply request…compaction:<…has been compacted'  # At each start, etcd 3.4 repeats an old `compact`.
   slow-disk: ['^slow fdatasync \(took: {took}']
   heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
   slow-writes: ['^process raft request \(duration: {took}']
@@ -307,26 +308,26 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   rebuild:
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
-      reason: If the node's WAL still has all entries, etcd makes a new database from them in the next step. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest unchanged keys.
-    - text: "{?with_bad_database}If you have moved `member/snap`, start the nodes together. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+      reason: If the node's WAL still has all entries, etcd makes a new database from them at the next start. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest unchanged keys.
+    - text: "{?with_bad_database}If you have moved `member/snap`, and nobody has ever restored this cluster, start the nodes together. Otherwise, or if you aren't sure, skip this step. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
-      risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
+      risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       reason: A majority also applies the last entries in the WAL.
-    - text: "If you still need to rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
+    - text: "If you rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
       reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
     - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
       - &compare-files
-        text: "{?!two_versions}For a rebuild, compare the databases of all nodes, and your backups. Think of a key that clients wrote long ago and never changed. Among the files that have this key, choose the one with the highest revision."
+        text: "{?!two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of a key that clients wrote long ago and never changed. Among the files that have this key, choose the one with the highest revision."
         command: etcdutl snapshot status DB -w table
         risk: "Risk: if etcd has made a new database from a WAL, this database can lack the keys of an earlier restore. So the revision alone isn't enough."
-        reason: Run this command for each file. To look for your key, run `grep -cF YOUR_KEY DB`. The result 0 means that the file lacks this key. A higher result can also come from other text in the file, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So if a node with a good database was in the majority until the last writes, prefer its database. Older backups can lack changes, and so can nodes that left the majority earlier.
+        reason: Run this command for each file. To look for your key, run `grep -cF YOUR_KEY DB`. The result 0 means that the file lacks this key. A higher result can also come from other text in the file, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So if a node was in the majority until the last writes, and its database has your key, prefer it. Older backups can lack changes, and so can nodes that left the majority earlier.
       - <<: *compare-files
-        text: "{?two_versions}For a rebuild, compare the databases of all nodes, and your backups. The highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need. Take its newest file."
-        risk: "Risk: a file with a higher revision can lack the keys of the other version. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
+        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of a key that clients wrote long ago and never changed. Among the files that have this key, the highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need, and use this rule for its files."
+        risk: "Risk: a file with a higher revision can lack the keys of the other version, or of an earlier restore. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
     - text: "If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. If you haven't moved this node's `member/snap` away yet, do that now, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
-      reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If a majority still has its WALs, first start these nodes together. Then they also apply the last entries.
+      reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If nobody has ever restored this cluster, and a majority still has its WALs, first start these nodes together. Then they also apply the last entries. After a restore, don't do this, because a leader's new database can overwrite the restored keys.
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it. If it is a node's `member/snap/db`, add `--skip-hash-check`."
         wipes: true
@@ -456,7 +457,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - &save-each {text: Save a snapshot of each node. Use a different file for each node., purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
       - text: List the keys of each node. Find out which keys your clients need most.
         wipes: true
-        command: etcdctl --endpoints=CLIENT_URL get "" --prefix --keys-only --consistency=s
+        command: &list-keys etcdctl --endpoints=CLIENT_URL get "" --prefix --keys-only --consistency=s
         reason: To see the values too, leave out `--keys-only`. A higher revision doesn't prove that a node has all keys.
       - *stop-all
       - *restore
@@ -497,7 +498,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         starts: [misplaced]
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
-        risk: *empty-vote
+        risk: &empty-vote "Risk: a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       - text: "{?cannot_commit}Without {to_repair}, the cluster has no majority. So repair {to_repair} first. This report has separate advice for that."
         repair_first: [to_repair]
         risk: *empty-vote
@@ -597,7 +598,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "{?!wal}When the cluster works again, check your newest keys, and the oldest keys that no client has changed."
       reason: If somebody has moved `member/snap`, etcd has made a new database from the WAL. If the cluster was ever restored from a snapshot, this database lacks that snapshot's keys.
-    - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
+    - text: "Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
     - text: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
     - text: "{?!back}Check that {node} still has its `.wal` files. If they are there, start {node} with its old data."
@@ -758,8 +759,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *one-version
   restored-differently:
     - *before-restore
-    - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and keep a copy of its data. Then add it again with an empty directory.
+    - text: If a majority has a leader, list the keys of each node with the command below. If the majority has all keys that you need, don't stop its nodes. Remove each node that isn't in this majority, and keep a copy of its data. Then add it again with an empty directory.
       wipes: true
+      command: *list-keys
+      reason: Look for your oldest keys, and for the keys that clients have written since the restore. Another node can have keys that the majority lacks.
     - <<: *stop-all
       text: "If there is no such majority, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
@@ -1217,7 +1220,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If no node has the old keys, find the backup that you used for the last restore. Restore it as a separate cluster with one node. Start this node, and save its keys in `keys.json`.
       wipes: true
       command: *save-keys
-      reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that backup. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. If you have a newer backup that has the old keys, use that one.
+      reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that backup. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. If you have a newer backup that has the old keys, use that one. An old copy of `member/snap/db` with these keys also works, with `--skip-hash-check`.
     - <<: *put-keys
       text: "If you have saved keys in `keys.json`, add those that the repaired cluster lacks. This script never overwrites or deletes a key."
     - text: If you have added keys, list the writes since the restore. If the last write of an added key is a `del`, delete this key again. Also check the keys of each transaction.

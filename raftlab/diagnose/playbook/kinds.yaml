@@ -873,11 +873,12 @@ new-database:
   about: cluster
   when: [find_new_databases]
   headline:
-    - "{?low_revision}{nodes} started with an empty database, so old keys can be missing."
+    - "{?low_revision}{?last_restored}{nodes} started with an empty database, so old keys can be missing."
+    - "{?low_revision}{nodes} started with an empty database, and perhaps lost old keys."
     - "{nodes} started without <nodes:its snapshot|their snapshots>, and perhaps lost old keys."
   effect:
     - "{?low_revision}{?last_restored}etcd fills an empty database from the Raft log on disk (the WAL). But the WAL lacks the keys that came from the restored snapshot. A node without these keys still looks healthy."
-    - "{?low_revision}etcd fills an empty database from the Raft log on disk (the WAL). If the cluster was ever restored from a snapshot, the WAL lacks that snapshot's keys. A node without these keys still looks healthy."
+    - "{?low_revision}etcd fills an empty database from the Raft log on disk (the WAL). If the cluster was ever restored from a snapshot, the WAL lacks that snapshot's keys. A node without these keys still looks healthy. This start is harmless if nobody has ever restored the cluster, or if that snapshot had no keys."
     - "raftlab can't tell whether each database was still there. If a database is missing, etcd makes a new one from the Raft log on disk (the WAL). If the cluster was ever restored from a snapshot, the WAL lacks that snapshot's keys. A node without these keys still looks healthy."
   steps:
     first: ["{first} starts without a snapshot. Its log has {first.commit} committed entries.", "{first} starts without a snapshot."]
@@ -1338,7 +1339,7 @@ returning-node:
   sign: higher-term
   about: peer
   each: sign
-  when: [term_comes_from_lost_elections, writer_leads]
+  when: [term_comes_from_lost_elections, writer_leads, is_after_a_full_restart]
   add: [add_lost_elections, add_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost, late-answers]
   headline:
@@ -1482,7 +1483,7 @@ no-majority:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start]
+  when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start, is_after_a_full_restart]
   add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher]
   headline:
@@ -1498,7 +1499,7 @@ log-behind:
   sign: refused-log
   about: peer
   least: 2
-  when: [refusal_matters, is_after_the_first_start]
+  when: [refusal_matters, is_after_the_first_start, is_after_a_full_restart]
   add: [add_result_of_the_election, add_raised_terms]
   unless: [any]
   headline:
@@ -1743,7 +1744,7 @@ many-elections:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, is_after_the_first_start]
+  when: [keeps_asking, is_after_the_first_start, is_after_a_full_restart]
   add: [add_other_candidates, add_time_without_any_leader]
   unless: [any, many-elections]
   headline:
@@ -1768,7 +1769,7 @@ leader-lost:
   sign: new-leader
   about: peer
   each: sign
-  when: [find_unplanned_change, is_after_the_first_start]
+  when: [find_unplanned_change, is_after_the_first_start, is_after_a_full_restart]
   add: [add_lasting_slowness]
   unless: [any]
   headline: ["{?lost_majority}{node} lost its majority and stepped down.", "{?still_slow}{node} lost its role as the leader, and its requests stayed slow or timed out.", "{node} lost its role as the leader. raftlab can't tell why."]

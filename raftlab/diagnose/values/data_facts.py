@@ -119,8 +119,9 @@ class DataFacts:
 
     @property
     def rebuild_is_certain(self) -> bool:
-        """The advice rebuilds the cluster in any case. The rebuild begins with a copy of each data directory."""
-        return self.can_need_rebuild and bool(self.too_damaged)
+        """Too few voters have good data, so the advice has a rebuild. This begins with a copy of each directory."""
+        is_lost = self.too_damaged or (self._case.logged.database and not self.can_recover)
+        return self.can_need_rebuild and bool(is_lost)
 
     @cached_property
     def _wanted(self) -> list[str]:
