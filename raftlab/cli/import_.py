@@ -32,8 +32,7 @@ from raftlab.view.clock_words import clock_sentences
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
     """Turn the logs of one cluster into a trace.
 
-    If the output file already exists, raftlab keeps a copy of it. If the new trace includes the old one,
-    raftlab makes no copy.
+    raftlab keeps a copy of an existing output file, unless the new trace includes the old one.
     """
     refuse_input(trace, (*files, kind))
     with progress_bar(tr("reading")) as progress:

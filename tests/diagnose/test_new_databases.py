@@ -55,11 +55,11 @@ def test_a_majority_that_is_still_down_comes_before_a_new_database(tmp_path: Pat
 
 @pytest.mark.parametrize("folder", ["two-damaged-databases", "restored-then-damaged"])
 def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str) -> None:
-    starts = [it for it in re.split(r"[.\n]", answer(folder)) if "nodes together" in it]
+    steps = [it for it in answer(folder).splitlines() if "nodes together" in it]
 
-    assert ["nobody has ever restored this cluster" in it for it in starts] == [True, True]
+    assert [bool(re.search("ever restored this cluster.*nodes together", it)) for it in steps] == [True, True]
     assert re.search("Risk: .*overwrite the last database with these keys", answer(folder))
-    assert re.search("the databases in your copies.*wrote long ago.*Among the files that have this key", answer(folder))
+    assert re.search("the databases in your copies.*older than that restore.*Among the files that have this key", answer(folder))
 
 
 def test_many_entries_without_keys_prove_no_loss() -> None:

@@ -46,7 +46,7 @@ _PLACEHOLDERS: Final = {
     "OLD_DIR": tr(
         "OLD_DIR is a data directory that a node used before the repair, or its copy. "
         "If a node has several old directories or copies, each one can have different writes. "
-        "Then run the command for each of them, the oldest one first."
+        "In that case, run the command for each of them, the oldest one first."
     ),
     "OLD_WAL": tr("OLD_WAL is the earlier value of `--wal-dir`."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),

@@ -309,7 +309,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: If the node's WAL still has all entries, etcd makes a new database from them at the next start. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest unchanged keys.
-    - text: "{?with_bad_database}If you have moved `member/snap`, and nobody has ever restored this cluster, start the nodes together. Otherwise, or if you aren't sure, skip this step. Check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?with_bad_database}If somebody has ever restored this cluster, or if you aren't sure, skip this step. If you have moved `member/snap`, start the nodes together. Then check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
@@ -318,16 +318,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
     - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
       - &compare-files
-        text: "{?!two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of a key that clients wrote long ago and never changed. Among the files that have this key, choose the one with the highest revision."
+        text: "{?!two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, choose the one with the highest revision."
         command: etcdutl snapshot status DB -w table
         risk: "Risk: if etcd has made a new database from a WAL, this database can lack the keys of an earlier restore. So the revision alone isn't enough."
         reason: Run this command for each file. To look for your key, run `grep -cF YOUR_KEY DB`. The result 0 means that the file lacks this key. A higher result can also come from other text in the file, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So if a node was in the majority until the last writes, and its database has your key, prefer it. Older backups can lack changes, and so can nodes that left the majority earlier.
       - <<: *compare-files
-        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of a key that clients wrote long ago and never changed. Among the files that have this key, the highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need, and use this rule for its files."
+        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, the highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need, and use this rule for its files."
         risk: "Risk: a file with a higher revision can lack the keys of the other version, or of an earlier restore. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
     - text: "If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. If you haven't moved this node's `member/snap` away yet, do that now, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
-      reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If nobody has ever restored this cluster, and a majority still has its WALs, first start these nodes together. Then they also apply the last entries. After a restore, don't do this, because a leader's new database can overwrite the restored keys.
+      reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If nobody has ever restored this cluster, and a majority still has its WALs, first start these nodes together. Then they also apply the last entries. If the cluster was ever restored, don't start the nodes together, because a leader's new database can overwrite the restored keys.
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it. If it is a node's `member/snap/db`, add `--skip-hash-check`."
         wipes: true
@@ -369,7 +369,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           purpose: repeat-writes
           command: raftlab etcd writes OLD_DIR --after DB
           risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-          reason: "If DB is from before an earlier restore, use `--last 100000` instead of `--after`. In that case, leave out the writes that the cluster already has.\nSave the commands in `writes.sh`, and read raftlab's notes. Leave out the keys that clients have changed since the restore, and any mistake that you wanted to undo. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`."
+          reason: "Give one directory of each node in the same command. If the old cluster was restored after you saved DB, use `--last 100000` instead of `--after`. In that case, leave out the writes that the cluster already has.\nSave the commands in `writes.sh`, and read raftlab's notes. Leave out the keys that clients have changed since the restore, and any mistake that you wanted to undo. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`."
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
@@ -1222,10 +1222,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *save-keys
       reason: Run `etcdutl snapshot restore DB --data-dir separate`. DB is that backup. Then start one etcd with `--data-dir separate` and its own ports. Stop this etcd when you have saved the keys. If you have a newer backup that has the old keys, use that one. An old copy of `member/snap/db` with these keys also works, with `--skip-hash-check`.
     - <<: *put-keys
-      text: "If you have saved keys in `keys.json`, add those that the repaired cluster lacks. This script never overwrites or deletes a key."
+      text: "If you have saved keys in `keys.json`, add those that your real cluster lacks. This script never overwrites or deletes a key."
     - text: If you have added keys, list the writes since the restore. If the last write of an added key is a `del`, delete this key again. Also check the keys of each transaction.
       command: raftlab etcd writes DATA_DIR --last 100000
-      reason: The new database lacked the old keys, and had other revisions. So a transaction with a condition can have had a different result there. Ignore the transactions of the previous step, at the end of the list.
+      reason: The new database lacked the old keys, and had other revisions. So perhaps a transaction's condition gave the wrong result. Ignore the transactions of the previous step, at the end of the list.
     - text: After the repair, check that all nodes have the same hash and your old keys. Then start the clients, and restart all programs that watch keys.
       command: etcdctl endpoint hashkv --cluster
   restored:

@@ -46,9 +46,9 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     if data != "same" and database.nodes.isdisjoint(nodes):
         text = tr(
             "{file} and these WALs have no node in common. "
-            "Perhaps the nodes were replaced after you saved this file. Then add the DIR of a replaced node. "
-            "Or you gave another file to `snapshot restore`. "
-            "Or the old cluster was restored after you saved this file. {advice}"
+            "Check that you gave this file to `snapshot restore`. "
+            "Were the nodes replaced after you saved it? Then add the DIR of a replaced node. "
+            "Was the old cluster restored after you saved it? {advice}"
         )
         raise RaftlabError(text.format(**facts))
     # A restore with an old token keeps the IDs, but begins the indexes again. Only the data can show this.
