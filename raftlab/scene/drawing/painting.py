@@ -118,9 +118,13 @@ def _links(layout: Layout) -> list[Shape]:
 
 def _broken_link(layout: Layout, key: str, points: tuple[float, ...]) -> list[Shape]:
     """Draw a dashed line with a cross in its middle. Without the cross, the line would look like a connection."""
-    x, y = ((it[len(it) // 2] + it[(len(it) - 1) // 2]) / 2 for it in (points[::2], points[1::2]))
+    xs, ys = points[::2], points[1::2]
+    x, y = ((it[len(it) // 2] + it[(len(it) - 1) // 2]) / 2 for it in (xs, ys))
     if len(points) == 4 and any(abs(y - it) < 32 for it in layout.y.values()):
         y -= layout.row_height / 3  # A straight link passes a node's empty place. A cross there would mean this node.
+    elif xs[0] != xs[-1] and any(abs(y - layout.y[it.voter]) < 32 for it in layout.picture.arrows()):
+        at = len(xs) * (2 if xs[0] < xs[-1] else 1) // 3  # A cross on an arrow would mean that its message is lost.
+        x, y = xs[at], ys[at]
     cross = (x - 16, y - 16, x + 16, y + 16, x, y, x - 16, y + 16, x + 16, y - 16)
     return [Path(key, 1, points, layout.theme.bad, 5, DASHED), Path(f"{key} cross", 1, cross, layout.theme.bad, 7)]
 
