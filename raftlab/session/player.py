@@ -12,6 +12,7 @@ from raftlab.core.commands import AnyCommand, Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.events import CommandGiven
 from raftlab.language import tr
+from raftlab.scene.lecture.slides import SlideShow
 from raftlab.session.action_effects import ActionEffects, simulate_effects
 from raftlab.session.lane import Lane
 from raftlab.session.live_questions import LiveQuestion, crashed_count, open_questions
@@ -167,7 +168,8 @@ class Player:
     def has_modified_label(self, beat: int) -> bool:
         """Return whether a beat says that a rule is off. Before a lecture's question, this would reveal the answer."""
         is_secret = self.show.is_lecture and any(it.question for it in self.show.beats[beat:])
-        return bool(self.lane.timeline.header.modified) and not is_secret
+        normal = {"no-sessions"} if isinstance(self.show, SlideShow) else set()  # In lessons, sessions are an extra.
+        return bool(set(self.lane.timeline.header.modified) - normal) and not is_secret
 
     def _seen(self) -> list[Beat]:
         """Return the beats that the user saw before the last action."""

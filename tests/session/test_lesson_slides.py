@@ -454,3 +454,29 @@ def test_a_solution_compares_the_last_terms_at_a_surprising_win(lesson: str, ste
 
 def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
     assert "Goal: Erase" in words_at("figure-8", "erase", "Goal:")
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "sentence", "words"),
+    [
+        ("exactly-once", "again", "n2 commits", "n3 hasn't heard of the commit yet"),
+        ("exactly-once", "session", "Entries 2 and 3", "request number `#1`"),
+        ("exactly-once", "exam-bob", "With this condition", "`x` would stay 6"),
+        ("vote-rule", "before-term-3", "Part 2 of 4", "In part 1, n2 already had"),
+        ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
+        ("etcd-from-zero", "why-alone", "At first", "`shop-2`"),
+        ("etcd-from-zero", "member-add", "n1 had committed", "lesson 15 explains"),
+    ],
+)
+def test_a_slide_is_clear_without_the_slide_before_it(lesson: str, step: str, sentence: str, words: str) -> None:
+    assert words in words_at(lesson, step, sentence)
+
+
+def test_raft_without_sessions_is_not_called_modified_in_a_lesson() -> None:
+    assert "modified Raft" not in words_at("exactly-once", "no-answer", "n1 crashes")
+
+
+def test_a_crashed_node_has_no_value_in_the_column_of_values() -> None:
+    values = step_of("exactly-once", "no-answer").player.show.slides[-1].values
+
+    assert values.of_node == {"n2": "0", "n3": "0"}

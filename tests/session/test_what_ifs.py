@@ -94,6 +94,8 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         (FAST_JOINT, "n5 confirms", "1 c >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
         ("joint-consensus", "4 of 6 nodes", "1 c >", "Entry 3 lists both the old voters and the new voters."),
         ("joint-consensus", "n5 confirms", "1 c > >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
+        ("joint-consensus", "4 of 6 nodes", "4 c 5 c > w > > >", "n1's list of voters, so it gets no heartbeats."),
+        ("joint-consensus", "n4 becomes", "", "tell if entry 4 is committed"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > >", "n3 never got the entry that removes it. It gets no heart"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "steps down. n3 is removed and can't win. But its"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > > >", "n3 can't win: its log lacks the committed entry"),
@@ -211,8 +213,12 @@ def captions_after(name: str, caption: str, keys: str) -> list[str]:
 @pytest.mark.parametrize(
     ("caption", "keys", "words"),
     [
-        ("So n1 can add", "1 c", "n4 commits the new list of voters. This entry is from an older term. It is safe now"),
-        ("So n1 can add", "1 c", "n4 needs 2 votes from its voters: n4, n5 and n6."),
+        (
+            "n1 adds entry 4",
+            "1 c",
+            "n4 commits the new list of voters. This entry is from an older term. It is safe now",
+        ),
+        ("n1 adds entry 4", "1 c", "n4 needs 2 votes from its voters: n4, n5 and n6."),
         ("So entry 3", "1 c", "It isn't a voter any more. The new list of voters is committed."),
         ("get the log", "1 c", "n3 doesn't continue the membership change. The new list of voters isn't in any log."),
         ("get the log", "1 c 6 c", "n3 doesn't continue the membership change."),
@@ -236,7 +242,7 @@ def test_an_entry_that_adds_only_learners_is_not_called_a_new_list_of_voters() -
         ("get the log", "2 c 1 c", "haven't changed: they are still n1, n2 and n3."),
         ("Can n1 commit", "5 c 6 c", "The membership change isn't finished."),
         ("Can n1 commit", "1 c", "The voters have changed: they are now n4, n5 and n6."),
-        ("So n1 can add", "1 c", "The voters have changed: they are now n4, n5 and n6."),
+        ("n1 adds entry 4", "1 c", "The voters have changed: they are now n4, n5 and n6."),
         ("leader of term 2", "5 c", ""),
     ],
 )
@@ -267,7 +273,7 @@ def test_no_bar_answers_the_question_about_the_joint_entry() -> None:
 
 
 def test_the_remark_about_colours_does_not_make_a_reason_too_long() -> None:
-    beats = presenter_after("joint-consensus", "So n1 can add", "1 c").player.show.beats
+    beats = presenter_after("joint-consensus", "n1 adds entry 4", "1 c").player.show.beats
 
     assert all(fits_one_line(it.sentence, it.reason) for it in beats)
 
@@ -306,7 +312,7 @@ def test_a_what_if_after_a_removal_counts_voters_and_names_the_list_once(keys: s
 
 
 def test_a_removed_node_has_its_label_in_a_what_if() -> None:
-    show = presenter_after("joint-consensus", "So n1 can add", "1 c").player.show
+    show = presenter_after("joint-consensus", "n1 adds entry 4", "1 c").player.show
     rows = show.act(len(show.beats) - 1).end.rows
 
     assert [it.group for it in rows if it.is_learner and it.status == "up"] == ["removed, unaware"] * 2
@@ -356,8 +362,8 @@ HALVES = "/ 1 2 3 enter"
         (SINGLE, "removes n3", "/ 1 3 enter", "can't reach n2 and n4. Leader n1 reaches no majority"),
         (SINGLE, "counts n4", "2 c 1 c", "No running node uses n1's new list of voters. Too few voters still run."),
         (SINGLE, "removes n3", "1 c", "No running node uses n1's new list of voters. A majority still runs."),
-        (JOINT, "So n1 can add", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
-        (JOINT, "So n1 can add", HALVES, "n1 has no votes. It isn't in its own list of voters."),
+        (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
+        (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),
         (JOINT, "no longer counts itself", "1 c", "A majority still runs."),
         (SINGLE, "commits the new list", "1 c", "3 of 4 nodes still run. That is a majority."),
         (SINGLE, "starts to send", "4 c", "n2 and n3 do not have the leader's newest entry yet."),
@@ -375,7 +381,7 @@ def test_a_crash_gets_no_verdict_if_a_list_on_its_way_can_change_the_majority() 
 
 
 def test_a_caption_names_the_lost_terms_only_once() -> None:
-    beats = presenter_after(JOINT, "So n1 can add", HALVES).player.show.beats
+    beats = presenter_after(JOINT, "n1 adds entry 4", HALVES).player.show.beats
 
     assert [fits_one_line("", it.reason) for it in beats if "terms in a row" in it.reason] == [True]
 
@@ -470,3 +476,11 @@ def test_a_slow_entry_waits_in_the_row_of_its_receiver() -> None:
     shapes: dict[str, Any] = {it.key: it for it in frame.still + frame.moving}
 
     assert shapes["entry n1 n6"].y + shapes["entry n1 n6"].height / 2 == pytest.approx(shapes["n6 disc"].y)
+
+
+def test_the_cross_of_a_broken_link_is_away_from_a_request_that_arrives() -> None:
+    frame = Drawing(DARK).frame(scene_after("bridge-partition", "now uses PreVote", "1 c > > >"))
+    shapes: dict[str, Any] = {it.key: it for it in frame.still + frame.moving}
+
+    assert "n2 request" in shapes
+    assert shapes["n1 cut cross"].points[5] < shapes["n2 disc"].y - 60

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.commands import Propose
+from raftlab.core.model import CRASHED
 from raftlab.core.widths import words_to_read
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
@@ -171,7 +172,9 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
     if has_room and (table := next((it for it in tables if it.kind == "values" and len(it.names) == 1), None)):
         tables.remove(table)
-        values = Values(table.names[0], of_each_node(story.timeline.state(moment[1]), table.names[0]))
+        state, key = story.timeline.state(moment[1]), table.names[0]
+        found = of_each_node(state, key).items()  # Below "x is", the word "down" would look like a value.
+        values = Values(key, {name: text for name, text in found if state.nodes[name].status is not CRASHED})
     rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else ""
     if isinstance(beat, Deletion) and act.end.check:  # The students must look at the conflict, and not at the check.

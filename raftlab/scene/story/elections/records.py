@@ -179,6 +179,10 @@ class Elections:
             return tr("Its timer ran out, and its PreVote succeeded.")
         if is_cut_off:
             return tr("Its timer has run out, and it can't hear {leader}.", leader=leader)
+        leading = cluster.leader() if self.walk.timeline.header.is_simulation else None
+        if leading and name not in leading.config.members():
+            text = tr("{node} isn't in {leader}'s list of voters, so it gets no heartbeats.")
+            return text.format(node=name, leader=leading.name)
         return tr("Its election timer has run out.")
 
     def _had_leader(self) -> bool:
