@@ -54,6 +54,17 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("databases-made-from-wals", "n1, n2 and n3 started with an empty database", "seems to be over"),
         ("restored-then-new-database", "n3 started with an empty database", "one cluster, with restored data"),
         ("new-database-at-second-start", "n3 started with an empty database", "one cluster, with restored data"),
+        ("one-brief-leader", "until n1 won at 16:03:04, no new leader lasted", "each new leader stepped down"),
+        ("leader-stays-cut-off", "n2 was probably cut off", "running and not paused"),
+        ("leader-stays-cut-off", "first: Test the connections between n2 and", "lost its majority"),
+        ("delay-like-clock-difference", "A network delay can also cause this warning", "Let the time service"),
+        ("damaged-wals-after-restore", "one directory of each node in the same command", "one directory at a time"),
+        ("damaged-wals-after-restore", "Lines that begin with `#` don't run", "run the command for each of them"),
+        ("damaged-wals-after-restore", "for example from before and after a restore", "each with its own keys"),
+        ("damaged-wals-after-restore", "n3 restarted, but found no majority", "can write. A majority"),
+        ("databases-deleted-after-restore", "n3 restarted, but found no majority", "can write. A majority"),
+        ("kept-database-replaced", "snapshot of each running node", "snapshot of each node"),
+        ("kept-database-replaced", "A snapshot from the leader can replace", "seems to be over"),
     ],
 )
 def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:

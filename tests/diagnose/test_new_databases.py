@@ -59,7 +59,9 @@ def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str) -
 
     assert [bool(re.search("ever restored this cluster.*nodes together", it)) for it in steps] == [True, True]
     assert re.search("Risk: .*overwrite the last database with these keys", answer(folder))
-    assert re.search("the databases in your copies.*older than that restore.*Among the files that have this key", answer(folder))
+    assert re.search(
+        "the databases in your copies.*older than that restore.*Among the files that have this key", answer(folder)
+    )
 
 
 def test_many_entries_without_keys_prove_no_loss() -> None:

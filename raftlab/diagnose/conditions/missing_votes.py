@@ -171,7 +171,9 @@ def find_leader_of_the_others(case: Case) -> bool:
     lines = (history.first("line", it, case.start_us - REPORT_DELAY) for it in history.files if it != case.node)
     if back and all(not it or it.at_us > back.at_us - SLACK for it in lines):
         case.general.log_is_missing = True
-    return history.last_us.get(leader, -EVER) >= last.at_us - SLACK and not _was_paused_or_down(case, leader, last)
+    # A working leader can log only its failed connections, and these lines are several seconds apart.
+    alive_us = min(last.at_us - SLACK, max(last.at_us - REPORT_DELAY, case.start_us + ELECTION_TIME))
+    return history.last_us.get(leader, -EVER) >= alive_us and not _was_paused_or_down(case, leader, last)
 
 
 def _leader_before_the_search(case: Case, last_try: Sign) -> str | None:

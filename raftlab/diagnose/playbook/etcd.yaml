@@ -323,7 +323,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: "Risk: if etcd has made a new database from a WAL, this database can lack the keys of an earlier restore. So the revision alone isn't enough."
         reason: Run this command for each file. To look for your key, run `grep -cF YOUR_KEY DB`. The result 0 means that the file lacks this key. A higher result can also come from other text in the file, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So if a node was in the majority until the last writes, and its database has your key, prefer it. Older backups can lack changes, and so can nodes that left the majority earlier.
       - <<: *compare-files
-        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, the highest revision is usually the best choice. But perhaps there are two versions of the data, each with its own keys. In that case, decide which version your clients need, and use this rule for its files."
+        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, the highest revision is usually the best choice. But perhaps there are two versions of the data, for example from before and after a restore. If each version has its own keys, decide which version your clients need, and use this rule for its files."
         risk: "Risk: a file with a higher revision can lack the keys of the other version, or of an earlier restore. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
     - text: "If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. If you haven't moved this node's `member/snap` away yet, do that now, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
@@ -369,13 +369,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           purpose: repeat-writes
           command: raftlab etcd writes OLD_DIR --after DB
           risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-          reason: "Give one directory of each node in the same command. If the old cluster was restored after you saved DB, use `--last 100000` instead of `--after`. In that case, leave out the writes that the cluster already has.\nSave the commands in `writes.sh`, and read raftlab's notes. Leave out the keys that clients have changed since the restore, and any mistake that you wanted to undo. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`."
+          reason: "If the old cluster was restored after you saved DB, use `--last 100000` instead of `--after`. In that case, leave out the writes that the cluster already has.\nSave the commands in `writes.sh`, and read raftlab's notes. Lines that begin with `#` don't run. Leave out the keys that clients have changed since the restore, and any mistake that you wanted to undo. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`."
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a leader lacked the old data, its followers' WALs can end with its writes. To find these writes, also list that leader's WAL."
-          reason: Each WAL can have confirmed writes that no database has. Run the command for one directory at a time. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a leader lacked the old data, its followers' WALs can end with its writes. To find these writes, also list that leader's WAL alone."
+          reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, give each directory alone. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Lines that begin with `#` don't run. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
       - text: "If you have kept the restored cluster of {later_restore}, add each node that this cluster lacks."
@@ -454,7 +454,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl endpoint hashkv --cluster
       reason: Compare the hashes even if the write times out. A node that skips new entries can have the right hash until the next write.
     - &one-version
-      - &save-each {text: Save a snapshot of each node. Use a different file for each node., purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
+      - &save-each {text: Save a snapshot of each running node. Use a different file for each node., purpose: save-snapshot, command: etcdctl --endpoints=CLIENT_URL snapshot save FILE}
       - text: List the keys of each node. Find out which keys your clients need most.
         wipes: true
         command: &list-keys etcdctl --endpoints=CLIENT_URL get "" --prefix --keys-only --consistency=s

@@ -194,4 +194,4 @@ advice:
     - text: "{?lost_majority}Check the other nodes, too: {node} got too few answers from them."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
   many-groups: [{text: "Find out which node led these groups before, and check that node."}]
-  clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let the time service chrony correct the clocks slowly. A big jump in the time can disturb other programs.}]
+  clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: "A network delay can also cause this warning. If the clocks differ, let the time service chrony correct the clocks slowly. A big jump in the time can disturb other programs."}]

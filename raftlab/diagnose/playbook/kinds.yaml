@@ -162,7 +162,7 @@ kept-database:
   when: [find_kept_databases]
   unless: [empty-majority, lost-commits]
   headline: "{nodes} started with an empty log, but kept <nodes:its database|their databases>."
-  effect: "At {empty_vote.time}, a node with an empty log voted for {empty_vote.peer}. So this leader can lack confirmed writes. etcd skips a new entry if its database has already applied this index. So the nodes can have different data, even if all look healthy."
+  effect: "At {empty_vote.time}, a node with an empty log voted for {empty_vote.peer}. So this leader can lack confirmed writes. A snapshot from the leader can replace the database that a node has kept. Otherwise etcd skips a new entry if its database has already applied this index. So the nodes can have different data, even if all look healthy."
   steps:
     high_revision: "{high_revision} starts with revision {high_revision.revision}."
     first: "{first} starts with an empty log."
@@ -994,7 +994,9 @@ majority-lost:
     - "{?back.restored}From about {time} on, nobody could write. {back} started from a restored snapshot {length} later."
     - "{?stays_without_leader}{?back}From about {time} on, nobody could write. Enough nodes ran again {length} later, but the files show no new leader."
     - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
+    - "{?unseen}{?runs_again}This began at {time} or earlier. Since then, nobody can write. {alone} restarted, but found no majority."
     - "{?unseen}This began at {time} or earlier. Since then, nobody can write."
+    - "{?runs_again}From about {time} on, nobody can write. {alone} restarted, but found no majority."
     - "From about {time} on, nobody can write."
   steps:
     first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
@@ -1311,8 +1313,8 @@ late-answers:
   unless: [any, late-answers]
   headline: "The network or the nodes were probably slow: {late_nodes} got late answers to vote requests."
   effect: &no-leader
-    - "{?brief_leaders}From {time} to {back.time}, each new leader stepped down within 3 s."
-    - "{?brief_leaders}From {time} until at least {end}, each new leader stepped down within 3 s."
+    - "{?brief_leaders}From {time} until {lasting_leader} won at {back.time}, no new leader lasted more than 3 s."
+    - "{?brief_leaders}From {time} until at least {end}, no new leader lasted more than 3 s."
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}."
     - "{node} stepped down at {lost_majority.time}. Then it had no leader for {length}, until {back.time}."
     - "{node} had no leader for at least {length}, until {back.time}."
