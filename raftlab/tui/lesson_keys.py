@@ -43,7 +43,7 @@ LESSON_KEYS: list[BindingType] = [
     shown("t", "do('reset')", tr("retry"), tr("start this step again")),
     shown("s", "do('solve')", tr("show the solution"), tr("show the solution")),
     shown("b", "do('back')", tr_as("key", "back"), tr("go back to the previous step")),
-    hidden("n", "do('next')", tr("skip the animation. After a solved step or lesson, go to the next step")),
+    hidden("n", "do('next')", tr("skip the animation. If the step or lesson is solved, go on")),
     hidden("N", "do('skip_all')", tr("skip the steps that you have finished")),
     hidden("pageup", "scroll(-5)", tr("scroll the text up")),
     hidden("pagedown", "scroll(5)", tr("scroll the text down")),
