@@ -424,9 +424,9 @@ def test_a_write_above_the_commit_index_is_a_comment(tmp_path: Path) -> None:
     ]
 
 
-def _wal(entries: str, commit: int, cluster: int = 0xC) -> Writer:
+def _wal(entries: str, commit: int, cluster: int = 0xC, node: int = 0xA) -> Writer:
     """Return a WAL with entries such as "1a2": the index, the key and the term. The key "S" is a snapshot."""
-    wal = Writer(cluster=cluster)
+    wal = Writer(node, cluster=cluster)
     for index, key, term in entries.split():
         if key == "S":
             wal.snapshot(int(index), int(term))
@@ -486,6 +486,22 @@ def test_two_damaged_wals_prove_the_writes_that_both_have(other_node: int, commi
         wal.state(1, 0, commit_index)
         wal.segments[0] = wal.segments[0].replace(damaged, b"XXX")
         wals.append(Wal(wal.write(tmp_path / damaged.decode())))
+
+    commands = [it.lines()[-1] for it in merged_writes(wals)[0]]
+
+    assert [it.split()[-2] for it in commands if not it.startswith("#")] == [*keys]
+
+
+@pytest.mark.parametrize(
+    ("logs", "keys"),
+    [
+        (["1a1 2b1 3c1", "1a1 2b1"], "ab"),
+        (["1a1 2b1", "1a1 2b1", "1a1 2x2"], "a"),
+        (["1a1 2b1", "1a1 2b1", "5S2"], "a"),  # Perhaps the snapshot has another entry 2.
+    ],
+)
+def test_a_write_above_the_commit_index_runs_if_two_nodes_have_it(logs: list[str], keys: str, tmp_path: Path) -> None:
+    wals = [Wal(_wal(it, 1, node=node).write(tmp_path / str(node))) for node, it in enumerate(logs, 1)]
 
     commands = [it.lines()[-1] for it in merged_writes(wals)[0]]
 

@@ -149,7 +149,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("snapdefrag-35/n2.log.gz", "nc -vz 10.99.0.1 2380", "RAFT_HOST"),
         ("frozen-35/n1.log.gz", r"nc -vz [\d.]+ \d+", "RAFT_HOST"),
         ("restore-35", "n1 and n2 have now also started from a restored snapshot", "n3 has restarted"),
-        ("restore-35", "07:24:33  n. is the last node that starts with restored data", "n3 has restarted"),
+        ("restore-35", "07:24:33  n. starts from a restored snapshot", "n3 has restarted"),
         ("slowbeat-35", "When all nodes are running, restart the changed", "If another node"),
         ("away-35/n1.log.gz", "n1 could not hear leader n3", "other nodes continued"),
         ("restore-35/n3.log.gz", "last known leader is b8be03", "last known leader is n2"),

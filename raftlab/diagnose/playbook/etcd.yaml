@@ -313,7 +313,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
-      reason: A majority also applies the last entries in the WAL.
+      reason: A majority also applies the last entries in the WAL. For a node that is down, the command prints an error. This error doesn't count as a failed check.
     - text: "If you rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
       reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
     - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
@@ -374,7 +374,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a leader lacked the old data, its followers' WALs can end with its writes. To find these writes, also list that leader's WAL alone."
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If this report names a leader without the old data, its followers' WALs can end with its writes. To find these writes, also list that leader's WAL alone."
           reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, give each directory alone. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Lines that begin with `#` don't run. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."

@@ -930,7 +930,7 @@ restored:
   when: [find_restored_nodes]
   headline: "{nodes} started from a restored snapshot."
   effect: "At {time}, {first} starts with restored data. A restored node doesn't have the changes that were made after the snapshot."
-  steps: {first: "{first} starts with the data of the snapshot.", last_restored: "{last_restored} is the last node that starts with restored data."}
+  steps: {first: "{first} starts with the data of the snapshot.", last_restored: "{last_restored} starts from a restored snapshot."}
 
 # -- broken rules ------------------------------------------------------------------------------------------------
 broken-rule:

@@ -106,6 +106,7 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
     sources = others | certain
     writes = [it for wal in wals for it in wal.writes if it.is_dropped or sources.get(it.entry, newest) is wal]
     writes = [_checked_with_others(it, wals) if it.has_damaged_wal else it for it in writes]
+    writes = [_checked_with_copies(it, newest, wals) if it.is_above_commit else it for it in writes]
     if len(wals) > 1:  # A single WAL keeps its order: dropped writes are older than the entries that replace them.
         writes.sort(key=lambda it: it.entry)
     start = min(certain, default=last_index) if after is None else after
@@ -115,6 +116,14 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
 def _checked_with_others(write: Write, wals: Sequence[Wal]) -> Write:
     """Trust a write of a damaged WAL if the WALs of two nodes show its commit. Damage rarely hits the same record."""
     return write._replace(has_damaged_wal=len({it.node for it in wals if it.shows_commit(write)}) < 2)
+
+
+def _checked_with_copies(write: Write, newest: Wal, wals: Sequence[Wal]) -> Write:
+    """Trust a write at the end of the newest log if another node has it, too. Perhaps its client got an answer.
+
+    If the client got none, it must expect that the write can still happen.
+    """
+    return write._replace(is_above_commit=not newest.has(write) or len({it.node for it in wals if it.has(write)}) < 2)
 
 
 def _gaps(start: int, indexes: list[int]) -> list[str]:
