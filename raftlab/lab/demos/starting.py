@@ -22,6 +22,8 @@ def one_node(cluster: EtcdCluster) -> Generator[str]:
     )
     _start(cluster, node)
     Client(cluster).put("x", "1")
+    # In etcd 3.5.1, a single node can answer before it has saved an entry. Its next answer comes after this save.
+    Client(cluster).put("x", "1")
     yield tr("n1 starts and elects itself. A client writes `x=1`. Next, n1 crashes and restarts. Is `x` still there?")
     cluster.kill(node.name)
     _start(cluster, node)
