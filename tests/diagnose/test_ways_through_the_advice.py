@@ -78,6 +78,12 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("damaged-wals-with-users", "export ETCDCTL_USER=root:PASSWORD"),
         ("open-files", "If you have raised the limit, restart n1."),
         ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),
+        ("new-databases-never-restored", "1b. If the cluster has a leader and a node's data is gone, remove"),
+        ("no-databases", "If you haven't moved this node's `member/snap` away yet"),
+        ("two-damaged-wals", "Do this first: Rebuild the cluster"),
+        ("two-damaged-wals", "n1 begins a new start. So its old process has ended before this time. Without n1"),
+        ("../outages/nowals-35", "Keep all nodes stopped."),
+        ("wrong-directory", "stop the nodes that you have started"),
     ],
 )
 def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
@@ -152,21 +158,6 @@ def test_the_note_before_an_error_names_the_newest_data_directory() -> None:
     places = (PLACE.read(it.text) for it in timeline if isinstance(it, SourceNoted))
 
     assert [it["directory"] for it in places if it] == ["r1"]
-
-
-@pytest.mark.parametrize(
-    ("folder", "words"),
-    [
-        ("new-databases-never-restored", "1b. If the cluster has a leader and a node's data is gone, remove"),
-        ("no-databases", "If you haven't moved this node's `member/snap` away yet"),
-        ("two-damaged-wals", "Do this first: Rebuild the cluster"),
-        ("two-damaged-wals", "n1 begins a new start. So its old process has ended before this time. Without n1"),
-        ("../outages/nowals-35", "Keep all nodes stopped."),
-        ("wrong-directory", "stop the nodes that you have started"),
-    ],
-)
-def test_a_step_fits_the_steps_before_it(folder: str, words: str) -> None:
-    assert words in answer(folder)
 
 
 def test_the_advice_checks_a_silent_process_only_once() -> None:

@@ -34,8 +34,8 @@ def is_after_the_first_start(case: Case) -> bool:
     return not (is_near_first_win and is_new_cluster)
 
 
-def is_after_a_full_restart(case: Case) -> bool:
-    """Check that the case isn't only about the first elections after a restart of all nodes, whose terms can differ."""
+def is_more_than_a_restart(case: Case) -> bool:
+    """Return whether the case has more than the first elections after a restart of all nodes."""
     history, nodes = case.history, {*case.history.files, *case.voters}
     for sign in case.signs:
         late_us = SLACK if sign.name == "search" else ELECTION_TIME  # A refusal to vote can come after the win.

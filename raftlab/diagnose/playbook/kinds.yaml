@@ -1341,7 +1341,7 @@ returning-node:
   sign: higher-term
   about: peer
   each: sign
-  when: [term_comes_from_lost_elections, writer_leads, is_after_a_full_restart]
+  when: [term_comes_from_lost_elections, writer_leads, is_more_than_a_restart]
   add: [add_lost_elections, add_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost, late-answers]
   headline:
@@ -1485,7 +1485,7 @@ no-majority:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start, is_after_a_full_restart]
+  when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start, is_more_than_a_restart]
   add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher]
   headline:
@@ -1501,7 +1501,7 @@ log-behind:
   sign: refused-log
   about: peer
   least: 2
-  when: [refusal_matters, is_after_the_first_start, is_after_a_full_restart]
+  when: [refusal_matters, is_after_the_first_start, is_more_than_a_restart]
   add: [add_result_of_the_election, add_raised_terms]
   unless: [any]
   headline:
@@ -1746,7 +1746,7 @@ many-elections:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, is_after_the_first_start, is_after_a_full_restart]
+  when: [keeps_asking, is_after_the_first_start, is_more_than_a_restart]
   add: [add_other_candidates, add_time_without_any_leader]
   unless: [any, many-elections]
   headline:
@@ -1771,7 +1771,7 @@ leader-lost:
   sign: new-leader
   about: peer
   each: sign
-  when: [find_unplanned_change, is_after_the_first_start, is_after_a_full_restart]
+  when: [find_unplanned_change, is_after_the_first_start, is_more_than_a_restart]
   add: [add_lasting_slowness]
   unless: [any]
   headline: ["{?lost_majority}{node} lost its majority and stepped down.", "{?still_slow}{node} lost its role as the leader, and its requests stayed slow or timed out.", "{node} lost its role as the leader. raftlab can't tell why."]
