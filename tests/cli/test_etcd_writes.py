@@ -492,17 +492,7 @@ def test_two_damaged_wals_prove_the_writes_that_both_have(other_node: int, commi
     assert [it.split()[-2] for it in commands if not it.startswith("#")] == [*keys]
 
 
-@pytest.mark.parametrize(
-    ("logs", "keys"),
-    [
-        (["1a1 2b1 3c1", "1a1 2b1"], "ab"),
-        (["1a1 2b1", "1a1 2b1", "1a1 2x2"], "a"),
-        (["1a1 2b1", "1a1 2b1", "5S2"], "a"),  # Perhaps the snapshot has another entry 2.
-    ],
-)
-def test_a_write_above_the_commit_index_runs_if_two_nodes_have_it(logs: list[str], keys: str, tmp_path: Path) -> None:
-    wals = [Wal(_wal(it, 1, node=node).write(tmp_path / str(node))) for node, it in enumerate(logs, 1)]
+def test_two_copies_do_not_prove_a_commit(tmp_path: Path) -> None:
+    wals = [Wal(_wal("1a1 2b1", 1, node=it).write(tmp_path / str(it))) for it in (1, 2)]  # They can be 2 of 5 nodes.
 
-    commands = [it.lines()[-1] for it in merged_writes(wals)[0]]
-
-    assert [it.split()[-2] for it in commands if not it.startswith("#")] == [*keys]
+    assert [it.lines()[-1] for it in merged_writes(wals)[0]] == ["etcdctl put -- a v", "# etcdctl put -- b v"]

@@ -105,22 +105,16 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
     others = {it: wal for wal in sorted(wals, key=lambda it: it.end) for it in wal.checksums if it <= last_index}
     sources = others | certain
     writes = [it for wal in wals for it in wal.writes if it.is_dropped or sources.get(it.entry, newest) is wal]
-    writes = [_checked_with_copies(it, newest, wals) for it in writes]
+    writes = [_checked_with_others(it, wals) if it.has_damaged_wal else it for it in writes]
     if len(wals) > 1:  # A single WAL keeps its order: dropped writes are older than the entries that replace them.
         writes.sort(key=lambda it: it.entry)
     start = min(certain, default=last_index) if after is None else after
     return [it for it in writes if it.is_dropped or it.entry > (after or 0)], _gaps(start, [*certain, last_index + 1])
 
 
-def _checked_with_copies(write: Write, newest: Wal, wals: Sequence[Wal]) -> Write:
-    """Remove the doubts about a write that the WALs of two nodes have."""
-    # Damage rarely changes the same record on two nodes.
-    if write.has_damaged_wal and len({it.node for it in wals if it.shows_commit(write)}) > 1:
-        write = write._replace(has_damaged_wal=False)
-    # Perhaps etcd has confirmed this write. If not, the client must still expect that the write can happen.
-    if write.is_above_commit and newest.has(write) and len({it.node for it in wals if it.has(write)}) > 1:
-        write = write._replace(is_above_commit=False)
-    return write
+def _checked_with_others(write: Write, wals: Sequence[Wal]) -> Write:
+    """Trust a write of a damaged WAL if two nodes' WALs show its commit. Two nodes rarely have the same damage."""
+    return write._replace(has_damaged_wal=len({it.node for it in wals if it.shows_commit(write)}) < 2)
 
 
 def _gaps(start: int, indexes: list[int]) -> list[str]:
