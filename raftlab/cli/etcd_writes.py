@@ -63,7 +63,7 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
         notes.append(
             tr(
                 "raftlab prints only comments for {count} of the writes, so a shell skips them. "
-                "After a crash, they often include the last confirmed write. Compare them with the records of your "
+                "These comments can include confirmed writes. Compare them with the records of your "
                 "clients. To run a command, remove its `#`",
                 count=count,
             )

@@ -81,7 +81,7 @@ def test_a_write_becomes_a_command_with_its_whole_value(request_data: bytes, com
 
     note = (
         "note: raftlab prints only comments for 1 of the writes, so a shell skips them. "
-        "After a crash, they often include the last confirmed write. Compare them with the records of your clients. "
+        "These comments can include confirmed writes. Compare them with the records of your clients. "
         "To run a command, remove its `#`"
     )
 

@@ -67,7 +67,7 @@ def test_a_bucket_can_have_branches_and_a_page_can_be_long(tmp_path: Path) -> No
     branch = struct.pack("<8xHHI8xQ8xQ", 1, 2, 0, 3, 4)
     pages = branch, leaf({b"a": b""}), leaf({b"b": b""}), buckets(20, members_page=2, gap=2 * PAGE)
 
-    expected = Database(20, {10, 11}, has_alarm=False, newest=(b"c", b"v"))
+    expected = Database(20, {10, 11}, {10, 11}, has_alarm=False, newest=(b"c", b"v"))
     assert read_database(written(tmp_path, meta(1, 5), b"?", *pages)) == expected
 
 
@@ -130,3 +130,42 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
     file = written(tmp_path, meta(1, 3), b"?", leaf({b"a": b"", b"b": b""}), buckets(20, members_page=2))
 
     assert "had other nodes" in read_writes([tmp_path, tmp_path / "wal"], file)[1][-1]
+
+
+@pytest.mark.parametrize(
+    ("logs", "voters", "keys"),
+    [
+        pytest.param({"a": "x1", "b": "x1", "c": ""}, "abc", "x", id="a majority has the write"),
+        pytest.param({"a": "x1 y1", "b": "x1", "c": ""}, "abc", "x", id="a minority has the last write"),
+        pytest.param({"a": "x1", "b": ""}, "abc", "x", id="the lost node can have it"),
+        pytest.param({"a": "x1 y1", "b": "z2"}, "abc", "z", id="an old leader"),
+        pytest.param({"a": "x1"}, "abc", "", id="1 of 3 nodes"),
+        pytest.param({"a": "x1", "b": "x1"}, "abcd", "", id="2 of 4 nodes"),
+        pytest.param({"a": "x1", "b": "x1"}, "abcde", "", id="2 of 5 nodes"),
+        pytest.param({"a": "x1", "e": "x1", "f": "x1"}, "abc", "", id="learners"),
+        pytest.param({"a": "+1 x1", "b": "+1 x1"}, "abc", "", id="a membership change"),
+        pytest.param({"a": "S1 x1", "b": "S1 x1"}, "abc", "", id="a snapshot can hide a membership change"),
+        pytest.param({"a": "x1", "b": "x1 !1"}, "abc", "", id="a damaged WAL"),
+        pytest.param({"a": "x1 !1", "b": "x1", "c": "x1"}, "abc", "x", id="a majority without damage"),
+        pytest.param({"a": "x1 y1 !1", "b": "x1", "c": "x1"}, "abc", "", id="the newest WAL is damaged"),
+    ],
+)
+def test_a_majority_of_wals_brings_back_each_write_that_can_be_confirmed(logs, voters, keys, tmp_path: Path) -> None:
+    for node, log in logs.items():
+        wal = Writer(int(node, 16))
+        wal.entry(20, 1)
+        wal.state(1, 0, 20)
+        for index, (key, term) in enumerate(log.split(), 21):
+            if key == "S":
+                wal.snapshot(index, int(term))
+            else:
+                wal.entry(index, int(term), kind=1) if key == "+" else wal.put(index, int(term), key.encode() * 3)
+        wal.segments[0] = wal.segments[0].replace(b"!!!", b"???")
+        wal.write(tmp_path / node)
+    members = {it.encode(): b"{}" if it in voters else b'{"isLearner":true}' for it in sorted({*voters, *logs})}
+    file = written(tmp_path, meta(1, 3), b"?", leaf(members), buckets(20, members_page=2))
+
+    writes, notes = read_writes([tmp_path / it for it in logs], file)
+
+    assert "".join(chr(put[0][0]) for it in writes if (put := it.certain_put())) == keys
+    assert any("from entry 21 on" in it for it in notes) == bool(keys)

@@ -39,12 +39,14 @@ class Database(NamedTuple):
     Attributes:
         last_entry: The database has all older entries. etcd 3.5.0 to 3.5.2 can save this index before the entry's data.
         nodes: The IDs of the cluster's nodes.
+        voters: The IDs of the nodes that have a vote.
         has_alarm: An alarm was on at the last entry.
         newest: The key and the value of the last change. Both are empty if there is no change.
     """
 
     last_entry: int
     nodes: set[int]
+    voters: set[int]
     has_alarm: bool
     newest: tuple[bytes, bytes]
 
@@ -60,10 +62,12 @@ def read_database(path: Path) -> Database:
             buckets = dict(pages.items(pages.root))
             # etcd 3.4 saves no index before the first put.
             index = dict(pages.bucket(buckets[b"meta"])).get(b"consistent_index", struct.pack(">Q", 1))
-            nodes = {int(key, 16) for key, _ in pages.bucket(buckets[b"members"])}
+            nodes = {int(key, 16): facts for key, facts in pages.bucket(buckets[b"members"])}
+            voters = {it for it, facts in nodes.items() if b'"isLearner":true' not in facts}
             has_alarm = b"alarm" in buckets and any(pages.bucket(buckets[b"alarm"]))
             change = message(next((data for _, data in pages.bucket(buckets[b"key"])), b""))
-            return Database(struct.unpack(">Q", index)[0], nodes, has_alarm, (octets(change, 1), octets(change, 5)))
+            newest = octets(change, 1), octets(change, 5)
+            return Database(struct.unpack(">Q", index)[0], set(nodes), voters, has_alarm, newest)
         except (KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error):
             text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None

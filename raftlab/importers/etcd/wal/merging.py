@@ -36,7 +36,32 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
         wals.append(Wal(segments, has_alarm=bool(database and database.has_alarm)))
         notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
     writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
-    return writes, [*(_file_notes(after, database, wals) if after and database else ()), *notes, *gaps]
+    if not (after and database):
+        return writes, [*notes, *gaps]
+    notes = [*_file_notes(after, database, wals), *notes, *gaps]
+    # A gap can hide a membership change.
+    if not gaps and (last := [it for it in writes if it.is_above_commit and _can_be_confirmed(it, database, wals)]):
+        writes = [it._replace(is_above_commit=False) if it.entry <= last[-1].entry else it for it in writes]
+        text = tr(
+            "from entry {index} on, these WALs show no commit. But a crash can hide the last commits. "
+            "So the list continues with each write that can be on a majority of the voters"
+        )
+        notes.append(text.format(index=last[0].entry))
+    return writes, notes
+
+
+def _can_be_confirmed(write: Write, database: Database, wals: Sequence[Wal]) -> bool:
+    """Return whether etcd has perhaps confirmed this write of the newest log, and no leader has committed another one.
+
+    Only the newest log of a majority is sure to have all committed entries (section 5.4.1).
+    """
+    # After a membership change, the database doesn't know the voters.
+    if write.has_damaged_wal or any(it.last_membership_entry >= database.last_entry for it in wals):
+        return False
+    majority = len(database.voters) // 2 + 1
+    read = database.voters & {it.node for it in wals if not it.damaged}
+    copies = read & {it.node for it in wals if it.has(write)}
+    return len(read) >= majority and len(copies) + len(database.voters - read) >= majority
 
 
 def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str]:
@@ -98,7 +123,7 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
 
     A committed entry can come from any WAL. For other entries, the most up-to-date log comes first (section 5.4.1).
     """
-    newest = max(wals, key=lambda it: it.end)
+    newest = max(wals, key=lambda it: (it.end, not it.damaged))
     last_index = newest.end.entry
     certain = dict.fromkeys(newest.checksums, newest) | _committed(wals)
     # An entry of another WAL can fill a gap. That WAL doesn't prove the commit, so the write becomes a comment.

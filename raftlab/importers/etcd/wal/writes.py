@@ -150,6 +150,8 @@ class Wal:
         notes: A note for each damage.
         checksums: For each index in the log, a checksum of its entry.
         end: The log's last entry, which can be inside a snapshot.
+        last_membership_entry: The highest index at which the WAL has had a membership change, or 0.
+        damaged: The number of damaged records.
     """
 
     def __init__(self, segments: Sequence[Path], *, has_alarm: bool = False) -> None:
@@ -158,29 +160,33 @@ class Wal:
         self.checksums: dict[int, int] = {}
         self.end = LogEnd(0, 0)
         self.node = self.cluster = self._last_index = self._commit_index = 0
-        self._damaged = 0  # the number of damaged records
+        self.last_membership_entry = self.damaged = 0
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
         self._has_users, self._has_alarm = False, has_alarm
         self._terms: dict[int, int] = {}
         for record in Frames(segments, skips_damage=True).records():
             self._read(record)
-            if self._damaged == _MOST_DAMAGED:
-                self.notes.append(tr("raftlab stops after {count} damaged records", count=self._damaged))
+            if self.damaged == _MOST_DAMAGED:
+                self.notes.append(tr("raftlab stops after {count} damaged records", count=self.damaged))
                 break
         self.writes = [self._with_doubts(it) for it in self.writes]
         self.notes = list(dict.fromkeys(self.notes))
 
     def is_committed(self, index: int) -> bool:
         """Return whether this WAL proves that its entry at `index` is committed."""
-        return index <= (self._certain_up_to if self._damaged else self._commit_index)
+        return index <= (self._certain_up_to if self.damaged else self._commit_index)
+
+    def has(self, write: Write) -> bool:
+        """Return whether this write is the log's entry at its index."""
+        return self.checksums.get(write.entry) == hash((write.term, write.data))
 
     def shows_commit(self, write: Write) -> bool:
         """Return whether the readable records say that this write is committed. Damage can make them wrong."""
-        return write.entry <= self._commit_index and self.checksums.get(write.entry) == hash((write.term, write.data))
+        return write.entry <= self._commit_index and self.has(write)
 
     def _with_doubts(self, write: Write) -> Write:
         return write._replace(
-            has_damaged_wal=self._damaged > 0 and write.entry > self._certain_up_to,
+            has_damaged_wal=self.damaged > 0 and write.entry > self._certain_up_to,
             is_above_commit=0 < self._commit_index < write.entry,
             # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
             needs_rights=self._has_users and _user(message(write.data)) != b"root",
@@ -189,7 +195,7 @@ class Wal:
     def _read(self, record: Record | Trouble) -> None:
         """Take the next record of the WAL."""
         if isinstance(record, Trouble):
-            self._damaged, self._certain_up_to = self._damaged + 1, 0
+            self.damaged, self._certain_up_to = self.damaged + 1, 0
             self.notes.append(shown(record.text))
             return
         try:
@@ -207,9 +213,9 @@ class Wal:
             self._skip()
 
     def _skip(self) -> None:
-        if not self._damaged:
+        if not self.damaged:
             self._certain_up_to = self._commit_index
-        self._damaged += 1
+        self.damaged += 1
         self.notes.append(tr("raftlab skips a damaged record after entry {index}", index=self._last_index))
 
     def _entry(self, entry: Fields) -> None:
@@ -218,9 +224,11 @@ class Wal:
         self._certain_up_to = 0  # If an entry follows the damage, a crash is not the only possible cause.
         self._has_users = self._has_users or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
-        if not self._damaged:
+        if not self.damaged:
             self._replace_from(index, by_membership_entry=bool(integer(entry, 1)))
         self.checksums[index] = hash((term, data))
+        if integer(entry, 1):
+            self.last_membership_entry = max(self.last_membership_entry, index)
         if (alarm := octets(request, _ALARM)).startswith((_ACTIVATE, _DEACTIVATE)):
             self._has_alarm = alarm.startswith(_ACTIVATE)
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
