@@ -136,13 +136,15 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
     ("logs", "voters", "keys"),
     [
         pytest.param({"a": "x1", "b": "x1", "c": ""}, "abc", "x", id="a majority has the write"),
-        pytest.param({"a": "x1 y1", "b": "x1", "c": ""}, "abc", "x", id="a minority has the last write"),
+        pytest.param({"a": "x1 y1", "b": "x1", "c": ""}, "abc", "xy", id="a new leader could commit y"),
         pytest.param({"a": "x1", "b": ""}, "abc", "x", id="the lost node can have it"),
         pytest.param({"a": "x1 y1", "b": "z2"}, "abc", "z", id="an old leader"),
         pytest.param({"a": "x1"}, "abc", "", id="1 of 3 nodes"),
         pytest.param({"a": "x1", "b": "x1"}, "abcd", "", id="2 of 4 nodes"),
         pytest.param({"a": "x1", "b": "x1"}, "abcde", "", id="2 of 5 nodes"),
         pytest.param({"a": "x1", "e": "x1", "f": "x1"}, "abc", "", id="learners"),
+        pytest.param({"a": "x1"}, "a", "", id="b and c can be promoted learners"),
+        pytest.param({"a": "x1", "b": None}, "abc", "", id="a node has lost its data"),
         pytest.param({"a": "+1 x1", "b": "+1 x1"}, "abc", "", id="a membership change"),
         pytest.param({"a": "S1 x1", "b": "S1 x1"}, "abc", "", id="a snapshot can hide a membership change"),
         pytest.param({"a": "x1", "b": "x1 !1"}, "abc", "", id="a damaged WAL"),
@@ -150,22 +152,34 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
         pytest.param({"a": "x1 y1 !1", "b": "x1", "c": "x1"}, "abc", "", id="the newest WAL is damaged"),
     ],
 )
-def test_a_majority_of_wals_brings_back_each_write_that_can_be_confirmed(logs, voters, keys, tmp_path: Path) -> None:
+def test_only_the_wals_of_a_majority_turn_the_last_writes_into_commands(logs, voters, keys, tmp_path: Path) -> None:
     for node, log in logs.items():
         wal = Writer(int(node, 16))
-        wal.entry(20, 1)
-        wal.state(1, 0, 20)
-        for index, (key, term) in enumerate(log.split(), 21):
+        start = 3 if log is None else 20
+        wal.entry(start, 1)
+        wal.state(1, 0, start)
+        for index, (key, term) in enumerate((log or "").split(), 21):
             if key == "S":
                 wal.snapshot(index, int(term))
             else:
                 wal.entry(index, int(term), kind=1) if key == "+" else wal.put(index, int(term), key.encode() * 3)
         wal.segments[0] = wal.segments[0].replace(b"!!!", b"???")
         wal.write(tmp_path / node)
-    members = {it.encode(): b"{}" if it in voters else b'{"isLearner":true}' for it in sorted({*voters, *logs})}
+    members = {it.encode(): b"{}" if it in voters else b'{"isLearner":true}' for it in sorted({*"abc", *voters, *logs})}
     file = written(tmp_path, meta(1, 3), b"?", leaf(members), buckets(20, members_page=2))
 
     writes, notes = read_writes([tmp_path / it for it in logs], file)
 
     assert "".join(chr(put[0][0]) for it in writes if (put := it.certain_put())) == keys
     assert any("from entry 21 on" in it for it in notes) == bool(keys)
+
+
+def test_an_uncommitted_write_does_not_overwrite_the_last_entry_of_the_database(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(20, 1, b"k")
+    wal.state(1, 0, 19)
+    wal.write(tmp_path / "wal")
+
+    (write,), _ = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA)))
+
+    assert write.is_above_commit

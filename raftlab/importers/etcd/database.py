@@ -39,7 +39,7 @@ class Database(NamedTuple):
     Attributes:
         last_entry: The database has all older entries. etcd 3.5.0 to 3.5.2 can save this index before the entry's data.
         nodes: The IDs of the cluster's nodes.
-        voters: The IDs of the nodes that have a vote.
+        voters: The IDs of the nodes that the database doesn't mark as learners.
         has_alarm: An alarm was on at the last entry.
         newest: The key and the value of the last change. Both are empty if there is no change.
     """

@@ -39,29 +39,29 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
     if not (after and database):
         return writes, [*notes, *gaps]
     notes = [*_file_notes(after, database, wals), *notes, *gaps]
-    # A gap can hide a membership change.
-    if not gaps and (last := [it for it in writes if it.is_above_commit and _can_be_confirmed(it, database, wals)]):
-        writes = [it._replace(is_above_commit=False) if it.entry <= last[-1].entry else it for it in writes]
+    # A gap can hide a membership change. An entry that doesn't follow the file can overwrite a newer value.
+    last = [it.entry for it in writes if it.is_above_commit and not it.has_damaged_wal]
+    if last and not gaps and min(last) > database.last_entry and _are_a_majority(wals, database):
+        writes = [it._replace(is_above_commit=False) for it in writes]
         text = tr(
-            "from entry {index} on, these WALs show no commit. But a crash can hide the last commits. "
-            "So the list continues with each write that can be on a majority of the voters"
+            "these WALs don't show whether the writes from entry {index} on were committed. etcd has perhaps "
+            "confirmed them, so raftlab treats them as committed. But perhaps their clients got a timeout instead"
         )
-        notes.append(text.format(index=last[0].entry))
+        notes.append(text.format(index=min(last)))
     return writes, notes
 
 
-def _can_be_confirmed(write: Write, database: Database, wals: Sequence[Wal]) -> bool:
-    """Return whether etcd has perhaps confirmed this write of the newest log, and no leader has committed another one.
+def _are_a_majority(wals: Sequence[Wal], database: Database) -> bool:
+    """Return whether the WALs are surely from a majority of the voters.
 
-    Only the newest log of a majority is sure to have all committed entries (section 5.4.1).
+    Then the newest log has all committed entries, and a new leader could commit the rest of this log (section 5.4.1).
     """
-    # After a membership change, the database doesn't know the voters.
-    if write.has_damaged_wal or any(it.last_membership_entry >= database.last_entry for it in wals):
-        return False
-    majority = len(database.voters) // 2 + 1
-    read = database.voters & {it.node for it in wals if not it.damaged}
-    copies = read & {it.node for it in wals if it.has(write)}
-    return len(read) >= majority and len(copies) + len(database.voters - read) >= majority
+    if any(it.last_membership_entry >= database.last_entry for it in wals):
+        return False  # The database doesn't know the last voters.
+    # A WAL that ends before the database can be from a node that has lost its data.
+    whole = {it.node for it in wals if not it.damaged and it.end.entry >= database.last_entry}
+    # etcd 3.5 can forget to save a promotion in the database. So each other node can be a voter.
+    return len(whole & database.voters) > len(database.nodes - whole)
 
 
 def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str]:

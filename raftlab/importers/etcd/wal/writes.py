@@ -176,13 +176,9 @@ class Wal:
         """Return whether this WAL proves that its entry at `index` is committed."""
         return index <= (self._certain_up_to if self.damaged else self._commit_index)
 
-    def has(self, write: Write) -> bool:
-        """Return whether this write is the log's entry at its index."""
-        return self.checksums.get(write.entry) == hash((write.term, write.data))
-
     def shows_commit(self, write: Write) -> bool:
         """Return whether the readable records say that this write is committed. Damage can make them wrong."""
-        return write.entry <= self._commit_index and self.has(write)
+        return write.entry <= self._commit_index and self.checksums.get(write.entry) == hash((write.term, write.data))
 
     def _with_doubts(self, write: Write) -> Write:
         return write._replace(
