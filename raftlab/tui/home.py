@@ -42,10 +42,16 @@ if TYPE_CHECKING:
 
 _WIDE: Final = 106
 """The smallest width that shows a lesson's description beside the list. Otherwise it is under the list."""
+_HIGH: Final = 28
+"""The smallest height that has room for a preview and its legend."""
 _PREVIEW_AFTER_S: Final = 0.12
 _RAFT: Final = tr(
     "**Raft** lets several computers agree on the same data, even if some of them crash. Here you learn Raft on a "
     "small cluster that you can break."
+)
+_LEGEND: Final = tr(
+    "Each name, such as n1, is one computer: a **node**. A crown marks the **leader**. The boxes in a node's row are "
+    "its **log**: a list of changes, such as a new price. A dashed box isn't final yet."
 )
 
 
@@ -96,6 +102,7 @@ class HomeScreen(Screen[None]):
         self._lessons: list[Entry] = []
         self._groups = course()
         self._cluster = SheetView(id="cluster")
+        self._legend = ProsePane(id="legend", margin=2)
         self._preview_timer: Timer | None = None
         self._room: Room | None = None
         self._current = 0
@@ -109,6 +116,7 @@ class HomeScreen(Screen[None]):
             yield LessonList(id="lessons")
             with Vertical(id="chosen"):
                 yield ProsePane(id="about", margin=2)
+                yield self._legend
                 yield self._cluster
         yield KeyLine(id="keys")
 
@@ -144,9 +152,10 @@ class HomeScreen(Screen[None]):
         wide = self.size.width >= _WIDE
         self.query_one("#home").set_class(wide, "beside")
         self._cluster.show(Sheet())
+        self._legend.show_lines([])
         if self._preview_timer is not None:
             self._preview_timer.stop()
-        if wide and self._lessons:
+        if self._lessons:
             # Draw the preview after a delay, so that it doesn't slow down scrolling.
             self._preview_timer = self.set_timer(_PREVIEW_AFTER_S, self.show_cluster)
         self.call_after_refresh(self._show_lines)
@@ -205,11 +214,14 @@ class HomeScreen(Screen[None]):
         """Show a preview of the chosen lesson, at the step where the learner will continue."""
         from raftlab.session.lesson.controls import preview
 
+        if self.size.width < _WIDE or self.size.height < _HIGH:
+            return
         name = self._lessons[self._current].name
         with suppress(RaftlabError):  # Show no preview. The user sees the error when they open the lesson.
             show = preview(name, self._progress.lesson(name).at, self._progress)
             if show.board is None:
                 self._cluster.show(Sheet(), show.players[0].scene())
+                self._legend.show_lines(prose(_LEGEND))
             else:
                 self._cluster.show(show.board.sheet, show.board.scene())
 

@@ -91,6 +91,28 @@ async def test_two_digits_choose_a_lesson() -> None:
         assert "n3" in words_in(app, "#cluster")
 
 
+@pytest.mark.parametrize(
+    ("size", "keys", "has_nodes"),
+    [
+        ((140, 45), "", True),
+        ((106, 28), "", True),
+        ((106, 27), "", False),
+        (SMALL, "", False),
+        ((140, 45), "23", False),
+    ],
+)
+async def test_the_preview_of_a_simulated_cluster_comes_with_a_legend(
+    size: tuple[int, int], keys: str, has_nodes: bool
+) -> None:
+    async with showing(HomeScreen, size) as (app, pilot):
+        await pilot.press(*keys)
+        app.screen.show_cluster()
+        await pilot.pause()
+        shown = " ".join(words_on(app).split())
+
+        assert ("▐▄█▄▌" in shown, "A crown marks" in shown, "isn't final yet." in shown) == (has_nodes,) * 3
+
+
 async def test_a_click_opens_a_lesson() -> None:
     async with showing(HomeScreen) as (app, pilot):
         await pilot.click("#lessons", offset=(10, 2))
