@@ -52,6 +52,8 @@ class Table(Struct, frozen=True):
             names = [tr(it) for it in self.names]
         elif self.kind == "sessions" and not heading:  # The table of the clients has a row with the same name.
             names = [tr("last number ({client})", client=it) for it in names]
+        elif self.kind == "clocks" and heading:
+            names = [*(tr("{node}'s clock", node=it) for it in names), tr("lease ends")]
         elif self.kind == "clocks":
             names.append(tr_as("lease", "limit"))
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
@@ -302,12 +304,12 @@ def _result(request: _Request, now_us: int, timeout_us: int | None) -> Box:
 
 _IN_ONE_ROW: Final = {
     "timers": tr("time left"), "disks": tr("disks"), "round-trips": tr("round trips"), "commits": tr("commit index"),
-    "clocks": tr("since the heartbeat was sent"),
+    "clocks": tr("age of the lease"),
 }  # fmt: skip
 """On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {
     "timers": (tr("The time until each election timer runs out"), _timers),
-    "clocks": (tr("The time since the lease's heartbeat was sent, on each node's clock"), _clocks),
+    "clocks": (tr("The age of the lease"), _clocks),
     "disks": (tr("The time that each disk needs for an fsync"), _disks),
     "round-trips": (tr("The time from the leader to each node and back"), _round_trips),
     "values": (tr("The value on each node"), _values),

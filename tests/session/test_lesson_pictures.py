@@ -444,7 +444,7 @@ def test_the_first_lesson_says_node_instead_of_voter() -> None:
 
 
 def test_a_follower_that_commits_too_far_ends_with_wrong_data() -> None:
-    show = at("commit", 4)
+    show = at("commit", 7)
     show.solve()
     show.finish()
 
@@ -1031,7 +1031,7 @@ def captions(show: LessonShow) -> str:
 
 
 def test_a_wrong_commit_index_of_a_follower_does_not_fill_its_entry() -> None:
-    show = at("commit", 4)
+    show = at("commit", 7)
     show.solve()
     show.finish()
     timeline = show.play.session.timeline
@@ -1108,7 +1108,7 @@ def test_the_task_about_figure_7_has_no_bar_for_an_entry_of_an_older_term() -> N
 
 
 def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_leader() -> None:
-    check = at("commit", 4).players[0].scene().after.check
+    check = at("commit", 7).players[0].scene().after.check
 
     assert check is not None
     assert check.words == "entry 2 from term 2?"
@@ -1163,12 +1163,12 @@ def test_a_leader_shows_the_rest_of_its_lease(step: int, label: str) -> None:
 
 
 def test_the_label_of_a_request_names_the_only_leader() -> None:
-    assert to_the_leader(at("commit", 5).play.session.state()) == "to the leader n1"
+    assert to_the_leader(at("commit", 4).play.session.state()) == "to the leader n1"
 
 
 @pytest.mark.parametrize(
     ("name", "step", "result"),
-    [("commit", 11, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
+    [("commit", 9, "up to entry 4"), ("snapshots", 8, "ignores"), ("snapshots", 9, "refuses")],
 )
 def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> None:
     show = at(name, step)
@@ -1181,7 +1181,7 @@ def test_a_table_shows_the_right_answer(name: str, step: int, result: str) -> No
 
 @pytest.mark.parametrize(
     ("name", "step", "label"),
-    [("disks", 7, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 11, "")],
+    [("disks", 7, "modified Raft"), ("single-server-changes", 6, "modified Raft"), ("commit", 9, "")],
 )
 def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str) -> None:
     show = at(name, step)
@@ -1253,7 +1253,7 @@ def captions_of(name: str, step: int) -> list[str]:
 
 
 def test_the_commit_index_stays_if_the_deleted_entry_is_beside_the_node() -> None:
-    texts = texts_in(last_scenes("commit", 4)[0])[0]
+    texts = texts_in(last_scenes("commit", 7)[0])[0]
 
     assert {"deleted", "n1 knows: committed up to 2"} <= texts
 
@@ -1616,7 +1616,7 @@ def test_a_vote_request_to_the_leader_has_an_arrow_too() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "step", "label"), [("commit", 10, "2 of 5 confirmed"), ("vote-rule", 4, "3 of 5 votes")]
+    ("name", "step", "label"), [("commit", 8, "2 of 5 confirmed"), ("vote-rule", 4, "3 of 5 votes")]
 )
 def test_a_step_that_counts_nodes_ends_with_a_majority_bar(name: str, step: int, label: str) -> None:
     assert all(label in it for it in texts_in(replace(last_scenes(name, step)[0], reason="")))
@@ -1663,6 +1663,7 @@ def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
     list(results(show := at("reads", 9)))
     slow, fast, limit = (box for row in show.tables(headings=True) for box in row if box.look == "bar")
 
+    assert [row[0].text for row in show.tables(headings=True)[2:5]] == ["n1's clock", "n2's clock", "lease ends"]
     assert limit.text == "300 ms"
     assert slow.part < limit.part < fast.part
 
@@ -1720,7 +1721,7 @@ def test_a_request_to_the_leader_says_so_if_there_is_no_leader() -> None:
     show = at("why-logs", 5)
     show.play.do(Crash("n1"))
 
-    assert to_the_leader(show.play.session.state()) == "to the leader (no leader runs)"
+    assert to_the_leader(show.play.session.state()) == "to nobody (there is no leader)"
 
 
 def test_the_lost_log_ends_with_the_two_entries_and_without_a_bar() -> None:
