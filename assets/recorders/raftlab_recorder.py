@@ -124,6 +124,8 @@ def _sum(command):
 
 
 def _plain(value):
+    if isinstance(value, (bytes, bytearray)):  # Another node can store these bytes as text.
+        return value.decode(errors="backslashreplace")
     if dataclasses.is_dataclass(value):
         return {it.name: getattr(value, it.name) for it in dataclasses.fields(value)}
     return value.value if isinstance(value, enum.Enum) else getattr(value, "__dict__", None) or str(value)

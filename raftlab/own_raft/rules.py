@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -15,7 +16,7 @@ from raftlab.language import sentences, shown, tr
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.core.log import Log
+    from raftlab.core.log import Entry, Log
 
 
 class RuleTexts(Struct, frozen=True):
@@ -34,7 +35,8 @@ class RuleTexts(Struct, frozen=True):
         if look_at == self.look_at and self.otherwise:  # These texts already name this cause first.
             return replace(self, advice=advice)
         otherwise = sentences(tr("If that code is correct, the bug is elsewhere."), self.look_at, self.advice)
-        return replace(self, look_at=look_at, advice=advice, otherwise=(otherwise, *self.otherwise))
+        rest = tuple(it for it in self.checklist if it not in advice)
+        return replace(self, look_at=look_at, advice=advice, otherwise=(otherwise, *self.otherwise), checklist=rest)
 
     def instead(self, look_at: str, advice: str) -> RuleTexts:
         """Return texts that name only another cause."""
@@ -87,8 +89,8 @@ _KEEP_TERM: Final = tr("When a follower stores entries from AppendEntries, it mu
 _CAPITALS: Final = tr("In Go, the name of each field in an RPC must start with a capital letter.")
 _COMMAND_ARRIVES: Final = sentences(tr("Check that the whole command arrives."), _CAPITALS)
 _SAME_COMMAND: Final = tr(
-    "Do the two texts mean the same command? Then your Raft breaks no rule here. Record each command as a short text, "
-    "such as its ID."
+    "Do the two texts mean the same command? Then your Raft can be correct. Record each command as the same short "
+    "text on all nodes, such as its ID."
 )
 _NO_DELETION: Final = tr("The logs conflict, but raftlab sees no node that deletes an entry.")
 _NEW_SNAPSHOT: Final = tr(
@@ -100,7 +102,7 @@ _CONFIRMS_CONFLICT: Final = tr(
     "request."
 )
 _COMMAND_WIDTH: Final = 40
-_NO_COMMAND: Final = ("nil", "None", "null")
+_NO_COMMAND: Final = ("nil", "None", "null", '""')
 """The recorders write a missing command like this."""
 
 TEXTS_BY_RULE: Final = {
@@ -324,6 +326,7 @@ TEXTS_BY_RULE: Final = {
     ),
 }
 _ABOUT_STORING: Final = ("Same Index", "Leader Append-Only", "Current Leader", "Needless Truncation", "Commit Is Final")
+_COMPARE_COMMANDS: Final = ("Log Matching", "Leader Append-Only", "Commit Is Final", "Leader Creates Entries")
 
 
 def _last_proof(broken: InvariantBroken) -> int:
@@ -331,10 +334,15 @@ def _last_proof(broken: InvariantBroken) -> int:
     return broken.proofs[-1][0]
 
 
+def _entries_in_proofs(broken: InvariantBroken, events: Sequence[Event]) -> list[Entry]:
+    """Return the entries that the proofs show at the index of the violation."""
+    proofs = (entry for at, _ in broken.proofs for event in events[at : at + 1] for entry in appended_by(event))
+    return [it for it in proofs if it.index == broken.index]
+
+
 def _shows_conflict(broken: InvariantBroken, events: Sequence[Event]) -> bool:
     """Return whether the proofs show entries from different terms at the index of the violation."""
-    proofs = (entry for at, _ in broken.proofs for event in events[at : at + 1] for entry in appended_by(event))
-    return len({it.term for it in proofs if it.index == broken.index}) > 1
+    return len({it.term for it in _entries_in_proofs(broken, events)}) > 1
 
 
 def _may_keep_conflicts(broken: InvariantBroken, events: Sequence[Event]) -> bool:
@@ -382,6 +390,26 @@ def _wrong_copy(broken: InvariantBroken, events: Sequence[Event]) -> str:
     )
 
 
+def _two_forms(broken: InvariantBroken, events: Sequence[Event]) -> str:
+    """Return advice if two copies of the entry have different kinds of brackets or quotes. Otherwise return "".
+
+    Such texts can be one command, for example an object and its JSON. Two real commands mostly have the same form.
+    """
+    mismatch = next((it for it in events if type(it) is InvariantBroken and it.different_command), None)
+    if mismatch is None or mismatch.index != broken.index or broken.invariant not in _COMPARE_COMMANDS:
+        return ""
+    texts = [it.text for it in _entries_in_proofs(mismatch, events) if it.text not in _NO_COMMAND]
+    if len({frozenset(re.findall(r"""[(\[{'"]""", it)) for it in texts}) < 2:
+        return ""
+    fact = tr(
+        "This can be a false alarm. The recording shows entry {index} in two forms: `{one}` and `{other}`.",
+        index=broken.index,
+        one=texts[0],
+        other=texts[-1],
+    )
+    return sentences(fact, _SAME_COMMAND)
+
+
 def texts_for(
     broken: InvariantBroken, term: int, *, is_leader: bool, log: Log | None, events: Sequence[Event]
 ) -> RuleTexts:
@@ -393,6 +421,7 @@ def texts_for(
         (tr("Look at the code that saves and reads the snapshot."), shown(broken.lost_snapshot)),
         (_SNAPSHOT, shown(broken.moved_entries)),
         (_SENDING, _wrong_copy(broken, events)),
+        (tr("Look at the code that records the commands."), _two_forms(broken, events)),
     )
     return next((fitting.after(look_at, advice) for look_at, advice in causes if advice), fitting)
 

@@ -80,8 +80,8 @@ def test_a_command_is_the_same_after_json_or_gob_unless_a_value_changes(tmp_path
     monkeypatch.chdir(shutil.copytree(PROGRAMS.with_name("commands"), tmp_path / "code"))
     Path(RECORDERS[language]).write_text(CliRunner().invoke(main, ["adapter", language]).stdout)
 
-    own = ("LostInnerField", "OtherAmount") if language == "go" else ("OtherClass", "OtherFunction", "Empty")
-    for test in ("Same", "OtherValue", "LostField", *own):
+    own = {"go": ("LostInnerField", "OtherAmount"), "python": ("OtherClass", "OtherFunction", "OtherBytes", "Empty")}
+    for test in ("Same", "OtherValue", "LostField", *own[language]):
         subprocess.run([*run, test], check=True, env={**os.environ, "RAFTLAB": f"{test}.jsonl"})
 
         assert ("Log Matching" in [it.invariant for it in check(f"{test}.jsonl").broken]) == (test != "Same"), test

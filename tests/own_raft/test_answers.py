@@ -1943,8 +1943,32 @@ def test_the_network_can_change_how_a_command_prints(path, one, other, differ):
     assert bool(check(path).broken) == differ
 
 
-def test_two_texts_can_be_the_same_command(path):
-    assert "mean the same command" in said(path, f"{ELECTED}; a log=1 command={{k}}; b log=1 command=map[Key:k]")
+@pytest.mark.parametrize(
+    ("changes", "is_first"),
+    [
+        ("a log=1; b log=1 command=map[Key:x]", True),
+        ("a log=1; a command=[set,x]", True),
+        ("b log=1 command=[set,x]; a log=1", True),
+        ("a log=1; b log=1; b commit=1; b command=[set,x]", True),
+        ("a log=1 command=Put(x,1); b log=1 command=Put(y,-2)", False),
+    ],
+)
+def test_two_texts_can_be_one_command_and_two_forms_make_this_the_first_advice(path, changes, is_first):
+    assert said(path, f"{ELECTED}; {changes}").count("mean the same command") == 1
+    assert ("records the commands" in check(path).first.rule.look_at) == is_first
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        "a log=1 command=[x]; b log=1 command=nil",
+        'a log=1; b log=1 command=""',
+        "a log=1; a commit=1; b log=1 command=[y]",
+        "a log=11; a log=1; b log=1 command=[y]",
+    ],
+)
+def test_two_forms_do_not_excuse_a_missing_command_or_another_bug(path, changes):
+    assert "records the commands" not in said(path, f"{ELECTED}; {changes}")
 
 
 def test_a_late_win_in_an_older_term_does_not_hide_the_leader(path):
