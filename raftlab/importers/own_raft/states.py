@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded import State
-from raftlab.core.invariants.recorded.logs import LONGEST_COMMAND, command_words, commands_differ
+from raftlab.core.invariants.recorded.logs import command_words, commands_differ
 from raftlab.core.log import UNKNOWN, Entry, Log
 from raftlab.core.model import FOLLOWER, LEADER, Role
 from raftlab.importers.own_raft.lines import FIELD_HINTS
@@ -149,13 +149,8 @@ def _entries(line: Line) -> tuple[Entry, ...]:
     """Return the entries that a line lists, without those in its snapshot."""
     first = line.first or 1
     return tuple(
-        [Entry(index, term, "normal", _command(str(text))) for index, term, text in line.log or () if index >= first]
+        [Entry(index, term, "normal", printable(str(text))) for index, term, text in line.log or () if index >= first]
     )
-
-
-def _command(text: str) -> str:
-    is_padded = len(text) == LONGEST_COMMAND and text.isdecimal()  # Go's `%.60v` pads a number with zeros.
-    return str(int(text)) if is_padded else printable(text)
 
 
 def _change_log(state: State, file_line: FileLine) -> None:
