@@ -1964,7 +1964,7 @@ def test_two_texts_can_be_one_command_and_two_forms_make_this_the_first_advice(p
         "a log=1 command=[x]; b log=1 command=nil",
         'a log=1; b log=1 command=""',
         "a log=1; a commit=1; b log=1 command=[y]",
-        "a log=11; a log=1; b log=1 command=[y]",
+        "a log=11; a log=1; b log=1 command=[y]",  # The leader deletes entry 2, and only entry 1 has two forms.
     ],
 )
 def test_two_forms_do_not_excuse_a_missing_command_or_another_bug(path, changes):

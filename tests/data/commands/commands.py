@@ -59,7 +59,7 @@ SAME.append((Op(Kind.PUT, Get("x")), Op(1, {"key": "x"})))
 SAME.append(([Get("x"), Get("y")], [SimpleNamespace(key="x"), OrderedDict(key="y")]))
 SAME.append(("x=é\n".encode(), "x=é\n"))
 SAME.append((Get(b"x"), {"key": "x"}))
-PAIRS["OtherBytes"] = [(b"\xfe", b"\xff")]
+PAIRS["OtherBytes"] = [(b"\xfe", b"\xfe".decode(errors="replace"))]
 PAIRS["OtherFunction"] = [((dataclass, "x"), (make_dataclass, "x"))]
 PAIRS["Empty"] = [("x=1", "")]
 for node, role in enumerate(["leader", "follower"]):
