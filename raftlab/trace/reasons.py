@@ -6,6 +6,7 @@ kind of event. These functions give only reasons that the trace shows.
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core import events as e
@@ -159,6 +160,36 @@ def _forced_start(past: Past, name: str) -> list[Reason]:
     return if_found(forced, tr("after this start, {name} was the only voter", name=name))
 
 
+def forced_removal(timeline: Timeline, position: int) -> int | None:
+    """Return the position of the start with `--force-new-cluster` that has removed a node in this event, or None."""
+    event, past = timeline.event(position), Past(timeline, position + 1)
+    start = past.last(e.SourceNoted, where=lambda it: it.text == FORCED_START)
+    if start is None:
+        return None
+    name = timeline.event(start).node
+    led = [at for at, _ in past.back(e.BecameLeader, node=name, since=start)]
+    # The node applies the removals of this flag before it leads. As the leader, it can make normal changes.
+    changes = Past(timeline, min(led, default=position + 1)).back(e.ConfigChanged, node=name, since=start)
+    for (at, new), (_, old) in pairwise(changes):
+        removed = () if new.starting else {*old.config.voters} - {*new.config.voters}
+        if isinstance(event, e.NodeRemoved) and event.node in removed:
+            return None if _is_removed_by_others(past, str(event.node), start) else start
+        if at == position and removed:
+            return start
+    return None
+
+
+def _is_removed_by_others(past: Past, name: str, start: int) -> bool:
+    """Return whether a node other than the one with the forced `start` has a configuration without `name`."""
+    forced = past.timeline.event(start).node
+    changes = (it for _, it in past.back(e.ConfigChanged, since=start) if it.node != forced and not it.starting)
+    return any(name not in it.config.voters for it in changes)
+
+
+def _why_removed(past: Past, event: e.Event) -> list[Reason]:
+    return if_found(forced_removal(past.timeline, past.position), "")
+
+
 def _why_counted(past: Past, event: e.VoteCounted) -> list[Reason]:
     """Find the event in which the voter decided. Do this only if the trace lacks the message with the answer."""
     if event.cause is not None:
@@ -272,6 +303,8 @@ _STATE_REASONS: dict[type[e.Event], Callable[[Past, Any], list[Reason]]] = {
     e.MessageDropped: stopped_message,
     e.MessageSent: _why_sent,
     e.SourceNoted: _why_noted,
+    e.ConfigChanged: _why_removed,
+    e.NodeRemoved: _why_removed,
     e.MessageReceived: _why_received,
     e.InvariantBroken: broken,
 }

@@ -48,6 +48,16 @@ async def test_the_advice_to_keep_the_data_is_visible_while_etcd_says_to_delete_
         assert (view.event.text, view.cluster.nodes[view.event.node].status) == (FORCED_START, UP)
 
 
+@pytest.mark.parametrize(("number", "is_forced"), [(126, False), (128, True), (134, True), (140, True)])
+async def test_a_forced_start_is_the_cause_of_the_removals_after_it(number: int, is_forced: bool) -> None:
+    opened = open_traces([str(OUTAGES / "forcenew-35")])
+    async with showing(lambda: debugger(opened.timeline, opened), WIDE) as (app, pilot):
+        app.screen.seek(number)
+        await pilot.press("u")
+
+        assert (getattr(app.screen.view.event, "text", "") == FORCED_START) == is_forced
+
+
 async def test_a_long_first_advice_leaves_room_for_the_steps() -> None:
     opened = open_traces([str(OUTAGES / "cid-35")])
     async with showing(lambda: debugger(opened.timeline, opened), (140, 42)) as (app, _):

@@ -11,7 +11,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from raftlab.core.events import NodeObserved
+from raftlab.core.events import ConfigChanged, NodeObserved, NodeRemoved
+from raftlab.trace.reasons import forced_removal
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -56,7 +57,10 @@ def into(timeline: Timeline, position: int) -> int | None:
     """Return the position of an event's cause, or None if the cause is unknown."""
     if position < 0:
         return None
-    cause = timeline.event(position).cause
+    event = timeline.event(position)
+    cause = event.cause
+    if cause is None and isinstance(event, ConfigChanged | NodeRemoved):
+        return forced_removal(timeline, position)
     return cause if cause is not None and cause < position else None
 
 
