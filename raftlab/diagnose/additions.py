@@ -13,6 +13,7 @@ from raftlab.diagnose.changes import Change, changes_before, is_correction, late
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, shown_values
 from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE
 from raftlab.diagnose.playbook import Action, kinds, kinds_with
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
 from raftlab.language import sentences, tr
@@ -240,7 +241,12 @@ def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
         return main
     text = tr("{nodes} also failed to start.") if also_fails else tr("{nodes} failed to start.")
     others = sorted({it.node for it in failed} - {*main.nodes})
-    unnamed = [node for node in others if all(node not in it.mentions for it in main.do_first)]
+    covered = {node for it in main.do_first for node in it.mentions}
+    if main.place_of("new-cluster") is not None:  # A rebuild gives each node new data, but it repairs no wrong flag.
+        covered |= {*others} - {
+            it.node for it in failed if it.kind not in (*DATA_IS_GONE, *DATA_IS_DAMAGED, "not-added")
+        }
+    unnamed = [node for node in others if node not in covered]
     if advice := fill(tr("Also repair {nodes}. The advice for this is under “Also found”."), {"nodes": unnamed}):
         main = replace(main, do_first=(*main.do_first, Action(advice)))
     blocked = sorted({it.node for it in cases if it.stays_blocked} - {*main.nodes, *others})

@@ -15,7 +15,7 @@ from raftlab.diagnose.additions import (
     with_other_stop,
     with_restart_warning,
 )
-from raftlab.diagnose.advice.commands import filled
+from raftlab.diagnose.advice.commands import filled, without_repeated_notes
 from raftlab.diagnose.advice.completion import completed
 from raftlab.diagnose.advice.jumps import with_jumps
 from raftlab.diagnose.advice.repeats import without_repeats
@@ -160,7 +160,7 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     return Diagnosis(
         healthy=False,
         headline=main.headline,
-        findings=tuple(with_jumps(urls.in_finding(it)) for it in findings),
+        findings=tuple(with_jumps(without_repeated_notes(urls.in_finding(it))) for it in findings),
         remarks=_remarks(known, findings),
         missing=known.surely_missing(),
         ending=sentences(SEEMS_OVER, ending) if seems_over and writes != SEEMS_OVER else ending,

@@ -2,7 +2,7 @@
 
 Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
 "foreign-directory", "own-cluster-repaired" and "directories-before-restore" lack most of the repeated lines about
-different cluster IDs.
+different cluster IDs. "outage-then-restart" has another path for the program.
 """
 
 from __future__ import annotations
@@ -65,6 +65,20 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("databases-deleted-after-restore", "n3 restarted, but found no majority", "can write. A majority"),
         ("kept-database-replaced", "snapshot of each running node", "snapshot of each node"),
         ("kept-database-replaced", "A snapshot from the leader can replace", "seems to be over"),
+        ("kept-database-replaced", "If you need both versions", "decide which version"),
+        ("kept-database-replaced", "Does this report name a leader that lacked", "its followers' WALs"),
+        (
+            "databases-deleted-after-restore",
+            "Don't start the nodes together",
+            "`member/snap`, start the nodes together",
+        ),
+        ("restored-then-damaged", "Don't start the nodes together", "first start these nodes together"),
+        ("no-databases", "`member/snap`, start the nodes together", "The files show a restore"),
+        ("two-empty-cannot-join", "n2 also failed to start", "Also repair n2"),
+        ("../member-changes/ghost-removed", "Also found: n1, n2 and n3 could not reach", "Also found: n2 could not"),
+        ("../outages/stopall-34/n[12]*", "Also found: n1 could not reach", "Also found: n1 and n2 were down"),
+        ("pause-then-hang", "Also found: n1 was probably paused", "first: Check whether something paused"),
+        ("outage-then-restart", "Also found: Leader n2 was stopped with a signal", "Also found: n2 and n3"),
     ],
 )
 def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong: str) -> None:

@@ -53,12 +53,18 @@ def test_a_majority_that_is_still_down_comes_before_a_new_database(tmp_path: Pat
     assert findings[0].place_of("prepare-rebuild") is not None
 
 
-@pytest.mark.parametrize("folder", ["two-damaged-databases", "restored-then-damaged"])
-def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str) -> None:
+@pytest.mark.parametrize(
+    ("folder", "warning", "count"),
+    [
+        ("two-damaged-databases", "ever restored this cluster.*nodes together", 2),
+        ("restored-then-damaged", "the files show a restore.*Don't start the nodes together", 1),
+    ],
+)
+def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str, warning: str, count: int) -> None:
     steps = [it for it in answer(folder).splitlines() if "nodes together" in it]
 
-    assert [bool(re.search("ever restored this cluster.*nodes together", it)) for it in steps] == [True, True]
-    assert re.search("Risk: .*overwrite the last database with these keys", answer(folder))
+    assert [bool(re.search(warning, it)) for it in steps] == [True] * count
+    assert re.search("Risk: .*overwrite (the last database with )?these keys", answer(folder))
     assert re.search(
         "the databases in your copies.*older than that restore.*Among the files that have this key", answer(folder)
     )

@@ -31,7 +31,7 @@ def test_the_cause_and_its_repair_come_first(name: str, kinds: list[str], first_
 @pytest.mark.parametrize(
     ("name", "right", "wrong"),
     [
-        ("open-files", "n2 had a higher term", "n2 restarts"),
+        ("open-files", "open files", "n2 restarts"),
         ("open-files", "no leader for about 1.5 s", "3 times"),
         ("removal", "can be newer than your backup", "for ever, restore a backup"),
         ("removal-restart", "Somebody removed n3", "already undone"),

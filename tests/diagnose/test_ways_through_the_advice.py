@@ -48,7 +48,7 @@ def test_a_database_that_the_new_cluster_has_used_never_gets_its_old_wal_back() 
     ],
 )
 def test_a_repair_without_a_restore_names_the_next_step(folder: str, goal: str) -> None:
-    (number,) = re.findall(r"If this step has repaired the cluster, go to step (\d+)\.", answer(folder))
+    (number,) = {*re.findall(r"If this step has repaired the cluster, go to step (\d+)\.", answer(folder))}
 
     assert f"  {number}. {goal}" in answer(folder)
 
@@ -74,6 +74,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("two-empty-cannot-join", "If n2 works again now, skip the next steps."),
         ("no-databases", "Among the files that have this key"),
         ("no-databases", "Do this step for n"),
+        ("locked", "Replace only one node at a time. If this step has repaired the cluster, skip the remaining steps."),
         ("databases-made-from-wals", "check your newest keys, and the oldest keys that no client has changed."),
         ("damaged-wals-with-users", "export ETCDCTL_USER=root:PASSWORD"),
         ("open-files", "If you have raised the limit, restart n1."),
@@ -173,6 +174,11 @@ def test_a_restart_of_all_nodes_causes_no_other_finding(words: str) -> None:
     assert words not in answer("healthy-restarts-34")
 
 
+@pytest.mark.parametrize("folder", ["outages/addlater-34", "outages/tlsflags-34", "restarts/open-files"])
+def test_the_first_elections_of_a_new_cluster_cause_no_finding(folder: str) -> None:
+    assert not re.search("PreVote|lost its role", answer(f"../{folder}"))
+
+
 def test_a_restore_that_has_worked_does_not_explain_different_cluster_ids() -> None:
     main, *_ = diagnosed(REPAIRS / "directories-before-restore").findings
 
@@ -187,7 +193,12 @@ def test_the_user_lists_the_keys_before_trusting_a_restored_majority() -> None:
 
 @pytest.mark.parametrize(
     ("folder", "words", "count"),
-    [("damaged-and-short", "cp -a", 1), ("two-damaged-wals", "still need", 0)],
+    [
+        ("damaged-and-short", "cp -a", 1),
+        ("two-damaged-wals", "still need", 0),
+        ("kept-database-replaced", "CLIENT_URL is an address", 1),
+        ("kept-database-replaced", "also copy its WAL", 2),
+    ],
 )
 def test_the_advice_has_no_needless_step(folder: str, words: str, count: int) -> None:
     assert answer(folder).partition("Also found")[0].count(words) == count

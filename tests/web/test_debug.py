@@ -2019,7 +2019,7 @@ def test_no_leader_does_not_stop_at_the_empty_start(tmp_path):
 
 
 def test_the_card_keeps_a_whole_message_if_it_has_room():
-    reader = dropped(*(OUTAGES / "dead-35").glob("n[12].*"))
+    reader = dropped(*(OUTAGES / "dead-35").glob("n2.*"))
 
     assert '(message send to peer failed)", … "error":' in texts(reader, "blockquote")[0]
 

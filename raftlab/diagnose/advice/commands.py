@@ -63,6 +63,8 @@ _PLACEHOLDERS: Final = {
     "USER": tr("USER is the client's user name."),
 }
 """The reason of an action must explain each other placeholder in its command."""
+_EXPLAINED_ONCE: Final = ("CLIENT_URL", "DATA_DIR", "DB", "FILE", "ID", "NAME", "PEER_URL")
+"""The notes for these placeholders contain no warning, so a finding doesn't repeat them."""
 
 
 def filled(advice: Action, values: dict[str, Any]) -> Action:
@@ -97,6 +99,17 @@ def _placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
     found = re.findall(r"\{(\w+)\}|([A-Z][A-Z_]+)", command)
     names = dict.fromkeys(name or str(words.get(key)) for key, name in found)
     return [_PLACEHOLDERS[it] for it in names if it in _PLACEHOLDERS]
+
+
+def without_repeated_notes(finding: Finding) -> Finding:
+    """Explain each simple placeholder only in the first action that has it."""
+    actions = list(finding.do_first)
+    for note in (_PLACEHOLDERS[it] for it in _EXPLAINED_ONCE):
+        places = [at for at, it in enumerate(actions) if note in it.reason]
+        for place in places[1:]:
+            parts = actions[place].reason.split(note)
+            actions[place] = replace(actions[place], reason=sentences(*(it.strip() for it in parts)))
+    return replace(finding, do_first=tuple(actions))
 
 
 def with_endpoints(known: Evidence, finding: Finding) -> Finding:

@@ -66,7 +66,8 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     needs_only_starts = ending.too_many_down and have_untouched_data.issuperset(ending.down)
     if not is_lost or has_disks or has_other_cause or needs_only_starts or is_offered:
         return main
-    rebuild = fitting(known, known.system.advice.get("disks-lost", ()), {"two_versions": known.can_have_two_versions()})
+    values = {"two_versions": known.can_have_two_versions(), "was_restored": known.was_restored()}
+    rebuild = fitting(known, known.system.advice.get("disks-lost", ()), values)
     return replace(main, do_first=(*main.do_first, *rebuild))
 
 

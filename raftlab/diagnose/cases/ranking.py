@@ -13,7 +13,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.playbook import kinds, kinds_with
-from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, REPORT_DELAY, SAME_TROUBLE, START_TIME
+from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, REPORT_DELAY, START_TIME
 
 _WELL_BEFORE: Final = 2 * REPORT_DELAY
 """Two cases that are further apart than this can't be late reports of the same trouble."""
@@ -80,9 +80,10 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
         return False
     if not case.is_back:  # The node stays down, but `other` already reports this.
         return case.node in other.membership.also_silent or (other.kind == "no-majority" and _lasts(other))
-    # A planned stop during `other` or soon after it can be a try to repair `other`.
-    is_near = case.kind != "killed" and other.end_us > case.start_us - SAME_TROUBLE
-    return is_near or _lasts(other) or other.kind == "first-request-fails" or case.node in other.membership.also_silent
+    is_planned = case.kind != "killed"
+    return (
+        is_planned or _lasts(other) or other.kind == "first-request-fails" or case.node in other.membership.also_silent
+    )
 
 
 def _is_part_of_a_mixed_restore(case: Case, other: Case) -> bool:
@@ -107,6 +108,17 @@ def _has_ended_before(case: Case, other: Case) -> bool:
     are_fatal = case.has("exits") and other.has("exits")
     is_earlier = case.end_us + _WELL_BEFORE < other.start_us
     return _lasts(other) and (case.is_back or was_only_slow) and (is_earlier or are_fatal)
+
+
+def _is_over_while_a_node_hangs(case: Case, other: Case) -> bool:
+    """Return whether `case` is over, and a node still doesn't answer at the end of the files."""
+    is_pause = case.kind in kinds_with("pause") | kinds_with("unseen-pause")  # Only its end shows such a pause.
+    # After a lost majority, the silent node can still be missing for this majority.
+    has_ended = is_pause or (case.is_back and _is_over(case) and case.kind not in kinds_with("stops-writes"))
+    still_fails = other.kind == "unreachable" and other.end_us > other.history.end_us - _WELL_BEFORE
+    hangs = other.kind == "silent-leader" or (still_fails and not other.is_back)
+    is_separate = other.node not in case.nodes or case.end_us + REPORT_DELAY < other.start_us
+    return has_ended and hangs and is_separate and not other.history.first("removed", other.node, other.start_us)
 
 
 def _has_ended_with_a_new_database(case: Case, other: Case) -> bool:
@@ -138,6 +150,7 @@ _REASONS_TO_WAIT: Final = (
     _is_a_restart_during,
     _is_part_of_a_mixed_restore,
     _has_ended_before,
+    _is_over_while_a_node_hangs,
     _has_ended_with_a_new_database,
     _is_a_short_silence,
     _is_shorter_than_refusals,

@@ -16,6 +16,7 @@ from raftlab.diagnose.windows import (
     JUST_BEFORE,
     REPORT_DELAY,
     SLACK,
+    START_TIME,
 )
 
 
@@ -28,7 +29,7 @@ def is_after_the_first_start(case: Case) -> bool:
     first_win = history.first("new-leader")
     if not (win and first_win):
         return True
-    is_near_first_win = all(abs(at_us - first_win.at_us) <= ELECTION_TIME for at_us in (case.start_us, win.at_us))
+    is_near_first_win = all(abs(at_us - first_win.at_us) <= START_TIME for at_us in (case.start_us, win.at_us))
     starts = history.all("started", ANY_NODE, win.at_us - CLUSTER_START, win.at_us)
     is_new_cluster = starts and all(it.has_no_data for it in starts)
     return not (is_near_first_win and is_new_cluster)

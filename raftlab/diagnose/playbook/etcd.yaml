@@ -309,13 +309,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: If the node's WAL still has all entries, etcd makes a new database from them at the next start. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest unchanged keys.
-    - text: "{?with_bad_database}If somebody has ever restored this cluster, or if you aren't sure, skip this step. If you have moved `member/snap`, start the nodes together. Then check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?with_bad_database}{?!was_restored}If somebody has ever restored this cluster, or if you aren't sure, skip this step. If you have moved `member/snap`, start the nodes together. Then check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       reason: A majority also applies the last entries in the WAL. For a node that is down, the command prints an error. This error doesn't count as a failed check.
     - text: "If you rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
       reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
+      risk: "{?was_restored}Risk: the files show a restore, so a new database from a WAL can lack the restored keys. Don't start the nodes together, because a leader's new database can overwrite these keys."
     - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
       - &compare-files
         text: "{?!two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, choose the one with the highest revision."
@@ -323,9 +324,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         risk: "Risk: if etcd has made a new database from a WAL, this database can lack the keys of an earlier restore. So the revision alone isn't enough."
         reason: Run this command for each file. To look for your key, run `grep -cF YOUR_KEY DB`. The result 0 means that the file lacks this key. A higher result can also come from other text in the file, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So if a node was in the majority until the last writes, and its database has your key, prefer it. Older backups can lack changes, and so can nodes that left the majority earlier.
       - <<: *compare-files
-        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, the highest revision is usually the best choice. But perhaps there are two versions of the data, for example from before and after a restore. If each version has its own keys, decide which version your clients need, and use this rule for its files."
+        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, the highest revision is usually the best choice. But perhaps there are two versions of the data, for example from before and after a restore. Then choose one version, and compare only its files. If you need both versions, choose the one whose values you want to keep. A later step adds the keys that only the other version has."
         risk: "Risk: a file with a higher revision can lack the keys of the other version, or of an earlier restore. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
-    - text: "If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. If you haven't moved this node's `member/snap` away yet, do that now, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
+    - text: "{?was_restored}If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. If you haven't moved this node's `member/snap` away yet, do that now, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
+      wipes: true
+      reason: Use a new database only if it has your oldest unchanged keys.
+    - text: "{?!was_restored}If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. If you haven't moved this node's `member/snap` away yet, do that now, and repeat the previous two steps once. If there is still no revision, choose one of the other files."
       wipes: true
       reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If nobody has ever restored this cluster, and a majority still has its WALs, first start these nodes together. Then they also apply the last entries. If the cluster was ever restored, don't start the nodes together, because a leader's new database can overwrite the restored keys.
     - &restore-chosen
@@ -374,7 +378,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If this report names a leader without the old data, its followers' WALs can end with its writes. To find these writes, also list that leader's WAL alone."
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. Does this report name a leader that lacked the old data? Then the followers' WALs can end with that leader's writes. To find these writes, also list that leader's WAL alone."
           reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, give each directory alone. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Lines that begin with `#` don't run. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
@@ -512,6 +516,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: ps -eo pid,stat,comm
         reason: "`T` in the column `STAT` means that a process is paused. To continue it, run `kill -CONT` with its process ID."
       - text: "{?cannot_commit}{?can_recover}If the cluster has a majority again, remove {node}. Add it again with an empty directory. Replace only one node at a time."
+        skips_through: restart-watchers
         wipes: true
         purpose: add-node
         removes_node: true
@@ -599,7 +604,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!wal}When the cluster works again, check your newest keys, and the oldest keys that no client has changed."
       reason: If somebody has moved `member/snap`, etcd has made a new database from the WAL. If the cluster was ever restored from a snapshot, this database lacks that snapshot's keys.
     - text: "Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
-    - text: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
+      reason: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
     - text: "{?!back}Check that {node} still has its `.wal` files. If they are there, start {node} with its old data."
       reason: These files are in the folder that the error names. The `.tmp` file is only a spare file, and etcd creates it again. Don't delete any data.

@@ -1341,7 +1341,7 @@ returning-node:
   sign: higher-term
   about: peer
   each: sign
-  when: [term_comes_from_lost_elections, writer_leads, is_more_than_a_restart]
+  when: [term_comes_from_lost_elections, writer_leads, is_after_the_first_start, is_more_than_a_restart]
   add: [add_lost_elections, add_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost, late-answers]
   headline:

@@ -77,6 +77,11 @@ class DataFacts:
         return self._case.node in self._empty_voters
 
     @property
+    def was_restored(self) -> bool:
+        """The files show a restore. A database that etcd makes from a WAL lacks the restored keys."""
+        return self._known.was_restored()
+
+    @property
     def two_versions(self) -> bool:
         """The data can exist in two versions. Then the highest revision doesn't have to include all keys."""
         return self._case.kind in kinds_with("data-can-differ") or self._known.can_have_two_versions()

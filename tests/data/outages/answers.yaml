@@ -3,7 +3,7 @@
 addlater-34:
 - Somebody added a new node, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
 - n3 probably crashed or was killed.
-- n1 had a higher term and made the leader step down.
+- n2 sent a heartbeat too late. Perhaps its CPU or its disk was overloaded.
 killloop-34:
 - At least 3 times in a row, the leader crashed or was killed.
 addrepair-35:
@@ -237,7 +237,6 @@ newca-35:
 - "n1 and n2 refused n3's certificate: `certificate signed by unknown authority`."
 tlsflags-34:
 - n3 used plain HTTP, but n1 expected TLS.
-- n2 had a higher term and made the leader step down.
 configfile-35:  # n3 got `--config-file`, so etcd ignored its name and its data directory
   - After n3 stopped, etcd started with the name `default` and without `--data-dir`. This process formed its own cluster.
 update-34:
