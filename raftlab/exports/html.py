@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 import msgspec
+from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core.screen_text import screen_text
@@ -24,6 +25,7 @@ from raftlab.scene.drawing.messages import draw_message, trail_colour, way_of
 from raftlab.scene.movement import CHANGE_MS, FLIGHT_MS
 from raftlab.scene.picture import Picture
 from raftlab.scene.places import Places, narrow, wide
+from raftlab.scene.scene import Flying, Scene
 from raftlab.scene.shapes import Shape
 from raftlab.scene.show import Show
 
@@ -163,11 +165,19 @@ def _layout(show: Show, colours: _Colours, size: _Size) -> dict[str, Any]:
     def picture(shown: Picture, later: Picture) -> list[int]:
         return shapes.indices_of(dark.painting(shown, later).shapes(), light.painting(shown, later).shapes())
 
+    def message_at(scene: Scene, flying: Flying) -> list[int]:
+        alone = replace(scene, flying=(flying,), arrived=())
+        return shapes.indices_of(dark.nodes(alone).moving, light.nodes(alone).moving)
+
     beats = []
     for number in range(len(show.beats)):
         act, before = show.act(number), show.shown_before(number)
-        flights = []
-        for flight in act.flights:
+        last_scene, flights, staying = show.scene(number, show.duration_ms(number)), [], []
+        for stopped in last_scene.flying:  # A message from an earlier beat doesn't move, so it has no start time.
+            after_ms = stopped.flight.after_ms if stopped.flight in act.flights else None
+            ends = (stopped if after_ms is None else Flying(stopped.flight, 0), stopped)
+            staying.append({"after": after_ms, "ends": [message_at(last_scene, it) for it in ends]})
+        for flight in (it for it in act.flights if not it.stays):
             way = way_of(dark.painting(act.start), flight)
             if way is not None:
                 colour = colours.index_of(trail_colour(flight, DARK), trail_colour(flight, LIGHT))
@@ -176,7 +186,7 @@ def _layout(show: Show, colours: _Colours, size: _Size) -> dict[str, Any]:
                 flights.append({"way": points, "after": flight.after_ms, "colour": colour, "shapes": message})
         # The page blends picture 0 into 1 (from the last beat to this one), and later 2 into 3 (the beat itself).
         pairs = ((before, act.start), (act.start, act.start), (act.start, act.end), (act.end, act.end))
-        beats.append({"pictures": [picture(*pair) for pair in pairs], "flights": flights})
+        beats.append({"pictures": [picture(*pair) for pair in pairs], "flights": flights, "staying": staying})
     return {"width": size.width, "top": size.top, "height": size.height, "shapes": shapes.all, "beats": beats}
 
 

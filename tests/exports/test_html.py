@@ -21,6 +21,7 @@ from raftlab.exports.html import page
 from raftlab.scene.measure import width_of
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
+from raftlab.session.parts import scenario_part
 from raftlab.web.serve import CHROMIUM
 from tests.exports.ranges import real, told
 from tests.own_raft.lines import DOUBLE_VOTE, recording
@@ -128,6 +129,20 @@ def test_keys_and_links_go_from_beat_to_beat(tab: Page, address: str) -> None:
         tab.keyboard.press(key)
         assert tab.text_content("#sentence") == said[number]
         assert tab.evaluate("location.hash") == f"#beat={number + 1}"
+
+
+@pytest.mark.parametrize(("caption", "count"), [("So entry 3", 2), ("Can n1 commit", 2), ("So n1 commits entry 3", 1)])
+def test_a_slow_message_stays_in_the_picture(tab: Page, tmp_path: Path, caption: str, count: int) -> None:
+    story = scenario_part("joint-consensus").open().show
+    number = next(at for at, it in enumerate(story.beats, 1) if caption in it.sentence)
+    (tmp_path / "story.html").write_text(page(story, "joint-consensus"), "utf-8")
+    tab.add_init_script("""const pen = CanvasRenderingContext2D.prototype;
+      pen.clearRect = () => (window.written = []);
+      pen.fillText = (text) => window.written.push(text);""")
+
+    tab.goto(f"{(tmp_path / 'story.html').as_uri()}#beat={number}")
+
+    assert tab.wait_for_function("window.written").json_value().count("old+new →") == count
 
 
 def test_the_page_of_a_check_opens_at_the_broken_rule(tab: Page, tmp_path: Path) -> None:

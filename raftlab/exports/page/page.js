@@ -21,7 +21,7 @@ const seen = (places) => places.map((place) => shapes[place]);
 
 function draw() {
   const now = layout.beats[beat], time = story.beats[beat], since = at - time.reading;
-  const landed = Math.max(0, ...now.flights.map((it) => it.after + story.flight));
+  const landed = Math.max(0, ...[...now.flights, ...now.staying].map((it) => (it.after === null ? 0 : it.after + story.flight)));
   context.clearRect(0, layout.top, layout.width, layout.height);
   if (at < time.steps) paint(context, between(seen(now.pictures[0]), seen(now.pictures[1]), ease(at / time.steps)));
   else paint(context, between(seen(now.pictures[2]), seen(now.pictures[3]), ease((since - landed) / story.change)));
@@ -30,6 +30,10 @@ function draw() {
     const colour = story.colours[flight.colour][bright.matches ? 1 : 0];
     if (part > 0 && part < 1) paint(context, flying({ ...flight, colour }, ease(part), seen(flight.shapes)));
   }
+  // These messages stop before their receivers. Their trails go first, so that they cross no label.
+  const staying = now.staying.filter((it) => it.after === null || since > it.after)
+    .flatMap((it) => between(...it.ends.map(seen), ease((since - it.after) / story.flight)));
+  paint(context, staying.sort((one, other) => other.key.includes(" way") - one.key.includes(" way")));
 }
 
 // The caption names a commit only after the messages that cause it have arrived.
