@@ -85,6 +85,7 @@ KINDS: Final = {
     "conf.joint": Kind(members.show_send_joint, 9, sends=True),  # An entry has the old and the new voters.
     "conf.both": Kind(general.show_still, 9),  # The leader applies such an entry, as in etcd.
     "conf.yes": Kind(members.show_confirm_joint, 8),
+    "conf.safe": Kind(members.show_commit_joint),  # The leader commits this entry. Short stories leave this out.
     "conf.new": Kind(members.show_new_members, 9),  # The leader uses only the new voters.
     "conf.done": Kind(entries.show_committed, 7),  # It commits their list.
     "conf.end": Kind(general.show_still, 8),  # It cancels the change.

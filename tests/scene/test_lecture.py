@@ -384,7 +384,7 @@ def test_no_buyer_comes_back_during_a_membership_change() -> None:
 
 def test_the_captions_of_a_membership_change_leave_no_gap() -> None:
     (step,) = steps(scene(12), "conf.new")
-    assert '"old+new" is committed' in scene(12).beats[step].sentence
+    assert scene(12).beats[step - 1].sentence == 'n1 commits "old+new".'
     assert "n2" in scene(12).beats[step + 1].reason
 
 

@@ -795,7 +795,7 @@ def test_a_step_shows_the_entries_that_arrive_after_their_sender_has_stopped(key
     press(it, "1", key, "pagedown")
 
     scene = scene_of(it)
-    assert (scene.sentence, scene.reason) == ("n4 and n5 get `x=Ann`.", "n1's message was already on its way.")
+    assert (scene.sentence, scene.reason) == ("n4 and n5 get `x=Ann` from n1.", "n1 sent `x=Ann` before it stopped.")
     assert all(row.log and row.term == 1 for row in scene.after.rows)
 
 
@@ -1497,8 +1497,9 @@ def test_a_candidate_cannot_win_a_term_after_the_students_saw_it_lose() -> None:
 
 def test_after_an_early_repair_the_captions_explain_the_second_entry_and_the_election() -> None:
     assert after(12, 2, "x >").sentence == 'n1 confirms "old+new", too.'
-    assert after(12, 2, "x > >").sentence == '"old+new" is committed. So n3 adds the entry "new".'
-    assert after(12, 2, "x > > > >").reason.startswith("n1 never got the entry that removes it.")
+    assert after(12, 2, "x > >").sentence == 'n3 commits "old+new".'
+    assert after(12, 2, "x > > >").sentence == '"old+new" is committed. So n3 adds the entry "new".'
+    assert after(12, 2, "x > > > > >").reason.startswith("n1 never got the entry that removes it.")
 
 
 def test_a_dashed_entry_that_the_leader_lacks_gets_no_caption_about_older_entries() -> None:

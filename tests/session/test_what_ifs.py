@@ -88,18 +88,18 @@ def test_a_skipped_entry_is_struck_out_and_stays_filled() -> None:
         ("exactly-once", "leader of term 2", "3 c > >", "n2 sends `add x 5`, but nobody can answer."),
         ("tests/data/stories/ring.yaml", "still leads", "1 c >", "n4 says no: it heard from a leader a moment ago."),
         ("tests/data/stories/ring.yaml", "still leads", "4 c > >", "but it doesn't step down"),
-        ("exactly-once", "Alice sends", "1 c >", "n2 and n3 get `add x 5`. n1's message was already on its way."),
+        ("exactly-once", "Alice sends", "1 c >", "get `add x 5` from n1. n1 sent `add x 5` before it stopped."),
         (FAST_JOINT, "4 of 6 nodes", "1 c > > >", "n6, n4 and n5 confirm n3's empty entry 4."),
         (FAST_JOINT, "4 of 6 nodes", "1 c > > > >", 'own term. So n3 can also commit "old+new".'),
-        (FAST_JOINT, "n5 confirms", "1 c >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
+        (FAST_JOINT, "n5 confirms", "1 c >", "before it stopped. Entry 4 lists the voters n4, n5 and n6."),
         ("joint-consensus", "4 of 6 nodes", "1 c >", "Entry 3 lists both the old voters and the new voters."),
-        ("joint-consensus", "n5 confirms", "1 c > >", "get entry 4. Entry 4 lists the voters n4, n5 and n6."),
-        ("joint-consensus", "4 of 6 nodes", "4 c 5 c > w > > >", "n1's list of voters, so it gets no heartbeats."),
+        ("joint-consensus", "n5 confirms", "1 c > >", "before it stopped. Entry 4 lists the voters n4, n5 and n6."),
+        ("joint-consensus", "4 of 6 nodes", "4 c 5 c > w > > > >", "n1's list of voters, so it gets no heartbeats."),
         ("joint-consensus", "n4 becomes", "", "tell if entry 4 is committed"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > >", "n3 never got the entry that removes it. It gets no heart"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > >", "steps down. n3 is removed and can't win. But its"),
         (FAST_JOINT, "n5 confirms", "1 c > > > > > > >", "n3 can't win: its log lacks the committed entry"),
-        (FAST_JOINT, "So entry 3", "1 c" + " >" * 9, "5 more times. n2 is removed and can't win. But its"),
+        (FAST_JOINT, "So entry 3", "1 c" + " >" * 10, "5 more times. n2 is removed and can't win. But its"),
         ("star-partition", "", "1 z / enter", "n1 and n2 are cut off from the others."),
     ],
 )
@@ -163,12 +163,22 @@ def test_only_a_wrong_value_is_red(caption: str, keys: str, colour: str) -> None
 
 
 @pytest.mark.parametrize(
-    ("caption", "lacking"), [("Can n1 commit", ["n5", "n6"]), ("No. Only", ["n5", "n6"]), ("In both lists", ["n6"])]
+    ("caption", "lacking"), [("Can n1 commit", ["n5", "n6"]), ("No. Only", ["n5", "n6"]), ("Every later", ["n6"])]
 )
 def test_the_slow_new_voters_lack_the_joint_entry(caption: str, lacking: list[str]) -> None:
     rows = scene_after("joint-consensus", caption, "").after.rows
 
     assert [it.name for it in rows if len(it.log) < 3] == lacking
+
+
+def test_the_joint_entry_is_committed_in_its_own_step_and_stays_filled() -> None:
+    show = presenter_after("joint-consensus", "So n1 commits entry 3", "").player.show
+    number = next(at for at, it in enumerate(show.beats) if it.is_about("conf.safe"))
+    pictures = (show.act(number).start, show.act(number).end, show.act(number + 2).start)
+
+    logs = [[cell.state for cell in it.row("n1").log[2:]] for it in pictures]
+
+    assert logs == [["waiting"], ["committed"], ["committed"]]
 
 
 def test_nobody_commits_the_joint_entry_if_two_new_voters_crash_at_the_question() -> None:
@@ -364,7 +374,8 @@ HALVES = "/ 1 2 3 enter"
         (SINGLE, "removes n3", "1 c", "No running node uses n1's new list of voters. A majority still runs."),
         (JOINT, "n1 adds entry 4", HALVES, "no vote from an old voter. It needs votes from 2 old voters."),
         (JOINT, "n1 adds entry 4", HALVES, "n1 has no votes. It isn't in its own list of voters."),
-        (JOINT, "no longer counts itself", "1 c", "A majority still runs."),
+        (JOINT, "no longer counts itself", "1 c", "Enough old and new voters still run."),
+        (JOINT, "Can n1 commit", "5 c", 'n1 commits "old+new". Now n1 can add an entry'),
         (SINGLE, "commits the new list", "1 c", "3 of 4 nodes still run. That is a majority."),
         (SINGLE, "starts to send", "4 c", "n2 and n3 do not have the leader's newest entry yet."),
     ],

@@ -69,6 +69,14 @@ def show_confirm_joint(director: Director, beat: JointConfirmations) -> Act:
     return Act(start, replace(start, bars=full), answer_flights([it for it in who if it != node], node, term))
 
 
+def show_commit_joint(director: Director, beat: JointConfirmations) -> Act:
+    """Show how the leader commits a joint configuration. A later beat shows the entry that it adds in the same step."""
+    cluster = director.state(beat.position)
+    bars = majority_bars(cluster, beat.node, beat.confirmed_before, cluster.nodes[beat.node].current_term, "confirmed")
+    start, end = (director.show(at, beat.index, bars=bars) for at in (director.before(beat.position), beat.position))
+    return Act(start, end)
+
+
 def show_new_members(director: Director, beat: ConfigEntry) -> Act:
     """Show the new list of voters. If its entry still waits for the commit, show how many of them must confirm."""
     position = director.after(beat.position)

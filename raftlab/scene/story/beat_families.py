@@ -188,7 +188,7 @@ class ConfigEntry(EntryBeat, kw_only=True):
 
 
 class JointConfirmations(EntryBeat, kw_only=True):
-    """`nodes` confirm the entry that lists both the old and the new voters: "conf.yes"."""
+    """`nodes` confirm the entry that lists both the old and the new voters: "conf.yes" and "conf.safe"."""
 
     nodes: list[str]
     confirmed_before: Sequence[str]  # The leader had already counted these nodes, perhaps with itself.

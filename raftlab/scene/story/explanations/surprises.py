@@ -53,9 +53,9 @@ def _late_entries(timeline: Timeline, start: int, stop: int) -> Iterator[Beat]:
                 if len(entries) == 1 and entries[0].kind == "config":
                     contents[what] = _listed_voters(entries[0].index, Config.parse(entries[0].text))
     for (sender, what), who in sorted(late.items(), key=lambda it: max(it[1].values())):
-        at, nodes = max(who.values()), list_or_count(sorted(who), _NAMED_NODES)
-        sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)
-        reason = sentences(contents.get(what, ""), tr("{node}'s message was already on its way.", node=sender))
+        at, words = max(who.values()), {"nodes": list_or_count(sorted(who), _NAMED_NODES), "what": what, "node": sender}
+        sentence = tr_count("{nodes} gets {what} from {node}.", "{nodes} get {what} from {node}.", len(who), **words)
+        reason = sentences(tr("{node} sent {what} before it stopped.", **words), contents.get(what, ""))
         yield Beat("custom", at, timeline.time_of(at), sentence, reason)
 
 

@@ -101,7 +101,9 @@ def unused_list(cluster: Cluster, name: str) -> str:
         return ""
     text = tr("No running node uses {node}'s new list of voters.", node=name)
     if is_quorum(old, live) and is_quorum(new, live):
-        return sentences(text, tr("A majority still runs.") if len(sides(cluster, only_running=True)) == 1 else "")
+        is_joint = old.outgoing or new.outgoing
+        verdict = tr("Enough old and new voters still run.") if is_joint else tr("A majority still runs.")
+        return sentences(text, verdict if len(sides(cluster, only_running=True)) == 1 else "")
     is_enough = has_majority(cluster) or is_quorum(old, live) or is_quorum(new, live)
     return sentences(text, "" if is_enough else tr("Too few voters still run."))
 

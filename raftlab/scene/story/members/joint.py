@@ -20,9 +20,10 @@ if TYPE_CHECKING:
 
 
 class JointEntry:
-    """Counts the confirmations of one entry that has both lists of voters. It creates up to two beats.
+    """Counts the confirmations of one entry that has both lists of voters. It creates up to three beats.
 
     The first beat shows that a majority of only one list isn't enough. The second beat shows the missing confirmations.
+    The third beat shows the commit.
     """
 
     def __init__(self, walk: Walk, index: int, config: Config) -> None:
@@ -70,7 +71,7 @@ class JointEntry:
             self._half = self._note(new, self._earlier, Draft(self._confirming(new), because))
 
     def commit(self, leader: str) -> None:
-        """Add the beat for the last confirmations, which let the leader commit the entry."""
+        """Add the beats for the last confirmations, and for the commit that they allow."""
         shown = [*self._earlier, *(self._half.nodes if self._half else ())]
         because = tr("Now majorities of the old voters and of the new voters have confirmed it.")
         is_older = self._counted(self.walk.cluster.nodes[leader]) > self._index
@@ -89,12 +90,16 @@ class JointEntry:
         else:
             return
         beat.position -= 1  # The current event is the commit. The last confirmation comes before it.
+        because = tr("Now {node} can add an entry that lists only the new voters.", node=leader)
+        self._note([], self._followers, Draft(tr('{node} commits "old+new".', node=leader), because), "conf.safe")
 
-    def _note(self, nodes: list[str], earlier: Sequence[str], draft: Draft) -> JointConfirmations:
+    def _note(
+        self, nodes: list[str], earlier: Sequence[str], draft: Draft, kind: str = "conf.yes"
+    ) -> JointConfirmations:
         """Add a beat in which `nodes` confirm the entry. The followers `earlier` have already done so."""
         index = self._counted(self.walk.cluster.nodes[self._leader])
         beat = JointConfirmations(
-            "conf.yes", *self.walk.now, node=self._leader, index=index, nodes=nodes,
+            kind, *self.walk.now, node=self._leader, index=index, nodes=nodes,
             confirmed_before=(*self._own, *earlier), draft=draft,
         )  # fmt: skip
         return self.walk.note(beat)
