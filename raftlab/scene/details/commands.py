@@ -129,6 +129,8 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
     outcomes = outcomes_in(timeline)
 
     def labelled(cell: Cell, node: Node) -> Cell:
+        if cell.request:  # This label shows the request number.
+            return cell
         text, is_committed = re.sub(r"^lease | @\w+$", "", cell.command), cell.state == "committed"  # not translated
         effects: tuple[str, ...] = ()
         if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not translated
