@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from raftlab.documents import Reader
-    from raftlab.scene.sheet import Sheet
+    from raftlab.scene.sheet import Rows, Sheet
 
 
 class Key(Struct, frozen=True):
@@ -61,6 +61,10 @@ class Board(Struct, frozen=True):
     def slide(self, before: Self) -> Sheet:
         """Return the sheet for a lecture hall, where nobody moves a cursor. `before` is the state before this one."""
         return self.sheet()
+
+    def choices_on_slide(self) -> Rows:
+        """Return the rows in which a hall can find this solved state. If it needs no other rows, return ()."""
+        return ()
 
     def shows_modified_raft(self) -> bool:
         """Return whether the board's nodes break a rule of Raft on purpose."""

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from raftlab.documents import Reader
+    from raftlab.scene.sheet import Rows
 
 _ROLES: Final = {
     "leader": tr("leader"),
@@ -153,6 +154,14 @@ class Recording(Board, frozen=True):
             (*rows, *[()] * (PLAYED - len(rows))),
             act=Act(self.files.picture(self.at - 1), end, line.flights),
         )
+
+    def slide(self, before: Self) -> Sheet:
+        sheet = self.sheet()
+        return replace(sheet, sentence=tr("The highlighted line is the answer."), reason="") if self.picked else sheet
+
+    def choices_on_slide(self) -> Rows:
+        """Return the lines near the picked line, because a hall can't scroll. The picked line isn't in the middle."""
+        return tuple(map(_row, self.files.lines[max(0, self.at - 8) : self.at + 4])) if self.picked else ()
 
     def _all_lines(self, line: Line, act: Act) -> Sheet:
         rows: list[tuple[Box, ...]] = []

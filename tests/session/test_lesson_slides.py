@@ -113,6 +113,7 @@ def test_a_hall_reads_what_to_do_without_the_buttons_of_the_site() -> None:
 
 def test_a_hall_reads_no_sentence_that_only_explains_a_key() -> None:
     assert paragraphs("`x` is 1. `e` starts an election. With `e`, a timer runs out. Win.") == ("`x` is 1. Win.",)
+    assert plain('You can remove a node (`m`). For this, move it to "not in the cluster".') == "You can remove a node."
 
 
 def test_logs_that_decide_an_election_are_large() -> None:
@@ -393,7 +394,7 @@ def test_a_teacher_starts_an_election_on_a_chosen_node() -> None:
 def test_a_hall_solves_a_task_in_its_head_if_the_window_lacks_a_key(lesson: str, step: str, has_keys: bool) -> None:
     view = step_of(lesson, step).view()
 
-    assert ("in your head" not in words_on(view)) == has_keys
+    assert ("Think about how" not in words_on(view)) == has_keys
     assert (len(view.keys) > 1) == has_keys
 
 
@@ -461,6 +462,11 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
     [
         ("exactly-once", "again", "n2 commits", "n3 hasn't heard of the commit yet"),
         ("exactly-once", "session", "Entries 2 and 3", "request number `#1`"),
+        ("exactly-once", "session", "Alice repeats request #1", "#1 add x 1"),
+        ("exactly-once", "session", "So the node doesn't run", "the node's list already has `#1`"),
+        ("exactly-once", "safe-command", "Goal:", "`if x==2 then x=2`"),
+        ("a-real-outage", "the-line", "Goal:", "received a MsgAppResp message with higher term"),
+        ("a-real-outage", "unknown", "Goal:", "slow fdatasync"),
         ("exactly-once", "exam-bob", "With this condition", "`x` would stay 6"),
         ("vote-rule", "before-term-3", "Part 2 of 4", "In part 1, n2 already had"),
         ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
@@ -470,6 +476,14 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
 )
 def test_a_slide_is_clear_without_the_slide_before_it(lesson: str, step: str, sentence: str, words: str) -> None:
     assert words in words_at(lesson, step, sentence)
+
+
+def test_the_slide_of_a_task_does_not_highlight_the_line_to_pick() -> None:
+    (part,) = step_of("a-real-outage", "the-line").parts
+    goal, solution = part.open().show.sheets[part.task.last_slide :][:2]
+
+    assert goal.cursor is None
+    assert solution.sentence == "The highlighted line is the answer."
 
 
 def test_raft_without_sessions_is_not_called_modified_in_a_lesson() -> None:

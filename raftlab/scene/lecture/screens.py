@@ -111,6 +111,8 @@ class LectureDrawing:
             return self._cut(view, view.scene, view.cut)
         frame = self._drawing.frame(view.scene)
         moving = frame.moving
+        if view.heading or view.is_modified or _upper_keys(view):  # The top line has room for only one text.
+            moving = [shape for shape in moving if shape.key != "earlier"]
         if view.keys:
             covered = ("beat", "clock", "sentence") if _upper_keys(view) else ("beat", "clock")
             moving = [shape for shape in moving if not shape.key.startswith(covered)] + self._keys(view)

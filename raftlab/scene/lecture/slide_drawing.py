@@ -155,6 +155,9 @@ class SlideDrawing(Drawing):
         header, gold = draw_caption(scene, self.theme), self.theme.gold
         if scene.slide.is_bold:
             header = [replace(it, colour=gold) if it.key.startswith("sentence") else it for it in header]
+        if earlier := scene.slide.earlier:
+            size = size_to_fit(earlier, 34, TEXT_WIDTH)
+            header.append(Text("earlier", 1, MARGIN, 48, earlier, size, self.theme.muted))
         return [*header, *draw_progress(replace(scene, shows_time=has_clock), self.theme)]
 
     def row_of(self, picture: Picture, name: str) -> tuple[float, float]:

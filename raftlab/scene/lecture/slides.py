@@ -38,6 +38,7 @@ class Slide(Struct, frozen=True):
         items: These texts belong to a question, such as sentences to put in order.
         waiting: These messages are on their way, and don't move.
         lead_in: This sentence replaces the sheet's sentence while messages are on their way.
+        earlier: This sentence of the previous slide stays above the sheet's sentence, which needs it.
         is_bold: If true, the sentence is bold in the lesson. On the slide, it is golden.
         is_still: If true, the slide doesn't continue the animation of the slide before.
     """
@@ -53,6 +54,7 @@ class Slide(Struct, frozen=True):
     is_still: bool = False
     is_bold: bool = False
     lead_in: str = ""
+    earlier: str = ""
     values: Values | None = None
 
 

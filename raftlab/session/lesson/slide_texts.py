@@ -30,12 +30,12 @@ _PRESS: Final = re.compile(rf"(?:Then press|Press|Use) {_KEY},? (?:and |to )?(\w
 _ABOUT_A_KEY: Final = re.compile(
     r"(?:^|(?<=[.?]) )(?:Keys: `|With `e`,|In its window, `|In that window, press `|[^.?]*: press `"
     r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: `g` opens"
-    r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a)[^.]*\."
+    r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a|For this, move it to )[^.]*\."
 )
 """This matches a sentence about keyboard keys. A letter alone isn't enough: `c` can also be a key in the store."""
 _CHINESE_KEYS: Final = re.compile(
     rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?|用 ← 和 → "
-    r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"
+    r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权|为此，把它移到“"
     r"|[^。？]*按 `b`|按 `.`[^。，]+，[按用] `)[^。]*。"
     rf"|按 {_KEY}[， ]"
 )

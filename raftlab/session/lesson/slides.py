@@ -41,6 +41,11 @@ _BOLD_WORDS: Final = 5
 """If a bold text has this many words, its sentence becomes the heading of a slide."""
 _GOES_ON: Final = ("So ", "But ", "And ", "That ", "It ", "They ", "所以", "但", "于是", "它")  # not translated
 """A sentence that begins with such a word needs the sentence before it."""
+_OFTEN_GOES_ON: Final = (
+    *_GOES_ON, "Or ", "Then ", "Otherwise ", "This ", "These ", "Their ", "Its ", "She ", "Her ", "He ",
+    "For example", "For this", "With this ", "Without this ",  # not translated
+    "因此", "不过", "而", "否则", "然后", "那", "这", "例如", "比如", "为此", "她", "他",
+)  # fmt: skip
 
 
 def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
@@ -56,7 +61,9 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         slides.insert(0, _with_caption(page, play.words.title, plain(play.words.summary)))
     task = _task(play, len(slides)) if step.allow else None
     if task:
-        slides.append(_with_caption(page, tr("Goal: {text}", text=title)))
+        commands = "  ·  ".join(f"`{it}`" for it in step.offer)
+        choice = tr("Choose from: {commands}", commands=commands) if len(step.offer) > 1 else ""
+        slides.append(_with_caption(page, tr("Goal: {text}", text=title), choice))
     if step.answer:
         question = _question(play)
         if step.options and not slides[-1].text:
@@ -66,6 +73,8 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         slides.append(replace(asked, question=question, items=_parts_of_question(play, solved=False)))
         title = question.because
     slides += _solution(show)
+    if task and show.board and (rows := play.boards[-1].choices_on_slide()):
+        slides[task.last_slide] = Slide(Sheet(slides[task.last_slide].sheet.sentence, rows=rows), is_still=True)
     page = _page(show)
     if solved := _parts_of_question(play, solved=True):
         slides.append(replace(_with_caption(page, title), text=solved))
@@ -145,7 +154,15 @@ def _text_slides(page: Slide, text: str, *, title: str) -> list[Slide]:
                 captions.append((first, sentences(*rest)))
             else:
                 captions.append((sentence, ""))
-    return [replace(_with_caption(page, *it), is_bold=any(part in it[0] for part in bold)) for it in captions]
+    slides = [replace(_with_caption(page, *it), is_bold=any(part in it[0] for part in bold)) for it in captions]
+    return slides[:1] + [_with_earlier_sentence(slide, before.sheet) for before, slide in pairwise(slides)]
+
+
+def _with_earlier_sentence(slide: Slide, before: Sheet) -> Slide:
+    """If a slide's sentence needs the last sentence of the slide before, return the slide with both sentences."""
+    if not slide.sheet.sentence.startswith(_OFTEN_GOES_ON):
+        return slide
+    return replace(slide, earlier=sentences_of(before.reason or before.sentence)[-1])
 
 
 def _reminder(text: str) -> str:

@@ -29,7 +29,7 @@ _NODE_FIRST: Final = tr(
 )
 _ELECTION: Final = tr("Press a node's number first. Then e starts an election on this node.")
 _HELP: Final = tr("Press a node's number, and then a command's key. To cut off several nodes, press / first.")
-_IN_YOUR_HEAD: Final = tr("Solve this task in your head. Then you will see a solution.")
+_IN_YOUR_HEAD: Final = tr("Think about how to solve this task. Then you will see a solution.")
 _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
