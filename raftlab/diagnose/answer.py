@@ -45,6 +45,7 @@ from raftlab.diagnose.outcome import CaseOutcome, State, outcome_of
 from raftlab.diagnose.playbook import Action, kinds, kinds_with, system_of
 from raftlab.diagnose.remarks import (
     address_remarks,
+    alias_remark,
     file_remarks,
     owner_remarks,
     side_facts,
@@ -182,6 +183,7 @@ def _remarks(known: Evidence, findings: Sequence[Finding]) -> str:
         file_remarks(known),
         address_remarks(known),
         owner_remarks(known),
+        alias_remark(known, findings),
         zone_remark(known, [step.event for it in findings for step in it.steps]),
         tr("The files are incomplete or damaged.") if known.timeline.cut_short else "",
     )

@@ -8,7 +8,7 @@ from raftlab.diagnose.ending.sentences import LAST_LEADER
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Diagnosis
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, transfer_remark, zone_remark
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY
@@ -104,9 +104,13 @@ def _other_events(known: Evidence) -> str:
     """Return sentences about removals, restarts and broken connections."""
     history = known.history
     removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
+    unnamed = [it for it in removed if it.startswith(UNNAMED)]  # `removed` can also have the IDs of these nodes.
+    keep = tr(
+        "Somebody removed {nodes}. If you didn't expect this, keep the data, even if etcd tells you to delete it."
+    )
     restarted = sorted({it.node for it in history.all("started") if it.term})
     parts = [
-        fill(tr("Somebody removed {nodes}."), {"nodes": removed}),
+        fill(keep, {"nodes": unnamed}) or fill(tr("Somebody removed {nodes}."), {"nodes": removed}),
         fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),
     ]
     if broke := history.last("connection-broke"):

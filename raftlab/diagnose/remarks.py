@@ -148,6 +148,15 @@ def owner_remarks(known: Evidence) -> str:
     return sentences(*(fill(tr("{file} is the log file of {node}."), {"node": it, "file": files[it]}) for it in files))
 
 
+def alias_remark(known: Evidence, findings: Sequence[Finding]) -> str:
+    """Return a warning if the advice has an ID that can belong to the node of one of the files."""
+    doubtful = (it for it in known.missing if is_etcd_id(it) and it not in known.surely_missing())
+    ids = [it for it in doubtful if any(it in action.mentions for main in findings[:1] for action in main.do_first)]
+    nodes = sorted(set(known.history.files) - known.voters)
+    names = {key: tr_as("list", " or ").join(map(node_words, it)) for key, it in (("ids", ids), ("nodes", nodes))}
+    return fill(tr("Perhaps {ids} is the ID of {nodes}."), names)
+
+
 def zone_remark(known: Evidence, positions: Sequence[int]) -> str:
     """Return a sentence about the time zone, if the lines of these events don't use UTC."""
     origins = map(known.timeline.origin, positions)

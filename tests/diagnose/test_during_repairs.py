@@ -66,7 +66,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("kept-database-replaced", "snapshot of each running node", "snapshot of each node"),
         ("kept-database-replaced", "A snapshot from the leader can replace", "seems to be over"),
         ("kept-database-replaced", "If you need both versions", "decide which version"),
-        ("kept-database-replaced", "Does this report name a leader that lacked", "its followers' WALs"),
+        ("kept-database-replaced", "If a node without the old data became the leader", "its followers' WALs"),
         (
             "databases-deleted-after-restore",
             "Don't start the nodes together",
@@ -77,6 +77,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("two-empty-cannot-join", "n2 also failed to start", "Also repair n2"),
         ("../member-changes/ghost-removed", "Also found: n1, n2 and n3 could not reach", "Also found: n2 could not"),
         ("../outages/stopall-34/n[12]*", "Also found: n1 could not reach", "Also found: n1 and n2 were down"),
+        ("last-lines-of-removal", "Somebody removed the node in n2.log.gz and", "removed c04669"),
+        ("last-lines-of-damage", "Perhaps 102055 or fcee34 is the ID of n3.", "no log lines from"),
         ("pause-then-hang", "Also found: n1 was probably paused", "first: Check whether something paused"),
         ("outage-then-restart", "Also found: Leader n2 was stopped with a signal", "Also found: n2 and n3"),
     ],

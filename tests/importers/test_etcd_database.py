@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.importers.etcd.database import Database, read_database
 from raftlab.importers.etcd.wal.merging import read_writes
-from tests.importers.wals import Writer, octets
+from tests.importers.wals import Writer, number, octets
 
 PAGE = 4096
 
@@ -183,3 +183,20 @@ def test_an_uncommitted_write_does_not_overwrite_the_last_entry_of_the_database(
     (write,), _ = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA)))
 
     assert write.is_above_commit
+
+
+@pytest.mark.parametrize(("first_entry", "added", "is_command"), [(1, "a", True), (2, "a", False), (1, "ab", False)])
+def test_a_complete_wal_shows_which_nodes_are_from_before_a_restore(first_entry, added, is_command, tmp_path) -> None:
+    wal = Writer()
+    for index, node in enumerate(added, first_entry):
+        wal.entry(index, 1, number(3, int(node, 16)), kind=1)
+    for index in range(first_entry + len(added), 22):
+        wal.put(index, 1, b"c")
+    wal.state(1, 0, 20)
+    wal.write(tmp_path / "wal")
+    file = written(tmp_path, meta(1, 3), b"?", leaf({b"a": b"", b"b": b""}), buckets(20, members_page=2))
+
+    writes, notes = read_writes([tmp_path], file)
+
+    assert writes[-1].is_above_commit != is_command
+    assert any("had other nodes" in it for it in notes) != is_command

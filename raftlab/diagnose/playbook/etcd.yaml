@@ -309,7 +309,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: If the node's WAL still has all entries, etcd makes a new database from them at the next start. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest unchanged keys.
-    - text: "{?with_bad_database}{?!was_restored}If somebody has ever restored this cluster, or if you aren't sure, skip this step. If you have moved `member/snap`, start the nodes together. Then check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?with_bad_database}{?!was_restored}With this step, you perhaps need no restore. If somebody has ever restored this cluster, or if you aren't sure, skip this step. If you have moved `member/snap`, start the nodes together. Then check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
@@ -378,7 +378,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. Does this report name a leader that lacked the old data? Then the followers' WALs can end with that leader's writes. To find these writes, also list that leader's WAL alone."
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a node without the old data became the leader, other WALs can end with its writes. To find these writes, also list that node's WAL alone."
           reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, give each directory alone. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Lines that begin with `#` don't run. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
@@ -913,7 +913,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *last-writes
       text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. So list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
-      reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes .` in each data directory and each copy.
+      reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
@@ -1093,7 +1093,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
     - text: "{?cannot_commit}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
-      reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Without a majority, you can't change the stored address."
+      reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Without a majority, you can't change the stored address. So if this address has a typing mistake and the node can't use it, you must rebuild the cluster."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table

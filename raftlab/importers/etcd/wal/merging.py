@@ -56,12 +56,20 @@ def _are_a_majority(wals: Sequence[Wal], database: Database) -> bool:
 
     Then the newest log has all committed entries, and a new leader could commit the rest of this log (section 5.4.1).
     """
-    if any(it.last_membership_entry >= database.last_entry for it in wals):
+    if any(index >= database.last_entry for it in wals for index, _ in it.membership_changes):
         return False  # The database doesn't know the last voters.
     # A WAL that ends before the database can be from a node that has lost its data.
     whole = {it.node for it in wals if not it.damaged and it.end.entry >= database.last_entry}
     # etcd 3.5 can forget to save a promotion in the database. So each other node can be a voter.
-    return len(whole & database.voters) > len(database.nodes - whole)
+    return len(whole & database.voters) > len(_real_nodes(database, wals) - whole)
+
+
+def _real_nodes(database: Database, wals: Sequence[Wal]) -> set[int]:
+    """Return the nodes. After a restore, a database of etcd 3.4 also lists old nodes, but a complete WAL doesn't."""
+    for wal in wals:
+        if not wal.damaged and len(wal.checksums) == wal.end.entry >= database.last_entry:  # No entry is missing.
+            return database.nodes & {node for _, node in wal.membership_changes}
+    return database.nodes
 
 
 def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str]:
@@ -95,7 +103,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
         notes.append(text.format(**facts))
     if all(it.end.entry < database.last_entry for it in wals):
         notes.append(tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts))
-    elif len(nodes) < len(database.nodes):  # After a restore, etcd 3.4 also lists the nodes of the old cluster.
+    elif len(nodes) < len(_real_nodes(database, wals)):
         notes.append(tr("a WAL can lack the last confirmed writes. If the cluster had other nodes, add their DIRs"))
     return notes
 

@@ -24,6 +24,8 @@ _LEASE, _KEEPS_VALUE, _KEEPS_LEASE = 3, 5, 6
 """These are field numbers in a PutRequest."""
 _CONDITION: Final = 1
 """This is a field number in a TxnRequest."""
+_CHANGED_NODE: Final = 3
+"""This is a field number in a ConfChange."""
 _ACTIVATE, _DEACTIVATE = b"\x08\x01", b"\x08\x02"
 """An AlarmRequest begins with these bytes to turn an alarm on or off. A health check only asks for the alarms."""
 _LONGEST_ARGUMENT: Final = 4096
@@ -150,7 +152,7 @@ class Wal:
         notes: A note for each damage.
         checksums: For each index in the log, a checksum of its entry.
         end: The log's last entry, which can be inside a snapshot.
-        last_membership_entry: The highest index at which the WAL has had a membership change, or 0.
+        membership_changes: The index and the node of each membership entry. A leader can have replaced some.
         damaged: The number of damaged records.
     """
 
@@ -160,7 +162,8 @@ class Wal:
         self.checksums: dict[int, int] = {}
         self.end = LogEnd(0, 0)
         self.node = self.cluster = self._last_index = self._commit_index = 0
-        self.last_membership_entry = self.damaged = 0
+        self.membership_changes: list[tuple[int, int]] = []
+        self.damaged = 0
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
         self._has_users, self._has_alarm = False, has_alarm
         self._terms: dict[int, int] = {}
@@ -224,7 +227,7 @@ class Wal:
             self._replace_from(index, by_membership_entry=bool(integer(entry, 1)))
         self.checksums[index] = hash((term, data))
         if integer(entry, 1):
-            self.last_membership_entry = max(self.last_membership_entry, index)
+            self.membership_changes.append((index, integer(message(data), _CHANGED_NODE)))
         if (alarm := octets(request, _ALARM)).startswith((_ACTIVATE, _DEACTIVATE)):
             self._has_alarm = alarm.startswith(_ACTIVATE)
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
