@@ -942,3 +942,14 @@ def test_a_slow_request_arrives_if_the_learner_lets_time_pass() -> None:
     told(show)
 
     assert "Alice's request changed `file`" in show.play.verdict.words
+
+
+def test_a_membership_change_without_a_beat_is_committed_before_the_next_change() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("single-server-changes"), Progress(), "exam-replace"))
+
+    for voters, learners in ((("n1", "n2"), ("n4",)), (("n1", "n2"), ()), (("n1", "n2", "n4"), ())):
+        show.do(ChangeMembers(voters, learners))
+        told(show)
+
+    assert show.play.verdict is not None
+    assert show.play.session.state().nodes["n1"].commit_index == 4

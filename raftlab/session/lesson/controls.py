@@ -411,7 +411,7 @@ class LessonControls:
             self.show.do(command)
             self.message = self._refusal(command, before)
             if not self.message and not self.show.is_playing:
-                self.message = tr("Done: {command}.", command=describe_command(command))
+                self.message = tr("Your command: {command}.", command=describe_command(command))
 
     def _refusal(self, command: AnyCommand, before: int) -> str:
         """Return why the cluster has refused a command, or "". The command came after the position `before`."""

@@ -299,6 +299,8 @@ class LessonShow:
         self.paused = False  # The picture goes on, even if the command is refused.
         self.play.do(command)
         self._follow(word_of(command))
+        if word_of(command) == "members" and not self.is_playing:
+            self.play_on()  # The removal of a learner has no beat, but the next change needs its commit.
 
     def play_on(self) -> None:
         """Let time pass without an action, and animate what happens."""
