@@ -80,21 +80,18 @@ groups:
 
 rules:
   vote-twice:
-    title: Vote only once
     sentence: A node votes for only one candidate in a term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
     why: A winner needs votes from a majority. Two majorities always share a node. With the rule, this node refuses the second candidate.
     with_rule: n2 has already voted for n1, so it refuses to vote for n3. Term 1 has only one leader.
   forget-vote-at-restart:
-    title: Remember the vote
     sentence: A node still knows its vote after a restart.
     protects: Election Safety
     also_breaks: [Leader Completeness, Log Matching, State Machine Safety, Linearizable Read]
     why: A node saves its vote on disk. Otherwise it could restart, and vote again in the same term. Then this term can get two leaders, and they can give the nodes different data.
     with_rule: After its restart, n2 still knows its vote for n1. So it refuses to vote for n3, and term 1 has only one leader.
   count-vote-twice:
-    title: Count each voter once
     sentence: A candidate counts the voters, not their messages.
     protects: Election Safety
     also_breaks: [Log Matching, State Machine Safety, Leader Completeness, Linearizable Read]
@@ -105,7 +102,6 @@ rules:
     remarks:
       1: n1 counts n2 only once. So n1 has 2 of 4 votes, but it needs 3 votes.
   stand-without-raising-term:
-    title: Start a new term
     sentence: A node raises its term when it starts an election.
     protects: Election Safety
     also_breaks: [Log Matching, State Machine Safety, Linearizable Read, Leader Completeness]
@@ -113,14 +109,12 @@ rules:
     with_rule: n1 wins term 1, and n2 wins term 2. Two leaders are allowed if their terms differ.
     on_limits: [terms=2]
   lead-on-in-higher-term:
-    title: Step down
     sentence: A leader or candidate becomes a follower when it sees a higher term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
     why: When a node sees a higher term, it takes this term. But a leader has won only its old term. If it keeps leading, the higher term can get two leaders.
     with_rule: n1 sees term 2, and becomes a follower. So n2 is the only leader of term 2.
   vote-without-comparing:
-    title: Compare logs before a vote
     sentence: A node doesn't vote for a candidate whose log is behind its own.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
@@ -132,7 +126,6 @@ rules:
       11: The run ends before any confirmation reaches n2. So `x=2` stays dashed.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
-    title: Check the previous entry
     sentence: A follower stores an entry only if it has the leader's previous entry.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
@@ -142,7 +135,6 @@ rules:
       9: n3 is a new leader, and guesses that n1 has the same entry 1. So n3 sends only entry 2.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same. `x=1` was never committed, so n1 can delete it.
   truncate-without-conflict:
-    title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
@@ -154,7 +146,6 @@ rules:
     remarks:
       5: The message has only `x=1`, and n2 already has this entry. So n2 keeps its log.
   commit-past-message:
-    title: Commit only checked entries
     sentence: A follower marks an entry as committed only after comparing it with the leader's log.
     protects: State Machine Safety
     also_breaks: [Linearizable Read]
@@ -163,7 +154,6 @@ rules:
       7: A heartbeat is a message without entries. n2 sends one, although n1 still needs `x=2`. Raft allows this. We have changed the leader a little for this run. Normally it would send `x=2`.
     with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
   acknowledge-past-message:
-    title: Don't confirm too much
     sentence: A follower confirms only entries that it has compared with the leader's log.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
@@ -175,7 +165,6 @@ rules:
       5: n1 steps down. The heartbeat names no entry, so n1 confirms none.
       8: No other node has confirmed entry 1, so n2 can't commit it.
   commit-old-term-by-counting:
-    title: Count only in your own term
     sentence: A leader commits an older term's entry only together with an entry of its own term.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
@@ -190,7 +179,6 @@ rules:
     remarks:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:
-    title: Save before you answer
     sentence: A node saves its term, its vote and its entries on disk before it answers.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
@@ -204,7 +192,6 @@ rules:
     remarks:
       5: Now n2 can confirm the entry.
   change-before-own-commit:
-    title: Commit before a membership change
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
@@ -221,7 +208,6 @@ rules:
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. Its runs have at most 6 steps, so it is too small to prove that the rule is enough.
   read-at-once:
-    title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
     why: "An old leader can have old data. So a leader first asks the nodes: “Do you still follow me?” If a majority has elected a new leader, too few nodes say “yes”."
@@ -229,7 +215,6 @@ rules:
     remarks:
       8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."
   no-pre-vote:
-    title: Ask before an election
     sentence: With PreVote, a node starts an election only if a majority would vote for it.
     protects: Liveness
     why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, this node keeps its term. The nodes in this run also lack a second rule that would help: ignore vote requests while you hear a leader."

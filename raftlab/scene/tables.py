@@ -30,6 +30,8 @@ if TYPE_CHECKING:
 _DOWN: Final = tr_as("node", "down")
 _NONE: Final = tr_as("value", "none")
 _STOPPED: Final = {CRASHED: _DOWN, PAUSED: tr("paused")}
+_COLUMNS: Final = {"remembers": (tr("term on disk"), tr("vote on disk"), tr("log on disk"))}
+"""In these tables, each column has a heading. The heading in `KINDS` belongs to the first column."""
 
 
 class Table(Struct, frozen=True):
@@ -52,6 +54,8 @@ class Table(Struct, frozen=True):
             names = [tr(it) for it in self.names]
         elif self.kind == "sessions" and not heading:  # The table of the clients has a row with the same name.
             names = [tr("last number ({client})", client=it) for it in names]
+        elif self.kind == "remembers" and not heading:
+            names = [tr("disk of {node}:", node=it) for it in names]
         elif self.kind == "clocks" and heading:
             names = [*(tr("{node}'s clock", node=it) for it in names), tr("lease ends")]
         elif self.kind == "clocks":
@@ -60,7 +64,8 @@ class Table(Struct, frozen=True):
         if self.kind in _IN_ONE_ROW and not heading:
             times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)
             return ((Box(_IN_ONE_ROW[self.kind]), Box(times, "strong")),)
-        return ((), (Box(title.format(nodes=listed(self.names)), "muted"),), *rows) if heading else tuple(rows)
+        titles = (title.format(nodes=listed(self.names)), *_COLUMNS.get(self.kind, ()))
+        return ((), tuple(Box(it, "muted") for it in titles), *rows) if heading else tuple(rows)
 
 
 def _values(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -103,11 +108,11 @@ def _remembers(table: Table, timeline: Timeline, position: int) -> Iterator[tupl
             yield (Box(_DOWN if node else _NONE, "muted"),)
             continue
         term, vote = (node.disk.term, node.disk.vote) if node.disk else (node.current_term, node.voted_for)
-        words = tr("on disk: term {term}, voted for {node}") if vote else tr("on disk: term {term}, no vote")
-        saved = tr("entries on disk: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)
+        saved = tr("entries: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)
         yield (
-            Box(words.format(term=term, node=vote), "strong"),
-            Box(saved if node.log.last_index else tr("empty log")),
+            Box(tr("term {term}", term=term), "strong"),
+            Box(tr("voted for {node}", node=vote) if vote else tr("no vote"), "strong"),
+            Box(saved if node.log.last_index else tr("empty log"), "strong"),
         )
 
 
@@ -314,7 +319,7 @@ KINDS: Final = {
     "round-trips": (tr("The time from the leader to each node and back"), _round_trips),
     "values": (tr("The value on each node"), _values),
     "commits": (tr("The commit index of {nodes}"), _commits),
-    "remembers": (tr("The term, the vote and the log of {nodes}"), _remembers),
+    "remembers": (tr("node"), _remembers),
     "keys": (tr("The newest value in the cluster"), _keys),
     "sessions": (tr("The last request that each node has applied"), _sessions),
     "voters": (tr("The list of voters on {nodes}"), _voters),

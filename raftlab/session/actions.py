@@ -101,7 +101,7 @@ _KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
         tr("normal read"),
-        tr("you see each finished write, or an error"),
+        tr("You get the newest value, or an error."),
         "read",
         lambda node, key: Read(key, node or None),
         tr("Which node should answer?"),
@@ -109,7 +109,7 @@ ACTIONS: Final = {
     ),
     "read-old": Action(
         tr("local read"),
-        tr("the answer is fast, but it can be old"),
+        tr("You get a value fast, but it can be old."),
         "read",
         lambda node, key: Read(key, node or None, "serializable"),
         tr("Which node should answer?"),
@@ -117,7 +117,7 @@ ACTIONS: Final = {
     ),
     "watch": Action(
         tr("watch a key"),
-        tr("a node reports each change of the key"),
+        tr("A node reports each change of a key."),
         "watch",
         lambda node, key: Watch(key, node or None),
         tr("Which node should report the changes?"),
@@ -129,25 +129,28 @@ ACTIONS: Final = {
     ),
     "transfer": Action(
         tr("hand over"),
-        tr("the leader asks another node to lead"),
+        tr("The leader asks another node to lead."),
         "transfer",
         lambda node, _: TransferLeadership(node),
         tr("Which node should lead?"),
     ),
-    "members": Action(tr("change the membership"), tr("add or remove voters and learners"), "members"),
+    "members": Action(tr("change the membership"), tr("You add or remove voters and learners."), "members"),
     "leave-joint": Action(
-        tr("leave joint consensus"), tr("use only the new list of voters"), "leave-joint", lambda _, __: LeaveJoint()
+        tr("leave joint consensus"),
+        tr("Only the new list of voters will count."),
+        "leave-joint",
+        lambda _, __: LeaveJoint(),
     ),
     "snapshot": Action(
         tr("take a snapshot"),
-        tr("a snapshot replaces old entries"),
+        tr("A snapshot replaces old entries."),
         "snapshot",
         lambda node, _: TakeSnapshot(node),
         tr("Which node should take a snapshot?"),
     ),
     "disk": Action(
         tr("slow a disk"),
-        tr("you choose how long each fsync takes"),
+        tr("You choose how long a disk needs to save."),
         "disk",
         lambda node, text: SetDisk(node, fsync_us=typed_duration_us(text)),
         tr("Which disk should be slow?"),
@@ -155,7 +158,7 @@ ACTIONS: Final = {
     ),
     "stall": Action(
         tr("stop a disk"),
-        tr("the disk writes nothing for a while"),
+        tr("A disk saves nothing for a while."),
         "stall",
         lambda node, text: StallDisk(node, typed_duration_us(text)),
         tr("Which disk should stop for a while?"),
@@ -163,16 +166,16 @@ ACTIONS: Final = {
     ),
     "timer": Action(
         tr("start an election"),
-        tr("a node's election timeout ends now"),
+        tr("A node's election timer runs out now."),
         "timer",
         lambda node, _: SetTimer(node, 0),
         tr("Which node should start an election?"),
     ),
-    "link": Action(tr("cut or repair one link"), tr("both directions, or only one"), "link"),
-    "set": Action(tr("change a parameter"), tr("timeouts, PreVote, CheckQuorum and others"), "set"),
+    "link": Action(tr("cut or repair one link"), tr("You choose two nodes and the direction."), "link"),
+    "set": Action(tr("change a parameter"), tr("You change a timeout or another setting."), "set"),
     "clock": Action(
         tr("change a clock"),
-        tr("a node's clock runs fast or slow"),
+        tr("A node's clock runs fast or slow."),
         "clock",
         lambda node, text: SetClock(node, _rate_ppm(text)),
         tr("Which clock should run fast or slow?"),
@@ -184,19 +187,19 @@ ACTIONS: Final = {
     ),
     "keep-alive": Action(
         tr("keep a lease alive"),
-        tr("restart the timer of a lease"),
+        tr("The timer of a lease starts again."),
         "keep-alive",
         lambda _, lease: KeepAlive(lease),
         field=TextField(tr("keep alive"), lambda cluster: leases(cluster)[0], tr("the name of a lease")),
     ),
     "remove": Action(
         tr("switch off for ever"),
-        tr("the node never starts again"),
+        tr("A node stops, and never starts again."),
         "remove",
         lambda node, _: Remove(node),
         tr("Which node should never start again?"),
     ),
-    "histories": Action(tr("check the answers"), tr("are the clients' answers linearizable?"), "histories"),
+    "histories": Action(tr("check the answers"), tr("Are the clients' answers linearizable?"), "histories"),
 }
 """The menu offers the actions in this order."""
 

@@ -13,7 +13,7 @@ from raftlab.core.model import PAUSED, Cluster
 from raftlab.language import tr, typed
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import Scene
-from raftlab.session.actions import ACTIONS, present
+from raftlab.session.actions import ACTIONS, present, why_not
 from raftlab.session.changes import set_label
 from raftlab.session.cluster_keys import CLUSTER_KEYS
 from raftlab.session.drafts import Cut, Membership
@@ -160,8 +160,13 @@ class Acting:
                 yield key, capital(label), partial(Menus.ask_for, name=name)
         if in_menu:
             only_reads = all(ACTIONS[it].word == "read" for it in in_menu)
-            label, names = (tr("Read a value"), in_menu) if only_reads else (tr("More …"), list(ACTIONS))
-            yield _MORE_KEY, label, partial(Menus.more, names=names)
+            label, names = (tr("Read a value"), in_menu) if only_reads else (tr("More …"), offered)
+            yield _MORE_KEY, label, partial(self._more, names)
+
+    def _more(self, names: list[str], menus: Menus) -> None:
+        """List the actions that are possible now. If there is none, list all of them with the reasons."""
+        cluster = self.cluster()
+        menus.more([it for it in names if not why_not(cluster, it)] or names)
 
     def _begin(self, ask: Callable[[Menus], None]) -> None:
         self._hold()
@@ -235,13 +240,15 @@ def switch(label: str, is_on: bool, action: Callable[[], object], **attributes: 
 def _options(choice: Choice) -> Child:
     first = next((it for it in (choice.options[choice.place], *choice.options) if it.possible), None)
     are_nodes = all(re.fullmatch(r"n\d|[a-z]", it.value) for it in choice.options)
-    options = (
-        tag(
+    options, group = [], ""
+    for number, it in enumerate(choice.options[: -1 if choice.takes_text else None], 1):
+        if it.group != group:
+            group = it.group
+            options.append(tag("h3", group))
+        options.append(tag(
             "button.button", it.label, " ", tag("small", it.note), on_click=partial(choice.then, it.value),
             disabled=not it.possible, data_focus=it is first, data_keys=it.value[-1] if are_nodes else str(number),
-        )
-        for number, it in enumerate(choice.options[: -1 if choice.takes_text else None], 1)
-    )  # fmt: skip
+        ))  # fmt: skip
     other = choice.options[-1].label
     field = choice.takes_text and tag(
         "input", on_enter=lambda text: choice.then(typed(text).strip()), placeholder=other, aria_label=other,

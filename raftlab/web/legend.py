@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import cache, partial
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
@@ -14,11 +14,13 @@ from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.hiding import in_one_term
 from raftlab.scene.picture import Bar, Cell, Picture, Row
 from raftlab.scene.places import Places
-from raftlab.tutor.lesson import Lesson
 from raftlab.web.elements import Element, tag
 from raftlab.web.page import Browser
 from raftlab.web.prose import inline
 from raftlab.web.stage import picture
+
+if TYPE_CHECKING:
+    from raftlab.tutor.lesson import Lesson
 
 _PLACES: Final = Places(
     width=280,
@@ -38,12 +40,16 @@ _SECOND: Final = Cell(2, 1, "y=2", "committed", starts_term=False)
 _Symbols = dict[str, tuple[Row | Cell | Bar, ...]]
 
 
-def legend(browser: Browser, lesson: Lesson) -> Element:
-    """Return a button and the legend that it opens. The browser opens and closes the legend without calling Python."""
+def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
+    """Return a button and the legend that it opens. The browser opens and closes the legend without calling Python.
+
+    With a `lesson`, the legend leaves out the symbols that this lesson doesn't use.
+    """
+    hides_terms = lesson is not None and lesson.hides_terms
     symbols: _Symbols = {
         tr("A **circle** is a node. A leader has a crown."): (Row("n1", "leader", term=1), Row("n2", term=1)),
         # Further down, a low screen would hide these symbols.
-        **({} if lesson.hides_terms else _symbols_of_elections()),
+        **({} if hides_terms else _symbols_of_elections()),
         tr("A **grey crown** marks an old leader. Another node has won a later election."): (Row("n1", "old", term=1),),
         tr("The **boxes** beside a node are the entries of its log. The number above an entry is its index."): (
             _FIRST,
@@ -69,22 +75,22 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
             "The line in the bar marks a majority."
         ): (Bar("n1", ("n1", "n2", "n3"), ("n1", "n2")),),
     }
-    if any(it.parameters.pre_vote for it in lesson.clusters.values()):
+    if lesson is None or any(it.parameters.pre_vote for it in lesson.clusters.values()):
         asking = tr("A node with a **question mark** asks the others whether they would vote for it (PreVote).")
         symbols[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
-    if any(it.histories for it in lesson.clusters.values()):
+    if lesson is None or any(it.histories for it in lesson.clusters.values()):
         old = tr(
             "In some clusters, the nodes already have entries at the start. "
             "These entries are dashed until we see a commit."
         )
         symbols[old] = (replace(_FIRST, state="waiting"),)
-    if not lesson.has_simple_commits:
+    if lesson is None or not lesson.has_simple_commits:
         symbols |= _rare_symbols()
     title = tag("h2", tr("How to read the picture of a Raft cluster"))
     close = tag("button.button", tr("Close"), popovertarget="legend")
     area = (-12, -20, _PLACES.width + 24, 220)  # A crown and a ring need room around their node.
     rows = (
-        tag("div", picture(partial(_drawn, browser.theme, parts, lesson.hides_terms), area, ""), tag("p", inline(it)))
+        tag("div", picture(partial(_drawn, browser.theme, parts, hides_terms), area, ""), tag("p", inline(it)))
         for it, parts in symbols.items()
     )
     return tag(

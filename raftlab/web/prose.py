@@ -25,13 +25,8 @@ def prose(text: str) -> Iterator[Element]:
 
 
 def without_keys(text: str) -> str:
-    """Remove the key after each button's name: 'Press "Watch" (`enter`)' becomes 'Press "Watch"'."""
-    return re.sub(r'(?<=["”])\s?[(（]`(.|enter|space)`[)）]', "", text)  # not translated
-
-
-def needs_keys(text: str) -> bool:
-    """Return whether a text might name a button only by its key."""
-    return bool(re.search(r"`(.|enter|space)`", without_keys(text)))  # not translated
+    """Remove each key in brackets: 'Press "Watch" (`enter`)' becomes 'Press "Watch"'."""
+    return re.sub(r"\s?[(（]`(.|enter|space)`[)）]", "", text)  # not translated
 
 
 def inline(line: str) -> list[Child]:

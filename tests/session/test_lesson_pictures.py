@@ -1134,7 +1134,7 @@ def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
     show.play.do(Restart("n2"))
     show.show_still()
 
-    assert (before, show.tables()[0][1].text) == ("on disk: term 1, voted for n1", "on disk: term 1, no vote")
+    assert (before, show.tables()[0][2].text) == ("voted for n1", "no vote")
 
 
 def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:

@@ -97,7 +97,7 @@ async def test_without_a_leader_there_is_nobody_to_ask() -> None:
 
         assert "needs a leader" in line(app, "hand over")
         assert "this action needs a leader" in line(app, "change the membership")
-        assert "a snapshot replaces old entries" in line(app, "take a snapshot")
+        assert "A snapshot replaces old entries." in line(app, "take a snapshot")
 
 
 async def test_who_leads_and_who_is_crashed_says_why_it_cant_be_chosen() -> None:

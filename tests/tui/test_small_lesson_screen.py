@@ -364,7 +364,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("quorum-math", 4, "slash 4 5 enter c 1 p enter n", "has at least 3 nodes. enter next step"),
         ("odd-node-sizing", 1, "enter n", "3 of 4 confirmed"),
         ("disks", 4, "c 2 r 1", "You can't choose this now: ♛ n1"),
-        ("disks", 3, "", "n2 on disk: term 1, voted for n1"),
+        ("disks", 3, "", "disk of n2: term 1 voted for n1"),
     ],
 )
 async def test_the_picture_fits_the_text(lesson: str, step: int, keys: str, expected: str) -> None:

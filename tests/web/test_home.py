@@ -81,6 +81,10 @@ def test_without_a_majority_the_cluster_waits_for_a_restart():
     assert "commits x=5" in sentences(reader, 40)
 
 
+def test_the_page_explains_entry_and_committed():
+    assert "An entry is one change to the data" in Reader("").view.text
+
+
 def test_one_long_tick_catches_up_with_many_short_ones():
     recorded, live = Reader(""), Reader("")
 
@@ -159,7 +163,7 @@ def test_the_caption_says_why_the_bar_counts_fewer_nodes_than_the_logs_show():
         if "gets confirmations of x=4" in reader.view.text:
             break
 
-    assert "n4 can't see the other logs." in reader.view.text
+    assert "n4 can't see what the others have stored." in reader.view.text
 
 
 def test_the_warning_stays_as_long_as_no_majority_runs():

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import re
+
 import msgspec
 import pytest
 
+from raftlab.content import data_path
 from raftlab.core.commands import Crash, Partition, Propose
 from raftlab.scene.picture import Client, Picture
 from raftlab.tutor import course
 from raftlab.tutor.library import lesson_folders, open_lesson
 from raftlab.tutor.progress import FirstTry, LessonRecord, Progress, StepRecord, read_records, write_records
 from raftlab.web.description import description
-from raftlab.web.prose import prose
+from raftlab.web.prose import prose, without_keys
 from tests.web.learner import Learner
 from tests.web.reader import Reader
 
@@ -305,11 +308,36 @@ def test_each_of_two_clusters_has_its_own_timers():
     assert first != second
 
 
-def test_a_phone_names_keys_only_if_the_lesson_needs_them():
+def test_a_phone_names_no_keys():
     assert 'Press "Watch", and' in Learner("elections", width=390).view.text
     assert 'Press "Watch" (enter), and' in Learner("elections").view.text
     assert "keyless" in Learner("elections", width=390).view.attributes["class"]
-    assert "keyless" not in Learner("commit", width=390).view.attributes["class"]
+    assert "keyless" in Learner("commit", width=390).view.attributes["class"]
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+def test_no_lesson_names_a_button_only_by_its_key(language):
+    texts = (without_keys(it.read_text("utf-8")) for it in data_path("lessons").glob(f"*/text.{language}.md"))
+    key = r"`(?:[a-wz/#↑↓←→]|enter|space)`|(?:[Pp]ress|按) `.`"  # `x` and `y` are also keys in the store.
+
+    assert [found for text in texts for found in re.findall(key, text)] == []
+
+
+def test_during_an_animation_each_button_for_time_has_its_own_clear_name():
+    learner = at("why-logs", "break-one")
+    learner.use("Crash n1")
+
+    assert (learner.buttons()["enter"].text, learner.buttons()["space"].text) == ("Next picture", "Pause")
+    assert "Let time pass" not in learner.view.text
+
+
+def test_each_column_of_the_table_of_disks_has_a_heading():
+    rows = [it for it in at("disks", "same-term").view.walk() if it.tag == "tr"]
+
+    assert [[cell.text for cell in row.children] for row in rows] == [
+        ["node", "term on disk", "vote on disk", "log on disk"],
+        ["n2", "term 1", "voted for n1", "empty log"],
+    ]
 
 
 def area_of(learner):

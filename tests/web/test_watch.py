@@ -8,6 +8,7 @@ from base64 import urlsafe_b64encode
 import pytest
 
 from raftlab.core import commands as c
+from raftlab.core.rulebook import VARIANT_IDS
 from raftlab.session import experiment
 from raftlab.session.drafts import Membership
 from raftlab.session.opening import scenario_names
@@ -33,6 +34,37 @@ def test_the_list_has_all_scenarios_and_typed_words_find_one():
     assert {f"#/watch/{name}" for name in scenario_names()} <= set(values(reader, "href"))
     reader.use("Find", "input", "FIGURE 7")
     assert [it for it in values(reader, "href") if "watch/" in it] == ["#/watch/figure-7"]
+
+
+def test_the_search_knows_split_brain_and_says_when_nothing_matches():
+    reader = Reader("#/watch")
+    reader.use("Find", "input", "split brain")
+    assert "#/watch/symmetric-partition" in values(reader, "href")
+    reader.use("Find", "input", "banana")
+    assert "No scenario matches." in reader.view.text
+
+
+def test_the_rules_have_plain_names_and_headings_and_the_scenarios_own_rule_comes_first():
+    reader = Reader("#/watch/figure-8")
+    reader.use("Break a rule")
+
+    rows = next(it for it in reader.view.walk() if it.attributes.get("class") == "menu").children
+    labels = [it.children[0] for it in rows]
+    assert labels[:3] == ["Rules that this scenario shows", "Count only in your own term", "Rules for elections"]
+    assert len(set(labels)) == len(labels) == len(VARIANT_IDS) + 5
+    assert not any(name in reader.view.text for name in VARIANT_IDS)
+
+
+def test_the_menu_lists_only_the_actions_that_are_possible_now():
+    reader = Reader(LED)
+    reader.use("More")
+
+    assert "hand over" in reader.view.text
+    assert "leave joint consensus" not in reader.view.text
+
+
+def test_a_scenario_has_a_legend():
+    assert "show its term" in Reader(LED).view.text
 
 
 @pytest.mark.sample
@@ -102,7 +134,7 @@ def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader.send({"key": "end"})
     assert "an entry from this leader's term" not in reader.view.text
     reader.use("Break a rule")
-    reader.use("made for this scenario")
+    reader.use("Count only in your own term")
     assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
     assert "modified Raft" in Reader(reader.now["address"].replace("watch", "present/scenario")).view.text
 

@@ -13,10 +13,19 @@ from raftlab.core.rulebook.membership import MEMBERS
 from raftlab.core.rulebook.reads import READING
 from raftlab.core.rulebook.rule import Rule, Variant
 from raftlab.core.rulebook.snapshots import SNAPSHOTS
+from raftlab.language import tr
 
-__all__ = ["BY_ID", "RULES", "VARIANTS_BY_ID", "VARIANT_IDS", "Rule", "Variant"]
+__all__ = ["BY_ID", "RULES", "RULES_BY_SUBJECT", "VARIANTS_BY_ID", "VARIANT_IDS", "Rule", "Variant"]
 
-RULES: tuple[Rule, ...] = ELECTIONS + LOGS + MEMBERS + SNAPSHOTS + READING
+RULES_BY_SUBJECT: dict[str, tuple[Rule, ...]] = {
+    tr("Rules for elections"): ELECTIONS,
+    tr("Rules for the log"): LOGS,
+    tr("Rules for membership changes"): MEMBERS,
+    tr("Rules for snapshots"): SNAPSHOTS,
+    tr("Rules for reads"): READING,
+}
+
+RULES: tuple[Rule, ...] = tuple(rule for rules in RULES_BY_SUBJECT.values() for rule in rules)
 
 BY_ID: dict[str, Rule] = {rule.id: rule for rule in RULES}
 

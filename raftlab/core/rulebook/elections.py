@@ -18,6 +18,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "same-timeout",
+                tr("Use random timeouts"),
                 tr(
                     "All nodes use the same election timeout. So several nodes often start elections at the same "
                     "time, and no candidate wins."
@@ -28,6 +29,7 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "timeout-below-round-trip",
+                tr("Wait long enough for the votes"),
                 tr(
                     "The election timeout ends before an answer can come back. So a candidate starts a new election "
                     "before the votes arrive."
@@ -52,6 +54,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "lead-on-in-higher-term",
+                tr("Step down"),
                 tr("A leader or candidate adopts a higher term, but keeps its role. So one term can have two leaders."),
                 "old-leader-returns",
                 ("Election Safety", "State Machine Safety", "Log Matching"),
@@ -84,6 +87,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "stand-without-raising-term",
+                tr("Start a new term"),
                 tr(
                     "A candidate starts an election without raising its term. So it can vote twice in one term: first "
                     "for another node, and then for itself."
@@ -105,6 +109,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "learner-refuses-vote",
+                tr("Vote even as a learner"),
                 tr(
                     "A node refuses to vote if it is not a voter in its own configuration. But this "
                     "configuration might be out of date."
@@ -123,6 +128,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "vote-twice",
+                tr("Vote only once"),
                 tr("A node votes for several candidates in the same term."),
                 "rival-candidates",
                 ("Vote Once", "Election Safety", "Log Matching", "Quorum Commit", "State Machine Safety"),
@@ -130,6 +136,7 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "forget-vote-at-restart",
+                tr("Remember the vote"),
                 tr("After a restart, a node knows its term but not its vote."),
                 "voter-restarts",
                 ("Vote Once", "Election Safety"),
@@ -137,6 +144,7 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "vote-before-fsync",
+                tr("Save the vote before you send it"),
                 tr(
                     "A node sends its vote before the vote is on disk. If the node crashes at this moment, it forgets "
                     "the vote."
@@ -159,6 +167,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "vote-without-comparing",
+                tr("Compare logs before a vote"),
                 tr("A node votes for a candidate without comparing the logs."),
                 "outdated-candidate",
                 ("Leader Completeness", "State Machine Safety"),
@@ -166,6 +175,7 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "vote-by-length",
+                tr("Compare terms before log lengths"),
                 tr("A node compares only the lengths of the two logs before it votes."),
                 "longer-log",
                 ("Leader Completeness", "State Machine Safety"),
@@ -173,6 +183,7 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "vote-by-commit-index",
+                tr("Compare uncommitted entries, too"),
                 tr(
                     "Before it votes, a node checks only that the candidate's log reaches the node's own commit "
                     "index. But this commit index can be out of date."
@@ -194,6 +205,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "count-vote-twice",
+                tr("Count each voter once"),
                 tr("A candidate counts a vote twice if the vote arrives twice."),
                 "vote-arrives-twice",
                 ("Election Quorum", "Election Safety"),
@@ -240,6 +252,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "no-pre-vote",
+                tr("Ask before an election"),
                 tr(
                     "A node starts an election without a PreVote. The node's higher term can make a healthy leader "
                     "step down."
@@ -291,6 +304,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "listen-to-anybody",
+                tr("Stay with a working leader"),
                 tr(
                     "A node answers vote requests even while it leads or hears a leader. So a removed node can make a "
                     "healthy leader step down."
@@ -315,6 +329,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "no-check-quorum",
+                tr("Step down without a majority"),
                 tr(
                     "A leader doesn't step down when it gets no answers from a majority. A follower that still hears "
                     "this leader starts no election."

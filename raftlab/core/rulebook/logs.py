@@ -63,6 +63,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "append-without-comparing",
+                tr("Check the previous entry"),
                 tr(
                     "A follower accepts the leader's entries, but doesn't check the term of the entry just before them."
                 ),
@@ -72,6 +73,7 @@ LOGS: tuple[Rule, ...] = (
             ),
             Variant(
                 "append-compacted-again",
+                tr("Skip entries that a snapshot has"),
                 tr("A follower stores an entry again, although its snapshot already contains this entry."),
                 "append-after-snapshot",
                 ("Log Matching", "State Machine Safety"),
@@ -91,6 +93,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "truncate-without-conflict",
+                tr("Delete only after a conflict"),
                 tr("A follower deletes its entries even if they match the leader's entries."),
                 "late-append",
                 ("Leader Completeness", "State Machine Safety"),
@@ -109,6 +112,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "commit-past-message",
+                tr("Commit only checked entries"),
                 tr("A follower commits entries without comparing them with the leader's log."),
                 "stale-tail",
                 ("State Machine Safety",),
@@ -116,6 +120,7 @@ LOGS: tuple[Rule, ...] = (
             ),
             Variant(
                 "commit-on-rejection",
+                tr("Don't commit when you refuse"),
                 tr("A follower refuses the leader's entries, but copies the leader's commit index anyway."),
                 "conflicting-entry",
                 ("State Machine Safety",),
@@ -134,6 +139,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "acknowledge-past-message",
+                tr("Don't confirm too much"),
                 tr(
                     "A follower confirms its whole log, although its last entries might differ from the leader's "
                     "entries."
@@ -155,6 +161,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "match-on-rejection",
+                tr("Don't count a refusal as a yes"),
                 tr(
                     "When a follower refuses entries, the leader sends entries again, starting at a lower index. The "
                     "leader wrongly assumes that the two logs match before this index."
@@ -192,6 +199,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "commit-old-term-by-counting",
+                tr("Count only in your own term"),
                 tr("A leader commits an entry from an older term as soon as a majority has stored it."),
                 "figure-8",
                 ("Own Term", "Leader Completeness", "State Machine Safety"),
@@ -238,6 +246,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "no-sessions",
+                tr("Apply each request only once"),
                 tr("A node applies a request twice if the client sends it twice."),
                 "exactly-once",
                 ("At Most Once",),
@@ -259,6 +268,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "acknowledge-before-fsync",
+                tr("Save before you answer"),
                 tr("A node sends votes and confirms entries before it has saved these votes and entries on disk."),
                 "acknowledge-before-fsync",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
@@ -279,6 +289,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "start-from-torn-disk",
+                tr("Don't start after losing entries"),
                 tr("A node's disk has lost the end of the log. The node starts anyway."),
                 "torn-disk",
                 ("Leader Completeness", "State Machine Safety"),

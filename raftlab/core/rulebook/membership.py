@@ -25,6 +25,7 @@ MEMBERS: tuple[Rule, ...] = (
         (
             Variant(
                 "config-from-commit",
+                tr("Use a new list of voters at once"),
                 tr(
                     "A node uses a new configuration only when it knows that this configuration is committed. When the "
                     "node restarts, it forgets which entries are committed. So it might use an old configuration "
@@ -56,6 +57,7 @@ MEMBERS: tuple[Rule, ...] = (
         (
             Variant(
                 "quorum-of-the-union",
+                tr("Count old and new voters separately"),
                 tr(
                     "In a joint configuration, a node treats the old voters and the new voters as one group. It needs "
                     "only a majority of this group."
@@ -78,6 +80,7 @@ MEMBERS: tuple[Rule, ...] = (
         (
             Variant(
                 "change-while-pending",
+                tr("Finish one change before the next"),
                 tr("A leader starts a membership change before the previous change is committed."),
                 "one-change-at-a-time",
                 ("Election Safety", "State Machine Safety"),
@@ -96,6 +99,7 @@ MEMBERS: tuple[Rule, ...] = (
         (
             Variant(
                 "several-at-once",
+                tr("Change one voter at a time"),
                 tr("A leader adds or removes several voters at the same time without a joint configuration."),
                 "several-at-once",
                 ("Election Safety", "State Machine Safety"),
@@ -115,6 +119,7 @@ MEMBERS: tuple[Rule, ...] = (
         (
             Variant(
                 "change-before-own-commit",
+                tr("Commit before a membership change"),
                 tr("A new leader adds or removes a voter before committing an entry of its own term."),
                 "change-before-own-commit",
                 ("Leader Completeness", "State Machine Safety"),

@@ -22,6 +22,7 @@ READING: tuple[Rule, ...] = (
         (
             Variant(
                 "read-at-once",
+                tr("Ask before a read"),
                 tr("A leader answers a read without checking that it is still the leader."),
                 "stale-read",
                 ("Linearizable Read",),
@@ -42,6 +43,7 @@ READING: tuple[Rule, ...] = (
         (
             Variant(
                 "read-before-own-commit",
+                tr("Commit before the first read"),
                 tr(
                     "A new leader answers a read before committing an entry of its own term. At that time, its commit "
                     "index might be too low."
@@ -80,6 +82,7 @@ READING: tuple[Rule, ...] = (
         (
             Variant(
                 "lease-without-drift",
+                tr("Allow for a slow clock"),
                 tr(
                     "A read lease is as long as the shortest election timeout, without a safety margin. If the "
                     "leader's clock is slow, the lease ends too late."

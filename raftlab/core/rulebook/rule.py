@@ -10,12 +10,14 @@ from raftlab.language import tr
 class Variant(Struct, frozen=True):
     """A wrong version of a rule. `scenario` names a scenario that shows the damage.
 
+    `title` is a short name for what a correct node does. `sentence` says what the wrong version does instead.
     `breaks` lists the broken invariants of this scenario, in the order in which the checker reports them. "Liveness"
     means that the cluster stops making progress, but breaks no safety rule. `known_from` names the paper or bug report
     that describes the mistake.
     """
 
     id: str
+    title: str
     sentence: str
     scenario: str
     breaks: tuple[str, ...] = ()

@@ -9,6 +9,7 @@ import msgspec
 from msgspec import Struct
 
 from raftlab.content import data_path
+from raftlab.core.rulebook import VARIANTS_BY_ID
 from raftlab.language import sentences, tr
 
 NODES: Final = ("n1", "n2", "n3")
@@ -168,6 +169,8 @@ def content() -> Content:
         item |= {key: tr(item[key]) for key in texts if key in item}
         for key in item.keys() & {"remarks", "asides", "purposes", "surprises"}:
             item[key] = {place: tr(text) for place, text in item[key].items()}
+    for name, item in found["rules"].items():
+        item["title"] = VARIANTS_BY_ID[name].title
     for item in found["experiments"]:
         item["damage_notes"] = [tr(text) for text in item.get("damage_notes", ())]
     for key in ("tour", "words"):

@@ -22,12 +22,17 @@ from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.web.elements import Element, button, header, lecture_links, menu, tag
 from raftlab.web.page import Address, Browser, Page
+from raftlab.web.prose import inline
 from raftlab.web.stage import Stage, caption
 
 _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
 """The times of the first commands. Only the last command is animated. The others fill the logs."""
 _MOST_WITHOUT_CLICK: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
+_WORDS: Final = tr(
+    "An **entry** is one change to the data, such as `x=1`. "
+    "When an entry is **committed**, it is safe for ever, and its boxes are filled."
+)
 _prepared: list[Player] = []
 
 
@@ -66,8 +71,8 @@ class Home(Page):
 
     def view(self) -> Element:
         scene, beat = self._player.scene(), self._player.current_beat
-        if beat.kind == "entry.yes":  # The logs show more copies of the entry than the bar counts.
-            text = tr("{node} can't see the other logs. So it waits until the others confirm the entry.")
+        if beat.kind == "entry.yes":  # The picture shows more copies of the entry than the bar counts.
+            text = tr("{node} can't see what the others have stored. So it waits until they confirm it.")
             scene = replace(scene, reason=text.format(node=beat.node))
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
@@ -83,6 +88,7 @@ class Home(Page):
             hint = tr("Too few nodes run. Click a crashed node to restart it.")
         points = not down and self._commands <= COLUMNS  # Later, a note about hidden entries is in the arrow's place.
         pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
+        top = tag("div.row", tag("b.arrow" if points else "b", hint), pause)
         stage = self._stage.view(self._scene, node=partial(self._node_button, self._player.state()))
         hero = tag(
             "div.home-hero",
@@ -96,9 +102,7 @@ class Home(Page):
                 tag("a.button.game", tr("Play a game"), href="#/break/game"),
                 tag("p", tag("b", tr("Do you teach Raft?")), lecture_links("a", "a")),
             ),
-            tag(
-                "section", tag("div.row", tag("b.arrow" if points else "b", hint), pause), stage, words, aria_label=hint
-            ),
+            tag("section", top, stage, words, tag("p.muted.home-words", inline(_WORDS)), aria_label=hint),
         )
         foot = tag("footer.muted", tag("a", tr("Licences"), href="licences.txt"))
         return tag("div.home", header(menu()), tag("main", hero, self._cards), foot)

@@ -1,7 +1,7 @@
 """The page of one lesson, with its text and questions beside its pictures.
 
 Lesson texts name the keys of the terminal app. So each button shows its key from that app, and reacts to this key.
-A phone shows no keys, unless the lesson names a button only by its key.
+A phone shows no keys, so a text must also name the button or its action.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from raftlab.web.elements import Child, Element, button, header, marked, tag
 from raftlab.web.legend import legend
 from raftlab.web.page import Browser, Page
 from raftlab.web.progress import BrowserProgress, storage_warning, unreadable_warning
-from raftlab.web.prose import inline, needs_keys, prose, without_keys
+from raftlab.web.prose import inline, prose, without_keys
 from raftlab.web.sheet import table
 from raftlab.web.stage import Stage, calm, caption, is_crowded
 
@@ -61,11 +61,6 @@ class LessonPage(Page):
         # Numbers count from 1, so a lesson's number is the next lesson's place in the list.
         self._following = next((lessons[it.number] for it in lessons[:-1] if it.name == name), None)
         self._number = next((it.number for it in lessons if it.name == name), None)
-        self._needs_keys = any(
-            needs_keys(text)
-            for it in play.words.steps.values()
-            for text in (it.text, it.right, *it.hints, *it.wrong.values())
-        )
         self._begun = 0  # When this number grows, the focus moves to the text.
         self._begin_step()
 
@@ -105,7 +100,7 @@ class LessonPage(Page):
     def view(self) -> Element:
         """Return the page. The focus moves to each new part, such as the text, the animation or the reply."""
         play, controls = self.play, self._controls
-        goal = bool(controls.goal) and tag("h2", inline(controls.goal), id="goal")
+        goal = bool(controls.goal) and tag("h2", inline(self._for_screen(controls.goal)), id="goal")
         words = (play.index == 0 and self._warning, self._prose(play.text), not play.step.answer and goal)
         text = tag("div.text", words, tabindex=-1, data_focus=self._begun)
         reply = tag("div.reply", self._reply(), tabindex=-1)
@@ -132,17 +127,16 @@ class LessonPage(Page):
             aria_label=tr("Picture"), tabindex=-1, data_focus=self._show.is_playing and len(play.boards),
         )  # fmt: skip
         main = tag("main", text, card, self._way_to_task(), task, tag("div.row.steering", self._buttons()))
-        name = "div.lesson.keyless" if self._hides_keys else "div.lesson"
+        name = "div.lesson.keyless" if self._browser.is_phone else "div.lesson"
         return tag(name, self._header(), main, id=f"lesson-{play.lesson.name}")
 
     # -- the text -----------------------------------------------------------------------------------------------------
 
-    @property
-    def _hides_keys(self) -> bool:
-        return self._browser.is_phone and not self._needs_keys
+    def _for_screen(self, text: str) -> str:
+        return without_keys(text) if self._browser.is_phone else text
 
     def _prose(self, text: str) -> Iterator[Element]:
-        return prose(without_keys(text) if self._hides_keys else text)
+        return prose(self._for_screen(text))
 
     def _header(self) -> Element:
         play = self.play
@@ -190,7 +184,7 @@ class LessonPage(Page):
                     "p", tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)
                 )
         name = f"**{tr('Let time pass')}**"
-        yield self._prose(controls.remark.replace("`space`", name) if self._hides_keys else controls.remark)
+        yield self._prose(controls.remark.replace("`space`", name) if self._browser.is_phone else controls.remark)
 
     def _buttons(self) -> Iterator[Element]:
         play, controls, is_playing = self.play, self._controls, self._show.is_playing
@@ -201,11 +195,15 @@ class LessonPage(Page):
                 tr("Try again"), controls.reset, main=True, data_keys="t enter", id="again", data_leaves_reply=True
             )
         elif words := controls.enter_words:
+            if is_playing:
+                words = tr("Next picture")
+            elif controls.is_over and self._following:
+                words = tr("Next lesson")
             # When the unfinished answer changes, the focus moves to this button.
             draft = controls.typed or controls.choice + 1 or None
             yield button(
-                tr('Next lesson') if controls.is_over and self._following else words, self._enter, main=True,
-                id="go-on" if is_playing else "enter",  # So a late click on "Go on" can't act as "Next step".
+                words, self._enter, main=True,
+                id="go-on" if is_playing else "enter",  # So a late click on "Next picture" can't act as "Next step".
                 data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
                 data_leaves_reply=play.passed and controls.reply() is not None,
             )  # fmt: skip
@@ -322,13 +320,8 @@ class LessonPage(Page):
 
     def _picture_buttons(self) -> Iterator[Element]:
         yield from (self._board_button(key) for key in self._controls.board_keys().values() if key.key != "enter")
-        if self._controls.allowed:
-            yield button(
-                tr("Let time pass"),
-                partial(self._do, self._controls.space),
-                data_keys=not self._show.is_playing and "space",
-                disabled=self._show.is_playing,
-            )
+        if self._controls.allowed and not self._show.is_playing:
+            yield button(tr("Let time pass"), partial(self._do, self._controls.space), data_keys="space")
 
     def _board_button(self, key: Key) -> Element:
         return button(key.button or key.label, partial(self._use, key), main=key.key == "enter", data_keys=key.key)

@@ -7,7 +7,7 @@ from functools import partial
 from html import escape
 from urllib.parse import urlencode
 
-from raftlab.core.rulebook import VARIANTS_BY_ID
+from raftlab.core.rulebook import RULES_BY_SUBJECT, VARIANTS_BY_ID
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
 from raftlab.scene.scene import LETTERS, Scene
@@ -16,6 +16,7 @@ from raftlab.session.questions import Choice, Field, Option
 from raftlab.view.modified import modified_label
 from raftlab.web.acting import Acting, dialog
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
+from raftlab.web.legend import legend
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
 from raftlab.web.stage import Stage, caption
@@ -115,10 +116,17 @@ class ScenarioPage(Page):
 
     def _ask_rule(self) -> None:
         self._hold()
-        fitting = [it for it in VARIANTS_BY_ID.values() if it.scenario == self._name]
-        options = [Option(it.id, tr("{id} (made for this scenario)", id=it.id), it.sentence) for it in fitting]
-        options += [Option(it.id, it.id, it.sentence) for it in VARIANTS_BY_ID.values() if it not in fitting]
-        self._acting.ask(Choice(tr("Which mistake should the nodes make?"), options, then=partial(self._change, "off")))
+        own: list[Option] = []
+        others: list[Option] = []
+        for subject, rules in RULES_BY_SUBJECT.items():
+            for it in (variant for rule in rules for variant in rule.variants):
+                if it.scenario == self._name:
+                    own.append(Option(it.id, it.title, it.sentence, group=tr("Rules that this scenario shows")))
+                else:
+                    others.append(Option(it.id, it.title, it.sentence, group=subject))
+        title = tr("Which rule should the nodes break?")
+        hint = tr("Below each rule, you see the mistake that breaks it. A mistake does harm only in some runs.")
+        self._acting.ask(Choice(title, own + others, then=partial(self._change, "off"), hint=hint))
 
     def _share(self, copied: str = "") -> None:
         self._player.finish()
@@ -133,14 +141,16 @@ class ScenarioPage(Page):
             self._stage.is_wide = self._browser.width > 1.2 * self._browser.height
             keys = leaving_keys(self._player)
             return tag("div.scenario.embedded", tag("main", self._card()), id="embedded", data_leave=keys)
-        title = tag("div.title", tag("a.muted", tr("← All scenarios"), href="#/watch"), tag("h1", marked(self.title)))
+        links = tag("div.row.muted", tag("a", tr("← All scenarios"), href="#/watch"), legend(self._browser))
+        title = tag("div.title", links, tag("h1", marked(self.title)))
         body = tag("main", title, self._card(), self._tools())
         return tag("div.scenario", header(menu("watch")), body, id=f"scenario-{self._name}")
 
     def _card(self) -> Element:
         scene = self._player.scene()
         picture = tag("div.room", self._acting.picture(self._stage, lambda: self._player.scene()))
-        label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
+        off = self._run.off and tr("the rule “{title}” is off", title=VARIANTS_BY_ID[self._run.off].title)
+        label = tag("p.modified", off and modified_label((off,)))
         # On a phone, the buttons are below the card. So scroll back to the picture after each action.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
         parts = (label, caption(scene), picture, self._options(scene), self._controls(scene))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 from itertools import groupby
+from typing import Final
 
 from raftlab.core.scenario import TOPICS, Scenario
 from raftlab.language import tr
@@ -13,6 +14,8 @@ from raftlab.web.elements import Element, header, lecture_links, marked, menu, t
 from raftlab.web.page import Address, Browser, Page
 
 _scenarios = cache(shipped_scenarios)
+_WITH_TWO_LEADERS: Final = ("symmetric-partition", "old-leader-returns", "stale-read")
+"""People look for these scenarios with the words "split brain", which raftlab's texts don't use."""
 
 
 def open_page(browser: Browser, address: Address) -> Page:
@@ -38,7 +41,9 @@ class Scenarios(Page):
             on_input=self._type,
         )  # fmt: skip
         count = tr("{count} scenarios", count=len(every))
-        if words:
+        if not found:
+            count = tr("No scenario matches. Try one word, such as “leader”.")
+        elif words:
             count = tr("Found: {found} of {count} scenarios", found=len(found), count=len(every))
         start = tag(
             "div",
@@ -61,7 +66,8 @@ class Scenarios(Page):
 
 
 def _words_of(scenario: Scenario) -> str:
-    return f"{scenario.name} {scenario.title} {scenario.teaches} {tr(scenario.topic)}".casefold()
+    other_name = tr("split-brain") if scenario.name in _WITH_TWO_LEADERS else ""
+    return f"{scenario.name} {scenario.title} {scenario.teaches} {tr(scenario.topic)} {other_name}".casefold()
 
 
 def _topic(topic: str, scenarios: list[Scenario]) -> Element:

@@ -220,8 +220,8 @@ function copy(text) {
   removeEventListener("copy", fill);
 }
 
-// In a lesson, "Go on" turns into "Next step" when the explanation appears. This new button works only after a short
-// pause, or quick presses would skip the explanation. If nobody has just pressed "Go on", the pause is too short to notice.
+// In a lesson, "Next picture" turns into "Next step" when the explanation appears. This new button works only after a short
+// pause, or quick presses would skip the explanation. If nobody has just pressed "Next picture", the pause is too short to notice.
 function pauseAtExplanation() {
   const button = $("[data-leaves-reply]"), leftMs = pauseEnd - performance.now();
   clearTimeout(pauseTimer);

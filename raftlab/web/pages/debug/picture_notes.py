@@ -49,11 +49,11 @@ def picture_notes(shown: Picture, group: str, without_lines: Sequence[str] = (),
         notes.append(screen_text(shown.restart_note))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if any(row.role == "former" for row in at_the_left):
-        notes.append(tr("A bar shows the votes for the node beside it."))
+        notes.append(tr("Each bar shows the votes for one node."))
     elif 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node to the left of the others leads, or asks for votes."))
     if twice := next((bar.twice for bar in shown.bars if bar.twice), ""):
-        notes.append(screen_text(tr("{node} is marked in red, because it has voted twice.", node=twice)))
+        notes.append(screen_text(tr("{node} has voted twice, so its votes have a red border.", node=twice)))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
     if absent := [it for it in without_lines if it not in drawn]:
