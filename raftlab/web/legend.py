@@ -103,10 +103,13 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
 def _symbols_of_elections() -> _Symbols:
     return {
         tr(
-            "The **colour and small number of a node** show its term. Each election starts a higher term."
-            " After term 12, the colours repeat."
+            "The **colour and small number of a node** show its term: `n2 1` is n2 in term 1."
+            " Each election starts a higher term. After term 12, the colours repeat."
         ): (Row("n1", term=1), Row("n2", term=2)),
-        tr("An entry shows the **term** in which a leader created it. Its colour shows this term, too."): (
+        tr(
+            "An entry shows the **term** in which a leader created it: `2 x=3` is from term 2. "
+            "Its colour shows this term, too."
+        ): (
             _FIRST,
             Cell(2, 2, "y=2", "committed"),
         ),

@@ -1129,7 +1129,7 @@ def test_the_late_answer_is_in_the_picture_of_the_next_step() -> None:
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
     show = at("disks", 4)
-    before = show.tables()[0][1].text
+    before = show.tables()[0][2].text
     show.play.do(Crash("n2"))
     show.play.do(Restart("n2"))
     show.show_still()
@@ -1142,7 +1142,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
     show.solve()
     show.finish()
 
-    assert [row[2].text for row in show.tables()] == [f"entries on disk: {count} of 1" for count in (1, 0)]
+    assert [row[3].text for row in show.tables()] == [f"entries: {count} of 1" for count in (1, 0)]
 
 
 def test_the_hard_question_about_figure_8_ends_with_the_logs_that_its_answer_explains() -> None:
@@ -1338,7 +1338,7 @@ def test_the_table_of_commit_indices_has_all_five_nodes() -> None:
 
 
 def test_the_table_says_that_a_log_is_empty() -> None:
-    assert at("disks", 3).tables()[0][2].text == "empty log"
+    assert at("disks", 3).tables()[0][3].text == "empty log"
 
 
 def test_a_node_whose_vote_would_count_is_not_dashed_while_it_is_cut_off() -> None:

@@ -68,10 +68,10 @@ class Learner(Reader):
         play, step = self.play, self.play.step
         texts = " ".join([play.text, play.goal_text, *play.words.steps[step.id].hints])
         named, keys = {"".join(it) for it in NAMED_KEY.findall(texts)}, set(self.buttons())
-        labels = {(key, it.label.casefold()) for key, it in self.buttons().items()}
+        labels = {key: it.label.casefold() for key, it in self.buttons().items()}
+        for label, key in re.findall(r'"([^"]+)" \(`(.)`\)', texts):
+            assert labels.get(key, label.casefold()) == label.casefold()  # Some buttons appear only later.
         self.on_view = lambda: keys.update(self.buttons())
-        for label, key in re.findall(r'"([^"]+)" \(`([^tb])`\)', texts):  # `t` and `b` can appear later.
-            assert (key, label.casefold()) in labels, f"{play.lesson.name}, {step.id}: no button {label}"
         for action in step.solution:
             self.do(action)
         if step.kind == "watch":

@@ -533,7 +533,6 @@ def test_a_phone_shows_the_gap_between_two_times(visit):
     assert 3 < voting["x"] - lease["x"] - lease["width"] < 7
 
 
-@pytest.mark.soak
 def test_a_short_command_stays_on_one_line(visit):
     flag = visit("#/debug/example").locator(".command span span").first
     flag.wait_for()
@@ -541,7 +540,6 @@ def test_a_short_command_stays_on_one_line(visit):
     assert flag.evaluate("it => it.offsetHeight < 1.5 * parseFloat(getComputedStyle(it).fontSize)")
 
 
-@pytest.mark.soak
 def test_a_phone_shows_the_scenarios_before_the_box_for_teachers(visit):
     page = visit("#/watch", width=390, height=844)
 

@@ -328,7 +328,9 @@ def test_during_an_animation_each_button_for_time_has_its_own_clear_name():
     learner.use("Crash n1")
 
     assert (learner.buttons()["enter"].text, learner.buttons()["space"].text) == ("Next picture", "Pause")
-    assert "Let time pass" not in learner.view.text
+    assert (
+        next(it for it in learner.view.walk() if it.text == "Let time pass").attributes["style"] == "visibility:hidden"
+    )
 
 
 def test_each_column_of_the_table_of_disks_has_a_heading():

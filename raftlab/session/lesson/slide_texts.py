@@ -28,12 +28,15 @@ _KEYS: Final = re.compile(
 _PRESS: Final = re.compile(rf"(?:Then press|Press|Use) {_KEY},? (?:and |to )?(\w)")
 """With this pattern, "Press `c` to crash n1" becomes "Crash n1"."""
 _ABOUT_A_KEY: Final = re.compile(
-    r"(?:^|(?<=[.?]) )(?:Keys: `|In that window,|[^.?]*: press `|[^.?]*: play the game)[^.]*\."
+    r"(?:^|(?<=[.?]) )(?:Keys: `|With `e`,|In its window, `|In that window,|[^.?]*: press `"
+    r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: play the game"
+    r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a)[^.]*\."
 )
 """This matches a sentence about keyboard keys. A letter alone isn't enough: `c` can also be a key in the store."""
 _CHINESE_KEYS: Final = re.compile(
     rf"（(?:按 )?{_KEY}[^）]*）|(?:按 `↑`|向上（`↑`|按 \d).*| ?▸ ?|用 ← 和 → "
-    r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|想再看一遍)[^。]*。"
+    r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"
+    r"|想再看一遍|按 `.`[^。，]+，[按用] `)[^。]*。"
     rf"|按 {_KEY}[， ]"
 )
 

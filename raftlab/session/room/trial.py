@@ -219,7 +219,7 @@ def _usual_aside(player: Player) -> str:
     """Say when the verdict comes, or explain an election or a second leader. For most pictures, return ""."""
     show, number = player.show, player.beat
     if number == 0:
-        return tr("The last picture shows whether you were right.")
+        return tr("The last picture shows whether your prediction is right.")
     before, now = ({row.role for row in it.rows} for it in (show.shown_before(number), show.act(number).end))
     if "candidate" in now - before and "leader" in before:
         return tr("A node's timer runs out if the node hears no leader for a while. That can happen at any time.")

@@ -30,8 +30,8 @@ _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
 _MOST_WITHOUT_CLICK: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
 _WORDS: Final = tr(
-    "An **entry** is one change to the data, such as `x=1`. "
-    "When an entry is **committed**, it is safe for ever, and its boxes are filled."
+    "An **entry** is one change to the data, such as `x=1`. A node's row of entries is its **log**. "
+    "A **committed** entry is safe for ever, and its boxes are filled."
 )
 _prepared: list[Player] = []
 
@@ -72,7 +72,7 @@ class Home(Page):
     def view(self) -> Element:
         scene, beat = self._player.scene(), self._player.current_beat
         if beat.kind == "entry.yes":  # The picture shows more copies of the entry than the bar counts.
-            text = tr("{node} can't see what the others have stored. So it waits until they confirm it.")
+            text = tr("{node} can't see what the others have stored. So it waits until they confirm the entry.")
             scene = replace(scene, reason=text.format(node=beat.node))
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
@@ -202,8 +202,8 @@ def _cards(browser: Browser) -> Element:
     debug = tag(
         "label.card",
         _icon("files", "n1", "n2", "n3"),
-        tag("h2", tr("Drop your log files here")),
-        tag("p.muted", tr("See what went wrong in etcd, Consul, TiKV and others. Your files stay on this computer.")),
+        tag("h2", tr("Debug a real cluster")),
+        tag("p.muted", tr("Drop the log files of etcd, Consul, TiKV or others here. They stay on this computer.")),
         tag("b", tr("Choose files")),
         tag("input.unseen", type="file", multiple=True, on_files=partial(browser.go, "#/debug")),
     )

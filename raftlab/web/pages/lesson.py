@@ -320,8 +320,14 @@ class LessonPage(Page):
 
     def _picture_buttons(self) -> Iterator[Element]:
         yield from (self._board_button(key) for key in self._controls.board_keys().values() if key.key != "enter")
-        if self._controls.allowed and not self._show.is_playing:
-            yield button(tr("Let time pass"), partial(self._do, self._controls.space), data_keys="space")
+        if self._controls.allowed:
+            yield button(
+                tr("Let time pass"),
+                partial(self._do, self._controls.space),
+                data_keys=not self._show.is_playing and "space",
+                disabled=self._show.is_playing,
+                style=self._show.is_playing and "visibility:hidden",  # The other buttons must keep their places.
+            )
 
     def _board_button(self, key: Key) -> Element:
         return button(key.button or key.label, partial(self._use, key), main=key.key == "enter", data_keys=key.key)

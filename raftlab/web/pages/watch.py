@@ -66,7 +66,7 @@ class Scenarios(Page):
 
 
 def _words_of(scenario: Scenario) -> str:
-    other_name = tr("split-brain") if scenario.name in _WITH_TWO_LEADERS else ""
+    other_name = "split-brain 脑裂" if scenario.name in _WITH_TWO_LEADERS else ""  # not translated
     return f"{scenario.name} {scenario.title} {scenario.teaches} {tr(scenario.topic)} {other_name}".casefold()
 
 
