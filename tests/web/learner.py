@@ -16,6 +16,7 @@ from raftlab.tutor.library import lesson_names
 from tests.web.reader import Reader
 
 NAMED_KEY = re.compile(r"(?:[Pp]ress |with |key |Use |\()`(.|enter|space|tab)`|`([cprmelzo/#])`")
+ARROWS = {"↑": "up", "↓": "down", "←": "left", "→": "right"}
 
 
 class Learner(Reader):
@@ -67,7 +68,8 @@ class Learner(Reader):
     def solve(self):
         play, step = self.play, self.play.step
         texts = " ".join([play.text, play.goal_text, *play.words.steps[step.id].hints])
-        named, keys = {"".join(it) for it in NAMED_KEY.findall(texts)}, set(self.buttons())
+        named = {ARROWS.get(key, key) for key in map("".join, NAMED_KEY.findall(texts))}
+        keys = set(self.buttons())
         labels = {key: it.label.casefold() for key, it in self.buttons().items()}
         for label, key in re.findall(r'"([^"]+)" \(`(.)`\)', texts):
             assert labels.get(key, label.casefold()) == label.casefold()  # Some buttons appear only later.

@@ -492,3 +492,12 @@ def test_the_teachers_window_says_that_it_counts_steps_from_the_last_action():
     press(hall, "1 c")
     teacher = next(it for it in hall.view.walk() if it.attributes.get("id") == "teacher")
     assert "Scene 6, step 1 after your last action." in teacher.text
+
+
+def test_the_first_picture_of_a_broken_rule_says_when_the_verdict_comes():
+    reader = Reader("#/break/double-vote")
+    reader.use("two leaders")
+    reader.wait()
+    reader.use("Watch the run")
+
+    assert "The last picture shows whether your prediction is right." in reader.view.text
