@@ -103,7 +103,7 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
 def _symbols_of_elections() -> _Symbols:
     return {
         tr(
-            "The **colour and small number of a node** show its term: `n2 1` is n2 in term 1."
+            "The **colour and small number of a node** show its term: `n4 1` is n4 in term 1."
             " Each election starts a higher term. After term 12, the colours repeat."
         ): (Row("n1", term=1), Row("n2", term=2)),
         tr(

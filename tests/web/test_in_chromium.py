@@ -240,7 +240,7 @@ def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page.get_by_text("Share or embed").press("Enter")
     page.get_by_text("Copy the code").press("Enter")
     page.get_by_text("You copied the code.").wait_for()
-    code, seen = page.evaluate("navigator.clipboard.readText()"), page.locator(".picture").text_content()
+    code, seen = page.evaluate("navigator.clipboard.readText()"), page.locator(".card .picture").text_content()
     assert "s5 is down." in seen
 
     page.get_by_role("link", name="Present").press("Enter")

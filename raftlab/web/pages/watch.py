@@ -42,7 +42,7 @@ class Scenarios(Page):
         )  # fmt: skip
         count = tr("{count} scenarios", count=len(every))
         if not found:
-            count = tr("No scenario matches. Try one word, such as “leader”.")
+            count = tr("No scenario matches.")
         elif words:
             count = tr("Found: {found} of {count} scenarios", found=len(found), count=len(every))
         start = tag(
