@@ -6,6 +6,7 @@ import sys
 from shutil import get_terminal_size
 
 import click
+from msgspec import to_builtins
 from msgspec.structs import replace
 
 from raftlab.cli.help import examples
@@ -28,7 +29,10 @@ def command(form: str) -> None:
     from raftlab.view.describe import mark_section
 
     if form == "json":
-        print_json([replace(rule, sentence=sentences(*rule.sentence.splitlines())) for rule in RULES])
+        rules = to_builtins([replace(rule, sentence=sentences(*rule.sentence.splitlines())) for rule in RULES])
+        for variant in (it for rule in rules for it in rule["variants"]):
+            del variant["title"]  # Other programs rely on the keys.
+        print_json(rules)
         return
     for rule in RULES:
         say(f"{rule.id}  {mark_section(rule.section)}  [{shown(rule.property)}]")

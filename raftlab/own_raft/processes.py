@@ -35,11 +35,14 @@ if {first:d} != 9:  # The command is only paused. Kill it when our input closes.
 class Process:
     """A running command in a process group of its own. Everything that it prints goes to the file `output`.
 
+    The environment variables in `variables` name other files that the command writes.
+
     Create a `Process` inside `without_signals`. Otherwise Ctrl+C can come before you can call `stop`.
     """
 
     def __init__(self, command: list[str], output: Path, timeout_s: float, **variables: str) -> None:
         self._deadline, self._output = time.monotonic() + timeout_s, output
+        self._files = [output, *map(Path, variables.values())]
         self._is_go_test = "-test.v" in command
         timeout_s += _STACKS_S if self._is_go_test else 0
         with output.open("wb") as file:
@@ -71,8 +74,9 @@ class Process:
         if code is not None:
             return "failed" if code else "passed"
         with suppress(OSError):
-            if self._output.stat().st_size > _MOST_OUTPUT_BYTES:  # An endless loop could fill the disk.
-                self._stop_with(tr("raftlab stopped this command, because it printed more than 1 GB."))
+            # An endless loop could fill the disk.
+            if any(it.is_file() and it.stat().st_size > _MOST_OUTPUT_BYTES for it in self._files):
+                self._stop_with(tr("raftlab stopped this command, because it printed or recorded more than 1 GB."))
                 return "failed"
         return None
 

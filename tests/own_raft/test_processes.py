@@ -55,3 +55,16 @@ def test_a_go_test_is_asked_for_its_stacks_although_raftlab_is_late(tmp_path, mo
 
     assert text in Path("output").read_text()
     assert result == "timeout"
+
+
+@pytest.mark.parametrize("file", ["/dev/stdout", '"$RAFTLAB"'])
+def test_a_test_that_prints_or_records_too_much_is_stopped(file: str, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("raftlab.own_raft.processes._MOST_OUTPUT_BYTES", 3)
+    command = ["sh", "-c", f"echo long >> {file}; sleep 60"]
+    process = Process(command, tmp_path / "output", timeout_s=30, RAFTLAB=str(tmp_path / "recording"))
+
+    result = next(filter(None, iter(process.result, "")))
+    process.stop()
+
+    assert result == "failed"
+    assert "more than 1 GB" in (tmp_path / "output").read_text()
