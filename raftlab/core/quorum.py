@@ -111,6 +111,12 @@ def _or_zero(index: int) -> int:
     return 0 if index is UNKNOWN else index
 
 
+def lease_length_us(cluster: Cluster) -> int:
+    """Return how long a leader trusts its read lease."""
+    parameters = cluster.parameters
+    return parameters.election_timeout_min_us if "lease-without-drift" in cluster.off else parameters.read_lease_us
+
+
 def lease_age_us(leader: Node, cluster: Cluster) -> int:
     """Return the age of the newest message that a majority has answered, on the leader's clock."""
     now_us = leader.clock(cluster.now_us)

@@ -401,6 +401,9 @@ def _two_forms(broken: InvariantBroken, events: Sequence[Event]) -> str:
     texts = [it.text for it in _entries_in_proofs(mismatch, events) if it.text not in _NO_COMMAND]
     if len({frozenset(re.findall(r"""[(\[{'"]""", it)) for it in texts}) < 2:
         return ""
+    fewest, *_, most = sorted(({*re.findall(r"\w+", it)} for it in texts), key=len)
+    if not fewest <= most:  # Another form can add the names of fields, but it keeps the values.
+        return ""
     fact = tr(
         "This can be a false alarm. The recording shows entry {index} in two forms: `{one}` and `{other}`.",
         index=broken.index,

@@ -15,7 +15,7 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.machine import Machine
 from raftlab.core.model import CRASHED, PAUSED, REMOVED
-from raftlab.core.quorum import lease_age_us
+from raftlab.core.quorum import lease_age_us, lease_length_us
 from raftlab.core.widths import cells
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.reach import config_of, groups, reached, runs, share_of
@@ -184,7 +184,7 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     sent_us = clock_us(position) - lease_age_us(cluster.nodes[table.names[0]], cluster)
     # A clock can change its speed, so look up what each clock showed when the heartbeat was sent.
     sent = bisect_left(range(position), sent_us, key=clock_us)
-    limit_us = cluster.parameters.election_timeout_min_us
+    limit_us = lease_length_us(cluster)
     ages_us = {name: clock_us(position, name) - clock_us(sent, name) for name in cluster.nodes}
     full_us = max(limit_us, *(ages_us.get(name, 0) for name in table.names))
     yield from _times(table, cluster, lambda node: ages_us[node.name], full_us)

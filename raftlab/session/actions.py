@@ -101,7 +101,7 @@ _KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
         tr("normal read"),
-        tr("You get the newest value, or an error."),
+        tr("In a correct Raft, you never get an old value."),
         "read",
         lambda node, key: Read(key, node or None),
         tr("Which node should answer?"),

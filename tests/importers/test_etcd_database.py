@@ -34,7 +34,7 @@ def buckets(last_entry: int, *, node: int = 1, alarm: bool = False, members_page
     keys = inline(
         {struct.pack(">Q", at): octets(1, key) + octets(5, b"v") for at, key in enumerate([b"a", b"b", b"c"])}
     )
-    alarms = inline({b"full": b""} if alarm else {})
+    alarms = inline({number(1, 7) + number(2, 1): b""} if alarm else {})
     return leaf({b"alarm": alarms, b"key": keys + bytes(gap), b"members": members, b"meta": meta})
 
 
@@ -67,7 +67,7 @@ def test_a_bucket_can_have_branches_and_a_page_can_be_long(tmp_path: Path) -> No
     branch = struct.pack("<8xHHI8xQ8xQ", 1, 2, 0, 3, 4)
     pages = branch, leaf({b"a": b""}), leaf({b"b": b""}), buckets(20, members_page=2, gap=2 * PAGE)
 
-    expected = Database(20, {10, 11}, {10, 11}, has_alarm=False, newest=(b"c", b"v"))
+    expected = Database(20, {10, 11}, {10, 11}, alarms=set(), newest=(b"c", b"v"))
     assert read_database(written(tmp_path, meta(1, 5), b"?", *pages)) == expected
 
 
@@ -136,7 +136,7 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
     ("logs", "voters", "keys"),
     [
         pytest.param({"a": "x1", "b": "x1", "c": ""}, "abc", "x", id="a majority has the write"),
-        pytest.param({"a": "x1 y1", "b": "x1", "c": ""}, "abc", "xy", id="a new leader could commit y"),
+        pytest.param({"a": "x1 y1", "b": "x1", "c": ""}, "abc", "x", id="a minority has the last write"),
         pytest.param({"a": "x1", "b": ""}, "abc", "x", id="the lost node can have it"),
         pytest.param({"a": "x1 y1", "b": "z2"}, "abc", "z", id="an old leader"),
         pytest.param({"a": "x1"}, "abc", "", id="1 of 3 nodes"),
@@ -144,6 +144,7 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
         pytest.param({"a": "x1", "b": "x1"}, "abcde", "", id="2 of 5 nodes"),
         pytest.param({"a": "x1", "e": "x1", "f": "x1"}, "abc", "", id="learners"),
         pytest.param({"a": "x1"}, "a", "", id="b and c can be promoted learners"),
+        pytest.param({"a": "", "b": "x1", "c": "x1"}, "a", "x", id="promoted learners can have confirmed it"),
         pytest.param({"a": "x1", "b": None}, "abc", "", id="a node has lost its data"),
         pytest.param({"a": "+1 x1", "b": "+1 x1"}, "abc", "", id="a membership change"),
         pytest.param({"a": "S1 x1", "b": "S1 x1"}, "abc", "", id="a snapshot can hide a membership change"),
@@ -168,10 +169,10 @@ def test_only_the_wals_of_a_majority_turn_the_last_writes_into_commands(logs, vo
     members = {it.encode(): b"{}" if it in voters else b'{"isLearner":true}' for it in sorted({*"abc", *voters, *logs})}
     file = written(tmp_path, meta(1, 3), b"?", leaf(members), buckets(20, members_page=2))
 
-    writes, notes = read_writes([tmp_path / it for it in logs], file)
+    writes, _ = read_writes([tmp_path / it for it in logs], file)
 
     assert "".join(chr(put[0][0]) for it in writes if (put := it.certain_put())) == keys
-    assert any("from entry 21 on" in it for it in notes) == bool(keys)
+    assert sum("unless you delete it" in it.lines()[1] for it in writes) == len(keys)
 
 
 def test_an_uncommitted_write_does_not_overwrite_the_last_entry_of_the_database(tmp_path: Path) -> None:
@@ -200,3 +201,26 @@ def test_a_complete_wal_shows_which_nodes_are_from_before_a_restore(first_entry,
 
     assert writes[-1].is_above_commit != is_command
     assert any("had other nodes" in it for it in notes) != is_command
+
+
+def test_a_node_that_has_joined_after_the_backup_can_have_other_writes(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(20, 1, b"k")
+    wal.entry(21, 1, number(3, 0xB), kind=1)
+    wal.write(tmp_path / "wal")
+
+    _, notes = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA)))
+
+    assert "had other nodes" in notes[-1]
+
+
+@pytest.mark.parametrize(("node", "is_still_on"), [(7, False), (8, True)])
+def test_each_node_has_its_own_alarm(node: int, is_still_on: bool, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.entry(21, 1, octets(10, number(1, 2) + number(2, node) + number(3, 1)))
+    wal.put(22, 1, b"k")
+    wal.write(tmp_path / "wal")
+
+    (write,), _ = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA, alarm=True)))
+
+    assert write.is_during_alarm == is_still_on

@@ -1951,6 +1951,7 @@ def test_the_network_can_change_how_a_command_prints(path, one, other, differ):
         ("b log=1 command=[set,x]; a log=1", True),
         ("a log=1; b log=1; b commit=1; b command=[set,x]", True),
         ("a log=1 command=Put(x,1); b log=1 command=Put(y,-2)", False),
+        ("a log=1 command=(put,x); b log=1 command=[del,x]", False),
     ],
 )
 def test_two_texts_can_be_one_command_and_two_forms_make_this_the_first_advice(path, changes, is_first):

@@ -329,7 +329,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "no-check-quorum",
-                tr("Step down without a majority"),
+                tr("Step down if no majority answers"),
                 tr(
                     "A leader doesn't step down when it gets no answers from a majority. A follower that still hears "
                     "this leader starts no election."

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import BinaryIO, Final, NamedTuple
 
 from raftlab.core.errors import RaftlabError
-from raftlab.importers.etcd.wal.proto import message, octets
+from raftlab.importers.etcd.wal.proto import integer, message, octets
 from raftlab.language import tr
 
 _META: Final = struct.Struct("<16xI4xI4xQ24xQQ")
@@ -40,14 +40,14 @@ class Database(NamedTuple):
         last_entry: The database has all older entries. etcd 3.5.0 to 3.5.2 can save this index before the entry's data.
         nodes: The IDs of the cluster's nodes.
         voters: The IDs of the nodes that the database doesn't mark as learners.
-        has_alarm: An alarm was on at the last entry.
+        alarms: The node and the kind of each alarm that was on at the last entry.
         newest: The key and the value of the last change. Both are empty if there is no change.
     """
 
     last_entry: int
     nodes: set[int]
     voters: set[int]
-    has_alarm: bool
+    alarms: set[tuple[int, int]]
     newest: tuple[bytes, bytes]
 
 
@@ -64,10 +64,11 @@ def read_database(path: Path) -> Database:
             index = dict(pages.bucket(buckets[b"meta"])).get(b"consistent_index", struct.pack(">Q", 1))
             nodes = {int(key, 16): facts for key, facts in pages.bucket(buckets[b"members"])}
             voters = {it for it, facts in nodes.items() if b'"isLearner":true' not in facts}
-            has_alarm = b"alarm" in buckets and any(pages.bucket(buckets[b"alarm"]))
+            alarm_keys = [message(key) for key, _ in pages.bucket(buckets[b"alarm"])] if b"alarm" in buckets else []
+            alarms = {(integer(it, 1), integer(it, 2)) for it in alarm_keys}
             change = message(next((data for _, data in pages.bucket(buckets[b"key"])), b""))
             newest = octets(change, 1), octets(change, 5)
-            return Database(struct.unpack(">Q", index)[0], set(nodes), voters, has_alarm, newest)
+            return Database(struct.unpack(">Q", index)[0], set(nodes), voters, alarms, newest)
         except (KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error):
             text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None

@@ -72,7 +72,7 @@ def timer_not_reset(recording: Recording, trace: Imported) -> PossibleBug | None
         time = gap_us // 1000
         effect = stored(
             "This happens at least {count} times in a row. If your test cuts off nodes or loses messages, this can be "
-            "normal. Otherwise the cause can be a wrong timer."
+            "normal. Otherwise the cause can be a wrong timer, or a very busy computer."
         ).format(count=len(series))
         example = stored("For example, at {place}, {node} starts an election while {leader} is the leader.")
         example = example.format(place=place(case.election), node=node, leader=leader)

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.configuration import config_at
 from raftlab.core.model import CANDIDATE
-from raftlab.core.quorum import lease_age_us, voters_of
+from raftlab.core.quorum import lease_age_us, lease_length_us, voters_of
 from raftlab.language import tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.picture import Picture
@@ -82,13 +82,10 @@ def with_leases(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Label the leader of the lowest term with the rest of its read lease, on its own clock."""
 
     def remark(node: Node, cluster: Cluster) -> str:
-        parameters = cluster.parameters
         oldest = min(cluster.leaders(), key=lambda it: it.current_term, default=None)
         if node is oldest and node.lease_broken:
             return tr("no lease")
-        ignores_drift = "lease-without-drift" in cluster.off
-        lease_us = parameters.election_timeout_min_us if ignores_drift else parameters.read_lease_us
-        left_us = lease_us - lease_age_us(node, cluster)
+        left_us = lease_length_us(cluster) - lease_age_us(node, cluster)
         return tr("lease: {time} ms left", time=round(left_us / 1000)) if node is oldest and left_us > 0 else ""
 
     return _with_remarks(act, timeline, remark)

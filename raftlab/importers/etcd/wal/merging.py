@@ -33,35 +33,43 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
                 raise RaftlabError("\n".join([text.format(directory=directory), *file_notes]))
             notes.append(tr("raftlab skips {directory}, because it has no WAL", directory=directory))
             continue
-        wals.append(Wal(segments, has_alarm=bool(database and database.has_alarm)))
+        wals.append(Wal(segments, alarms=database.alarms if database else ()))
         notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
     writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
     if not (after and database):
         return writes, [*notes, *gaps]
-    notes = [*_file_notes(after, database, wals), *notes, *gaps]
-    # A gap can hide a membership change. An entry that doesn't follow the file can overwrite a newer value.
-    last = [it.entry for it in writes if it.is_above_commit and not it.has_damaged_wal]
-    if last and not gaps and min(last) > database.last_entry and _are_a_majority(wals, database):
-        writes = [it._replace(is_above_commit=False) for it in writes]
-        text = tr(
-            "these WALs don't show whether the writes from entry {index} on were committed. etcd has perhaps "
-            "confirmed them, so raftlab treats them as committed. But perhaps their clients got a timeout instead"
-        )
-        notes.append(text.format(index=min(last)))
-    return writes, notes
+    last = set() if gaps else _perhaps_confirmed(writes, database, wals)  # A gap can hide a membership change.
+    writes = [it._replace(is_above_commit=False, is_assumed=True) if it.entry in last else it for it in writes]
+    return writes, [*_file_notes(after, database, wals), *notes, *gaps]
 
 
-def _are_a_majority(wals: Sequence[Wal], database: Database) -> bool:
-    """Return whether the WALs are surely from a majority of the voters.
+def _perhaps_confirmed(writes: Sequence[Write], database: Database, wals: Sequence[Wal]) -> set[int]:
+    """Return the indexes of the last writes that can be on a majority, if it is safe to repeat these writes.
 
-    Then the newest log has all committed entries, and a new leader could commit the rest of this log (section 5.4.1).
+    It is safe if the WALs are from a majority of the voters. Then the newest log has all committed entries, and a new
+    leader could commit the rest of this log (section 5.4.1).
     """
-    if any(index >= database.last_entry for it in wals for index, _ in it.membership_changes):
-        return False  # The database doesn't know the last voters.
+    last = [it for it in writes if it.is_above_commit and not it.has_damaged_wal and not it.is_dropped]
+    # The database can be newer than these writes. Or it can lack the last membership change.
+    if any(it.entry <= database.last_entry for it in last) or _changed_nodes(database, wals):
+        return set()
     # A WAL that ends before the database can be from a node that has lost its data.
-    whole = {it.node for it in wals if not it.damaged and it.end.entry >= database.last_entry}
-    # etcd 3.5 can forget to save a promotion in the database. So each other node can be a voter.
-    return len(whole & database.voters) > len(_real_nodes(database, wals) - whole)
+    whole = [it for it in wals if not it.damaged and it.end.entry >= database.last_entry]
+    nodes, read = _real_nodes(database, wals), {it.node for it in whole}
+    # etcd 3.5 can forget to save a promotion in the database. So each node can be a voter.
+    if len(read & database.voters) <= len(nodes - read):
+        return set()
+
+    def can_be_on_a_majority(write: Write) -> bool:
+        without = {it.node for it in whole if not it.has(write)}
+        return len(nodes - without) > len(without & database.voters)
+
+    return {it.entry for it in last if can_be_on_a_majority(it)}
+
+
+def _changed_nodes(database: Database, wals: Sequence[Wal]) -> set[int]:
+    """Return the nodes of the membership changes that the database can lack."""
+    return {node for it in wals for index, node in it.membership_changes if index >= database.last_entry}
 
 
 def _real_nodes(database: Database, wals: Sequence[Wal]) -> set[int]:
@@ -103,7 +111,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
         notes.append(text.format(**facts))
     if all(it.end.entry < database.last_entry for it in wals):
         notes.append(tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts))
-    elif len(nodes) < len(_real_nodes(database, wals)):
+    elif len(nodes) < len(_real_nodes(database, wals) | _changed_nodes(database, wals)):
         notes.append(tr("a WAL can lack the last confirmed writes. If the cluster had other nodes, add their DIRs"))
     return notes
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from base64 import b64encode
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -32,6 +32,9 @@ _LONGEST_ARGUMENT: Final = 4096
 _MOST_DAMAGED: Final = 100
 """Each damaged record can make raftlab read the rest of its file again."""
 _NO_COMMAND: Final = tr("raftlab has no command for this write.")
+_ASSUMED: Final = tr(
+    "The WALs don't show whether etcd has confirmed this write. The command runs, unless you delete it."
+)
 
 
 class Write(NamedTuple):
@@ -41,6 +44,7 @@ class Write(NamedTuple):
     With `is_replaced`, a snapshot from the leader has replaced the entry before this node committed it.
     With `is_dropped`, a start with `--force-new-cluster` has replaced the entry.
     With `is_above_commit`, the WAL's commit index is lower than the entry's index. A crash can hide the last commit.
+    With `is_assumed`, no WAL shows the commit, but a majority of the voters can have the entry.
     """
 
     entry: int
@@ -50,6 +54,7 @@ class Write(NamedTuple):
     is_replaced: bool = False
     is_dropped: bool = False
     is_above_commit: bool = False
+    is_assumed: bool = False
     is_during_alarm: bool = False
     term: int = 0
 
@@ -58,6 +63,8 @@ class Write(NamedTuple):
         commands, doubts = self._commands_and_doubts()
         if doubts:
             commands = [f"# {it}" for it in (*doubts, *commands)]
+        elif self.is_assumed:
+            commands.insert(0, f"# {_ASSUMED}")
         return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
 
     def certain_put(self) -> tuple[bytes, bytes] | None:
@@ -146,7 +153,7 @@ class LogEnd(NamedTuple):
 class Wal:
     """The writes in a WAL, without those that a leader has replaced.
 
-    etcd deletes old WAL files. With `has_alarm`, an alarm can have begun in such a file.
+    etcd deletes old WAL files. The `alarms` can have begun in such a file. Each one has a node and a kind.
 
     Attributes:
         notes: A note for each damage.
@@ -156,7 +163,7 @@ class Wal:
         damaged: The number of damaged records.
     """
 
-    def __init__(self, segments: Sequence[Path], *, has_alarm: bool = False) -> None:
+    def __init__(self, segments: Sequence[Path], *, alarms: Iterable[tuple[int, int]] = ()) -> None:
         self.writes: list[Write] = []
         self.notes: list[str] = []
         self.checksums: dict[int, int] = {}
@@ -165,7 +172,7 @@ class Wal:
         self.membership_changes: list[tuple[int, int]] = []
         self.damaged = 0
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
-        self._has_users, self._has_alarm = False, has_alarm
+        self._has_users, self._alarms = False, set(alarms)
         self._terms: dict[int, int] = {}
         for record in Frames(segments, skips_damage=True).records():
             self._read(record)
@@ -179,9 +186,13 @@ class Wal:
         """Return whether this WAL proves that its entry at `index` is committed."""
         return index <= (self._certain_up_to if self.damaged else self._commit_index)
 
+    def has(self, write: Write) -> bool:
+        """Return whether this write is the log's entry at its index."""
+        return self.checksums.get(write.entry) == hash((write.term, write.data))
+
     def shows_commit(self, write: Write) -> bool:
         """Return whether the readable records say that this write is committed. Damage can make them wrong."""
-        return write.entry <= self._commit_index and self.checksums.get(write.entry) == hash((write.term, write.data))
+        return write.entry <= self._commit_index and self.has(write)
 
     def _with_doubts(self, write: Write) -> Write:
         return write._replace(
@@ -229,9 +240,10 @@ class Wal:
         if integer(entry, 1):
             self.membership_changes.append((index, integer(message(data), _CHANGED_NODE)))
         if (alarm := octets(request, _ALARM)).startswith((_ACTIVATE, _DEACTIVATE)):
-            self._has_alarm = alarm.startswith(_ACTIVATE)
+            change = self._alarms.add if alarm.startswith(_ACTIVATE) else self._alarms.discard
+            change((integer(message(alarm), 2), integer(message(alarm), 3)))
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
-            self.writes.append(Write(index, data, is_during_alarm=self._has_alarm, term=term))
+            self.writes.append(Write(index, data, is_during_alarm=bool(self._alarms), term=term))
 
     def _replace_from(self, index: int, *, by_membership_entry: bool) -> None:
         """Forget the writes that a leader has replaced, but keep those that `--force-new-cluster` has dropped.
