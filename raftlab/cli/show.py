@@ -186,6 +186,7 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
     """
     from raftlab.session import parts
     from raftlab.session.opening import has_events, scenario_names
+    from raftlab.tutor.course import lesson_name
     from raftlab.tutor.library import STRUCTURE, lesson_folders, lesson_names, own_course
 
     if what is None:
@@ -207,11 +208,11 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
         return parts.lecture_parts(path, short=short)
     if what in scenario_names():
         return [parts.scenario_part(what, first, last)]
-    # Some lessons have the name of a scenario. So a lesson also has a name with its number, such as "11-figure-8".
+    # Some lessons have the name of a scenario. So a lesson also has the names "11-figure-8" and "11".
     lessons = lesson_folders() | {it.name: it for it in lesson_folders().values()}
-    if what in lessons:
+    if folder := lessons.get(lesson_name(what)):
         _refuse_range(first, last)
-        return parts.lesson_parts(str(lessons[what]))
+        return parts.lesson_parts(str(folder))
     if what == "lecture":
         _refuse_range(first, last)
         return parts.lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=short)

@@ -94,6 +94,10 @@ def test_a_lesson_with_the_name_of_a_scenario_opens_with_its_number() -> None:
     assert len(scenario) == 1 < len(lesson)
 
 
+def test_a_number_alone_opens_its_lesson() -> None:
+    assert find_parts("11", None, None, None, short=False)[0].name == "two-crashes"
+
+
 @pytest.mark.parametrize("option", ["--export a.png", "--export a.gif", "--export a.mp4", "--storyboard a.pdf"])
 def test_only_an_earlier_picture_is_replaced(option: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
