@@ -245,7 +245,7 @@ class _Request(Struct):
 
 
 _DONE: Final = {
-    "done": tr_as("request", "done"), "else": tr("check failed"), "error": tr("error"),
+    "done": tr_as("request", "done"), "else": tr("condition false"), "error": tr("error"),
     "missing": tr("no such key"), "forgotten": tr("result unknown"), "deleted": tr_as("request", "done"),
 }  # fmt: skip
 
@@ -321,7 +321,7 @@ KINDS: Final = {
     "commits": (tr("The commit index of {nodes}"), _commits),
     "remembers": (tr("node"), _remembers),
     "keys": (tr("The newest value in the cluster"), _keys),
-    "sessions": (tr("The last request that each node has applied"), _sessions),
+    "sessions": (tr("Each node's list: the number of the last request that it has applied"), _sessions),
     "voters": (tr("The list of voters on {nodes}"), _voters),
     "hears": (tr("The working links of {nodes}"), _hears),
     "clients": (tr("What the clients know"), _clients),

@@ -26,7 +26,7 @@ script:
 @pytest.mark.parametrize(
     ("command", "cell", "told", "sentence"),
     [
-        ("if x==3 then y=1", "check failed", "the condition is false", "the condition is false"),
+        ("if x==3 then y=1", "condition false", "the condition is false", "the condition is false"),
         ("lease revoke L", "error", "the command has failed", "with an error: there is no lease L"),
         ("get x", "no such key", "`x` doesn't exist", "`x` does not exist"),
         ("x=1", "done", "`OK`", ": done"),

@@ -1457,13 +1457,13 @@ def test_a_link_that_is_broken_in_one_direction_has_a_head_at_its_receiver() -> 
     assert min(painting.y, key=lambda it: abs(painting.y[it] - head.points[3]) + 999 * (it not in head.key)) == "n3"
 
 
-def test_the_caption_of_a_transaction_says_whether_its_check_succeeds() -> None:
+def test_the_caption_of_a_transaction_says_whether_its_condition_is_true() -> None:
     show = at("uses", 6)
 
     show.do(Propose("if lock missing then lock=bob"))
 
     reasons = [it.reason for it in show.players[0].show.beats]
-    assert "But this condition is false: `if lock missing then lock=bob`" in reasons
+    assert "The condition `lock missing` is false. Nothing changes." in reasons
 
 
 def test_a_slow_disk_gets_a_label_until_it_has_the_entry() -> None:

@@ -17,7 +17,7 @@ from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
 from raftlab.session.lesson.slide_texts import paragraphs, plain
-from raftlab.session.parts import lesson_parts
+from raftlab.session.parts import lesson_parts, scenario_part
 from raftlab.session.presenter import Presenter
 from raftlab.tutor.library import lesson_names, open_lesson
 from tests.scene.test_drawing import box, covers
@@ -494,3 +494,62 @@ def test_a_crashed_node_has_no_value_in_the_column_of_values() -> None:
     values = step_of("exactly-once", "no-answer").player.show.slides[-1].values
 
     assert values.of_node == {"n2": "0", "n3": "0"}
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step"), [("split-votes", "narrow-or-wide"), ("odd-node-sizing", "one-more-answer")]
+)
+def test_the_bars_of_two_clusters_have_one_scale_on_all_slides(lesson: str, step: str) -> None:
+    boxes = [it for sheet in step_of(lesson, step).player.show.sheets for row in sheet.rows for it in row]
+    full_ms = [int(it.text.split()[0]) / it.part for it in boxes if it.look == "bar" and it.part]
+
+    assert min(full_ms) == pytest.approx(max(full_ms), rel=0.05)
+
+
+def test_the_table_of_two_clusters_has_a_heading_and_only_their_own_nodes() -> None:
+    heading, *rows = step_of("odd-node-sizing", "one-more-answer").player.show.sheets[0].rows
+
+    assert heading[0].text == "The time from the leader to each node and back"
+    assert [it[1].text for it in rows] == ["n2", "n3", "n2", "n3", "n4"]
+
+
+def test_a_solution_names_its_command_and_then_each_result() -> None:
+    it = step_of("exactly-once", "safe-command")
+
+    assert [(it.sentence, it.reason) for it in it.player.show.sheets[it.part.task.last_slide + 1 :][:3]] == [
+        ("We will send `if x==1 then x=2` twice.", ""),
+        ("n1 commits entry 2.", "The condition `x==1` is true. `x` becomes `2`."),
+        ("n1 commits entry 3.", "The condition `x==1` is false. Nothing changes."),
+    ]
+
+
+def test_a_conclusion_above_a_caption_keeps_its_reason() -> None:
+    slides = step_of("exactly-once", "accident").player.show.slides
+
+    assert slides[-1].earlier.startswith("n2 and n3 got the entry, but their answers didn't reach n1 in time. So n1")
+
+
+def test_the_question_of_a_lesson_does_not_read_like_a_caption_of_the_first_picture() -> None:
+    assert step_of("exactly-once", "no-answer").player.show.sheets[0].reason.startswith("In this lesson: A repeated")
+
+
+def test_the_label_of_the_last_bar_keeps_its_distance_from_the_table() -> None:
+    it = step_of("split-votes", "own-range")
+    it.player.go_to_end()
+    found = {text.text: box(text) for text in texts(it.view())}
+
+    assert found["The time until each election timer runs out"][1] - found["3 of 5 votes"][3] > 12
+
+
+def test_only_an_answer_names_the_list_of_its_voter() -> None:
+    it = Presenter([scenario_part("joint-consensus")])
+    it.player.go(4)
+    it.press("1")
+    it.press("c")
+    seen = []
+    for beat in (2, 3):
+        it.player.go(beat)
+        seen.append(words_on(it.view()))
+
+    assert "vote? vote?" in seen[0]
+    assert "old voter: yes" in seen[1]

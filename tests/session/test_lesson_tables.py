@@ -71,7 +71,7 @@ def words(show: LessonShow) -> str:
             "n1 can hear n2 n2 can hear no node n3 doesn't run",
         ),
         ("sessions: [you]", "{propose: {text: x=1, retry: 1s}}", "n3: #1"),
-        ("clients: [you]", "{propose: if x==1 then x=2}", "check failed (20 ms)"),
+        ("clients: [you]", "{propose: if x==1 then x=2}", "condition false (20 ms)"),
         ("clients: [you]", "{propose: {text: x=1, node: n2}}", "x=1 → n2 refused (at once)"),
         ("clients: [you, you]", "{propose: x=1}, {wait: 50ms}, {read: {key: x}}", "(20 ms) you read x → n1 got 1"),
         ("clients: [you, you]", "{wait: 1ms}", "you no request yet you no second request yet"),

@@ -95,12 +95,13 @@ def _earlier_vote(layout: Layout, refusal: Arrow, left: float, right: float) -> 
 
 
 def _longer_label(layout: Layout, arrow: Arrow) -> list[str]:
-    """Return two lines: a refusal with its reason, or in joint consensus the voter's list and the message. Or []."""
+    """Return two lines: a refusal with its reason, or in joint consensus the voter's list and its answer. Or []."""
     picture, group = layout.picture, layout.rows[arrow.voter].group
     if arrow.text == NO and (reason := dict(picture.reasons).get(arrow.voter, NO)) != NO:
         return two_lines(reason)
-    if group and picture.config and picture.config.outgoing and not layout.groups:  # The message hides this label.
-        return [group, arrow.label]
+    is_joint = picture.config and picture.config.outgoing
+    if group and is_joint and arrow.text != ASK and not layout.groups:  # The answer hides the voter's own label.
+        return [f"{group}:", arrow.label]
     return []
 
 

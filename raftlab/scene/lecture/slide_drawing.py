@@ -34,6 +34,8 @@ _ABOVE: Final = 64
 """The first node needs this much room above it, for its crown and the indices of the entries."""
 _BELOW: Final = 48
 """The last node needs this much room below it, for the label of its majority bar."""
+_ABOVE_TABLE: Final = 20
+"""A table keeps this distance from the label of a majority bar in the last row."""
 _PLAIN_ROW: Final = 74
 _BAR: Final = 136
 """A majority bar and its label need this height."""
@@ -73,6 +75,10 @@ def _height(picture: Picture) -> float:
         row_height = _ROW_WITH_CHECK
     rows = max(row_height * len(picture.rows), _BAR * len(picture.bars))
     return _ABOVE + rows + GAP * len(picture.cuts) + _BELOW if rows else 0
+
+
+def _has_bar_in_last_row(picture: Picture) -> bool:
+    return any(it.node == picture.rows[-1].name for it in picture.bars)
 
 
 def _has_options_beside(scene: SlideScene) -> bool:
@@ -121,7 +127,8 @@ class SlideDrawing(Drawing):
         pictures = [picture for _, picture in slide.clusters] or [scene.after]
         nodes_height = max(map(_height, pictures))
         table_rows = slide.sheet.rows if slide.sheet.cursor is None else slide.sheet.rows[:6]  # A cursor can scroll.
-        table_height = ROW * len(table_rows)
+        gap = _ABOVE_TABLE if table_rows and _has_bar_in_last_row(scene.after) else 0
+        table_height = gap + ROW * len(table_rows)
         is_beside = _has_options_beside(scene)
         bottom = options_top(question) - 12 if question and not is_beside else 990.0
         still, top = self._words(slide, slide.text)
@@ -135,7 +142,8 @@ class SlideDrawing(Drawing):
         left = WIDTH * (1 - scale) / 2
         if self._still[0] != (slide, frame.still):
             still += moved([*frame.still, *self._values(scene)], left, 0, scale) + self._clusters(slide)
-            still += moved(draw_table(slide.sheet, self.theme, TEXT_WIDTH, bottom - table_top), MARGIN, table_top)
+            y = table_top + gap * scale
+            still += moved(draw_table(slide.sheet, self.theme, TEXT_WIDTH, bottom - y), MARGIN, y)
             self._still = (slide, frame.still), still
         words = self._caption(scene)
         if question and column:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from functools import partial
 from itertools import islice, pairwise
 from typing import TYPE_CHECKING, Final
@@ -28,6 +29,7 @@ from raftlab.scene.tables import of_each_node
 from raftlab.session.lesson.outlook import outcome
 from raftlab.session.lesson.show import LessonShow
 from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
+from raftlab.session.lesson.tables import tables_for
 from raftlab.session.part import Task
 from raftlab.tutor.lesson import Give
 from raftlab.view.markdown import blocks
@@ -58,12 +60,14 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if is_only_text and show.board and step.board not in (it.board for it in play.lesson.steps[:-1]):
         slides.insert(0, replace(_page(show), title=play.label))  # The summary has a table of its own.
     if step is play.lesson.steps[0]:
-        slides.insert(0, _with_caption(page, play.words.title, plain(play.words.summary)))
+        about = tr("In this lesson: {text}", text=plain(play.words.summary))  # It doesn't describe this picture.
+        slides.insert(0, _with_caption(page, play.words.title, about))
     task = _task(play, len(slides)) if step.allow else None
     if task:
         commands = "  ·  ".join(f"`{it}`" for it in step.offer)
         choice = tr("Choose from: {commands}", commands=commands) if len(step.offer) > 1 else ""
         slides.append(_with_caption(page, tr("Goal: {text}", text=title), choice))
+        slides += [_with_caption(page, it) for it in _chosen_commands(step) if choice]
     if step.answer:
         question = _question(play)
         if step.options and not slides[-1].text:
@@ -117,12 +121,22 @@ def _board_sheets(play: LessonPlay) -> list[Sheet]:
     return [replace(it, sentence=it.sentence or play.words.clusters[play.step.board]) for it in sheets]
 
 
+def _proposed(step: LessonStep) -> tuple[str, ...]:
+    """Return the commands that the step's solution sends as a client."""
+    return tuple(it.command.text for it in step.solution if isinstance(it, Give) and isinstance(it.command, Propose))
+
+
+def _chosen_commands(step: LessonStep) -> list[str]:
+    """Return a sentence for each command that the step's solution sends."""
+    once, twice = tr("We will send `{command}`."), tr("We will send `{command}` twice.")
+    return [(twice if count == 2 else once).format(command=it) for it, count in Counter(_proposed(step)).items()]
+
+
 def _task(play: LessonPlay, last_slide: int) -> Task:
     given = [it.command for it in play.step.solution if isinstance(it, Give)]
     needed = frozenset(map(word_of, given)) | {"other" for it in play.step.solution[:1] if not isinstance(it, Give)}
-    commands = tuple(it.text for it in given if isinstance(it, Propose))
     first = play.session.lanes[0].position if play.session.lanes else 0
-    return Task(play.step.allow, needed, commands, last_slide, partial(_reaches_goal, play.step, first))
+    return Task(play.step.allow, needed, _proposed(play.step), last_slide, partial(_reaches_goal, play.step, first))
 
 
 def _reaches_goal(step: LessonStep, first: int, timeline: Timeline, last: int) -> bool:
@@ -162,7 +176,9 @@ def _with_earlier_sentence(slide: Slide, before: Sheet) -> Slide:
     """If a slide's sentence needs the last sentence of the slide before, return the slide with both sentences."""
     if not slide.sheet.sentence.startswith(_OFTEN_GOES_ON):
         return slide
-    return replace(slide, earlier=sentences_of(before.reason or before.sentence)[-1])
+    *others, last = sentences_of(before.sentence) + sentences_of(before.reason)
+    is_conclusion = bool(others) and last.startswith(_GOES_ON)  # It can't stand alone, either.
+    return replace(slide, earlier=sentences(others[-1], last) if is_conclusion else last)
 
 
 def _reminder(text: str) -> str:
@@ -185,7 +201,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
     act, values = story.act(number), None
-    tables = [it for it in play.step.tables if it.kind != "commits"]  # The picture shows the commit indices.
+    tables = [it for it in tables_for(play, cluster) if it.kind != "commits"]  # The picture shows the commit indices.
     has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
     if has_room and (table := next((it for it in tables if it.kind == "values" and len(it.names) == 1), None)):
         tables.remove(table)
@@ -214,7 +230,8 @@ def _page(show: LessonShow) -> Slide:
     if len(lasts) > 1:
         clusters = tuple((it.title, it.sheet.act.end) for it in lasts if it.sheet.act)
         rows = tuple((Box(it.title, "muted"), *row) for it in lasts for row in it.sheet.rows if len(row) > 1)
-        slide = Slide(Sheet(rows=rows), clusters=clusters)
+        heading = slide.sheet.rows[:1] if len(show.play.step.tables) == 1 else ()
+        slide = Slide(Sheet(rows=heading + rows), clusters=clusters)
     if board and not board.act and not _repeats_nodes(board, slide.sheet.act):
         slide = replace(slide, sheet=replace(board, act=slide.sheet.act))
     act, waiting = slide.sheet.act, show.players[0].show.waiting if slide.moment else ()

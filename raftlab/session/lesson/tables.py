@@ -12,8 +12,22 @@ from raftlab.session.lesson.details import with_timers, with_trips
 if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
     from raftlab.scene.sheet import Rows
+    from raftlab.scene.tables import Table
     from raftlab.session.lesson.play import LessonPlay
     from raftlab.trace import Timeline
+
+
+def tables_for(play: LessonPlay, cluster: int) -> list[Table]:
+    """Return the step's tables for one of its clusters."""
+    states = [it.state() for it in play.session.lanes]
+    # The timer bars of all clusters have the same scale, so that people can compare them.
+    longest_us = max(it.parameters.election_timeout_max_us for it in states) if len(states) > 1 else 0
+    # A table can name nodes of both clusters. Each cluster gets only the rows of its own nodes.
+    foreign = {name for it in states for name in it.nodes} - {*states[cluster].nodes}
+    return [
+        replace(it, full_us=longest_us, names=tuple(name for name in it.names if name not in foreign))
+        for it in play.step.tables
+    ]
 
 
 class StepTables:
@@ -48,17 +62,11 @@ class StepTables:
 
     def rows(self, cluster: int, timeline: Timeline, position: int, *, headings: bool) -> Rows:
         """Return the rows for one cluster, after the event at `position`."""
-        tables, lanes = self._play.step.tables, self._play.session.lanes
-        arguments = (tables, timeline, position, headings)
+        arguments = (self._play.step.tables, timeline, position, headings)
         # The screen calls this method for every frame, so cache the rows.
         if cluster not in self._cache or self._cache[cluster][0] != arguments:
-            # The timer bars of two clusters have the same scale, so that people can compare them.
-            longest_us = max(it.state().parameters.election_timeout_max_us for it in lanes)
-            scaled = (replace(it, full_us=longest_us if self._has_two_clusters else 0) for it in tables)
-            # A table can name nodes of both clusters. Each cluster gets only the rows of its own nodes.
-            foreign = {name for it in lanes for name in it.state().nodes} - {*lanes[cluster].state().nodes}
-            own = (replace(it, names=tuple(name for name in it.names if name not in foreign)) for it in scaled)
-            rows = tuple(row for it in own for row in it.rows(timeline, position, heading=headings))
+            tables = tables_for(self._play, cluster)
+            rows = tuple(row for it in tables for row in it.rows(timeline, position, heading=headings))
             self._cache[cluster] = arguments, rows
         return self._cache[cluster][1]
 

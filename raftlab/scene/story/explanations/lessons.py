@@ -10,8 +10,10 @@ from raftlab.core.quorum import uncounted_voters
 from raftlab.language import listed, sentence_count, sentences, tr, tr_count
 from raftlab.scene.story.beat_families import Answers, Commit
 from raftlab.scene.words import as_sentence
+from raftlab.view.describe.phrases import change_text
 
 if TYPE_CHECKING:
+    from raftlab.core.store import Result
     from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
 
@@ -33,30 +35,43 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
             win.reason = sentences(win.reason, as_sentence(text))
 
 
-def outcomes_in(timeline: Timeline) -> dict[int, str]:
-    """Map the index of each applied entry to its outcome, such as "ok"."""
-    found: dict[int, str] = {}
+def _results_in(timeline: Timeline) -> dict[int, Result]:
+    """Map the index of each applied entry to its result."""
+    found: dict[int, Result] = {}
     for event in map(timeline.event, (*timeline.postings("EntryApplied"), *timeline.postings("EntriesApplied"))):
         if isinstance(event, e.EntryApplied):
-            found[event.index] = event.result.outcome
+            found[event.index] = event.result
         elif isinstance(event, e.EntriesApplied):
-            found |= {index: it.outcome for index, it in enumerate(event.results, event.first)}
+            found.update(enumerate(event.results, event.first))
     return found
 
 
+def outcomes_in(timeline: Timeline) -> dict[int, str]:
+    """Map the index of each applied entry to its outcome, such as "ok"."""
+    return {index: it.outcome for index, it in _results_in(timeline).items()}
+
+
 def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
-    """At the commit of a transaction, say whether its check succeeds. At the end of a lease, say what this means."""
-    outcomes = outcomes_in(timeline)
+    """At the commit of a transaction or of a lease's end, say what this entry does."""
+    results = _results_in(timeline)
     commits = (it for it in beats if isinstance(it, Commit) and it.is_about("entry.commit", "entry.can"))
-    for beat in (it for it in commits if not it.wording.is_written):
+    for beat in (it for it in commits if not it.wording.is_written and it.index in results):
         entry = timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
-        text, outcome = entry.text if entry else "", outcomes.get(beat.index)
-        if outcome == "else":
-            beat.reason = tr("But this condition is false: `{text}`", text=text)
-        elif outcome == "ok" and text.startswith("if "):
-            beat.reason = tr("This check succeeds: `{text}`", text=text)
-        elif outcome == "ok" and text.startswith("lease revoke"):  # not translated
+        text, result = entry.text if entry else "", results[beat.index]
+        if result.outcome in ("ok", "else") and text.startswith("if "):
+            if beat.kind == "entry.can":  # The usual sentence ends before the commit.
+                beat.sentence = tr("{node} commits {what}.", node=beat.node, what=beat.what)
+            beat.reason = _transaction_result(text, result)
+        elif result.outcome == "ok" and text.startswith("lease revoke"):  # not translated
             beat.reason = tr("This entry ends the lease, and deletes its keys.")
+
+
+def _transaction_result(command: str, result: Result) -> str:
+    """Say whether a transaction's condition is true, and which values change."""
+    condition = command.removeprefix("if ").partition(" then ")[0]  # not translated
+    text = tr("The condition `{text}` is true.") if result.outcome == "ok" else tr("The condition `{text}` is false.")
+    changes = [tr("{sentence}.", sentence=change_text(it.key, it.value)) for it in result.changes]
+    return sentences(text.format(text=condition), *changes or [tr("Nothing changes.")])
 
 
 def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
