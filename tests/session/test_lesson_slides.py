@@ -17,7 +17,7 @@ from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
 from raftlab.session.lesson.slide_texts import paragraphs, plain
-from raftlab.session.parts import lesson_parts, scenario_part
+from raftlab.session.parts import lesson_parts
 from raftlab.session.presenter import Presenter
 from raftlab.tutor.library import lesson_names, open_lesson
 from tests.scene.test_drawing import box, covers
@@ -539,17 +539,3 @@ def test_the_label_of_the_last_bar_keeps_its_distance_from_the_table() -> None:
     found = {text.text: box(text) for text in texts(it.view())}
 
     assert found["The time until each election timer runs out"][1] - found["3 of 5 votes"][3] > 12
-
-
-def test_only_an_answer_names_the_list_of_its_voter() -> None:
-    it = Presenter([scenario_part("joint-consensus")])
-    it.player.go(4)
-    it.press("1")
-    it.press("c")
-    seen = []
-    for beat in (2, 3):
-        it.player.go(beat)
-        seen.append(words_on(it.view()))
-
-    assert "vote? vote?" in seen[0]
-    assert "old voter: yes" in seen[1]

@@ -268,11 +268,13 @@ def test_the_two_bars_of_a_candidate_name_it_if_it_has_a_rival() -> None:
     assert [shapes[f"bar n3 {it} label"].text for it in (0, 1)] == ["n3: 1 of 3 old voters", "n3: 0 of 3 new voters"]
 
 
-@pytest.mark.parametrize(("keys", "tag"), [("1 c > >", "n5 request"), ("1 c > > >", "n5 vote")])
-def test_a_message_of_an_election_names_the_list_of_its_voter(keys: str, tag: str) -> None:
-    shapes = shapes_after("joint-consensus", "So entry 3", keys)
+def test_only_an_answer_names_the_list_of_its_voter() -> None:
+    def words(keys: str, tag: str) -> list[str]:
+        shapes = shapes_after("joint-consensus", "So entry 3", keys)
+        return [it.text for key, it in shapes.items() if key.startswith(tag) and isinstance(it, Text)]
 
-    assert "new voter" in [it.text for key, it in shapes.items() if key.startswith(tag) and isinstance(it, Text)]
+    assert words("1 c > >", "n5 request") == ["vote?"]
+    assert words("1 c > > >", "n5 vote") == ["new voter:", "yes"]
 
 
 def test_no_bar_answers_the_question_about_the_joint_entry() -> None:
