@@ -199,7 +199,9 @@ ACTIONS: Final = {
         lambda node, _: Remove(node),
         tr("Which node should never start again?"),
     ),
-    "histories": Action(tr("check the answers"), tr("Are the clients' answers linearizable?"), "histories"),
+    "histories": Action(
+        tr("check the answers"), tr("Could a single computer have given the same answers?"), "histories"
+    ),
 }
 """The menu offers the actions in this order."""
 

@@ -77,7 +77,7 @@ def test_a_former_candidate_is_not_said_to_ask_for_votes(files):
     reader = Reader("#/check")
     reader.use("Choose recordings", "files", files[1:2])
 
-    assert re.search(r"Each bar shows the votes for one node\. \S+ has voted twice, so its votes", reader.view.text)
+    assert re.search(r"Each bar shows the votes for one node\. \S+ has voted twice\. A red border", reader.view.text)
     assert "leads, or asks for votes" not in reader.view.text
 
 

@@ -112,7 +112,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "commit-past-message",
-                tr("Commit only checked entries"),
+                tr("Commit only what matches the leader's log"),
                 tr("A follower commits entries without comparing them with the leader's log."),
                 "stale-tail",
                 ("State Machine Safety",),

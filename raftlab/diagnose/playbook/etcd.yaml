@@ -1093,7 +1093,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
     - text: "{?cannot_commit}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
-      reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Without a majority, you can't change the stored address. If this address is wrong, first start the other voters that are down. With a majority, correct it with `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
+      reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table

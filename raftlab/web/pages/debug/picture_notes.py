@@ -53,7 +53,7 @@ def picture_notes(shown: Picture, group: str, without_lines: Sequence[str] = (),
     elif 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node to the left of the others leads, or asks for votes."))
     if twice := next((bar.twice for bar in shown.bars if bar.twice), ""):
-        notes.append(screen_text(tr("{node} has voted twice, so its votes have a red border.", node=twice)))
+        notes.append(screen_text(tr("{node} has voted twice. A red border marks these two votes.", node=twice)))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("A grey crown and a grey ring mark an old leader. Another node has won a higher term."))
     if absent := [it for it in without_lines if it not in drawn]:
