@@ -1730,3 +1730,15 @@ def test_the_last_caption_names_the_waiting_reader_whom_the_picture_shows() -> N
     press(it, "4", "c")
 
     assert it.player.show.beats[-1].reason.endswith("majority. Dan still waits.")
+
+
+def test_a_what_if_names_the_removed_node_that_keeps_the_cluster_without_a_leader() -> None:
+    presenter = Presenter([parts()["12-members-both"]])
+    presenter.go(0)
+
+    for key in ("pagedown", "x", *["pagedown"] * 4, "w", *["pagedown"] * 10):
+        presenter.press(key)
+        presenter.player.finish()
+        presenter._reaction_left_ms = 0
+
+    assert "There is no leader. n1 asks for votes, but isn't in the newest list" in presenter.player.scene().sentence

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.log import UNKNOWN
+from raftlab.core.model import CANDIDATE
 from raftlab.core.quorum import committed_index, configuration, is_quorum, majority, voters_of
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import (
@@ -29,7 +30,7 @@ def status(cluster: Cluster) -> str:
     """Return a short summary of the cluster: which node leads, and whether the other nodes have its log."""
     leader = cluster.leader()
     if leader is None:
-        return tr("There is no leader.")
+        return _no_leader(cluster)
     if rivals := rival_leaders(cluster):
         return tr("{nodes} are leaders in the same term.", nodes=list_or_count(rivals))
     if not runs(cluster, leader.name):
@@ -46,6 +47,15 @@ def status(cluster: Cluster) -> str:
         or _different_logs(cluster, leader, voters)
         or _same_logs(cluster, leader, voters)
     )
+
+
+def _no_leader(cluster: Cluster) -> str:
+    """Say that there is no leader. Name a candidate that has missed its removal, because it can be the cause."""
+    voters = voters_of(configuration(cluster))
+    for name, node in cluster.nodes.items():
+        if node.role is CANDIDATE and runs(cluster, name) and voters and name not in voters:
+            return tr("There is no leader. {node} asks for votes, but isn't in the newest list of voters.", node=name)
+    return tr("There is no leader.")
 
 
 def _missing_voters(cluster: Cluster, leader: str, voters: tuple[str, ...]) -> str:
