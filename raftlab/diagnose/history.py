@@ -57,6 +57,7 @@ class ClusterHistory:
         self.end_us = shutdown.at_us if shutdown else timeline.end_us
         self.last_us = {it.node: it.at_us for it in signs if it.name not in NO_PROOF_OF_LIFE}
         self.files = sorted(filter(None, self.last_us))
+        self._line_times_us = {node: sorted(it) for node, it in timeline.header.line_times_us.items()}
         self._lists: dict[tuple[SignName, str], list[Sign]] = defaultdict(list)
         self._by_peer: dict[tuple[SignName, str, str], list[Sign]] = {}  # `about` fills this cache.
         signs = self.before_the_shutdown()
@@ -96,6 +97,12 @@ class ClusterHistory:
         signs = self._lists[name, node]
         place = bisect_right(signs, end_us, key=_TIME)
         return signs[place - 1] if place and signs[place - 1].at_us >= start_us else None
+
+    def line_times_us(self, node: str, start_us: int = -EVER, end_us: int = EVER) -> list[int]:
+        """Return the sorted times at which the node logs anything in this period. Lines without a sign count, too."""
+        times_us = self._line_times_us.get(node, [])
+        times_us = times_us[bisect_left(times_us, start_us) : bisect_right(times_us, min(end_us, self.end_us))]
+        return sorted([*times_us, *map(_TIME, self.all("line", node, start_us, end_us))])
 
     def about(self, name: SignName, peer: str, start_us: int = -EVER, end_us: int = EVER, by: str = "") -> list[Sign]:
         """Return the events that name the node `peer`. With `by`, return only the events of that node."""

@@ -48,6 +48,7 @@ class Stream(Struct, eq=False):
     `clock` names the source of the times: a node's id, "tap" (captured messages) or "poller". It is None for a WAL,
     which has no times. `node` is the id of the node that all facts are about, or "". `resolution_us` is the precision
     of the time stamps. `end_us` is the time of the node's last known line, which can come after the last fact.
+    `line_times_us` has the time of the node's first line in each second. Skipped lines count, too.
     """
 
     facts: list[Fact]
@@ -55,6 +56,7 @@ class Stream(Struct, eq=False):
     node: str = ""
     resolution_us: int = 1_000
     end_us: int = 0
+    line_times_us: list[int] = []
 
     def started_names(self) -> list[str]:
         """Return the node's name from each line about the start of a process. A name can be ""."""

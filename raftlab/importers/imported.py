@@ -95,6 +95,7 @@ class Imported(Struct):
     clock_jumps: dict[str, int] = {}
     times_contradict: bool = False
     unclear_gaps: dict[str, int] = {}
+    line_times_us: dict[str, list[int]] = {}
     peer_urls: dict[str, str] = {}
     client_urls: dict[str, str] = {}
     plain_clients: bool = False

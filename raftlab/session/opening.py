@@ -135,6 +135,7 @@ def _import_logs(
         clocks=imported.clocks,
         clock_jumps=imported.clock_jumps,
         unclear_gaps=imported.unclear_gaps,
+        line_times_us=imported.line_times_us,
         peer_urls=imported.peer_urls,
         client_urls=imported.client_urls,
         plain_clients=imported.plain_clients,

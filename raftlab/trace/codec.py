@@ -72,6 +72,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This is True if the times in the log files contradict each other, and raftlab can't correct them."""
     unclear_gaps: dict[str, int] = {}
     """This field has the length, in microseconds, of a gap in a node's log file that can also be a clock jump."""
+    line_times_us: dict[str, list[int]] = {}
+    """This field has the time of an etcd node's first log line in each second. Lines without an event count, too."""
     peer_urls: dict[str, str] = {}
     """This field has the first known peer URLs of each node of etcd, with commas between them."""
     client_urls: dict[str, str] = {}

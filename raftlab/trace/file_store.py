@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 _KEPT_BLOCKS = 64
 _PEEK_BYTES = 1 << 12
 """We look at this many bytes after the last whole line, to tell white space from an incomplete line."""
-_LONGEST_HEADER = 100_000
+_LONGEST_HEADER = 1 << 24
 """We read at most this many bytes of the first line, because a file of another kind can have a huge first line."""
 
 

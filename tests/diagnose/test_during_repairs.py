@@ -3,16 +3,21 @@
 Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
 "foreign-directory", "own-cluster-repaired" and "directories-before-restore" lack most of the repeated lines about
 different cluster IDs. "outage-then-restart" has another path for the program.
+"leader-cannot-send" has other paths for the data directories.
 """
 
 from __future__ import annotations
 
 import gzip
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
+from raftlab.cli import main
 from raftlab.diagnose import as_text
+from raftlab.session.opening import open_traces
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 
 
@@ -80,6 +85,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-lines-of-removal", "Somebody removed the node in n2.log.gz and", "removed c04669"),
         ("last-lines-of-damage", "Perhaps 102055 or fcee34 is the ID of n3.", "no log lines from"),
         ("pause-then-hang", "Also found: n1 was probably paused", "first: Check whether something paused"),
+        ("leader-cannot-send", "Leader n1 lost its majority", "probably paused"),
+        ("damaged-wals-after-restore", "but they can be confirmed writes", "don't run."),
         ("outage-then-restart", "Also found: Leader n2 was stopped with a signal", "Also found: n2 and n3"),
     ],
 )
@@ -106,3 +113,38 @@ def test_one_of_two_voters_steps_down_so_nobody_can_write_even_before_its_first_
         (tmp_path / file.stem).write_text("".join(early))
 
     assert "nobody can write: no leader has a majority" in diagnosed(*sorted(tmp_path.glob("*.log"))).ending
+
+
+@pytest.mark.parametrize(
+    ("file", "line", "right", "wrong"),
+    [
+        ("pausef-34/n1", "2026-12-25 00:35:19.500000 I | mvcc: compact 5", "since 00:35:19", "since 00:35:18"),
+        ("pausef-34/n1", "2026-12-25 00:35:27.500000 I | mvcc: compact 5", "could not reach n1", "probably paused"),
+        (
+            "longfreeze-35/n2",
+            '{"level":"info","ts":"2026-12-17T07:26:55.000000Z","msg":"compact"}',
+            "n2",
+            "first sign of life",
+        ),
+    ],
+)
+def test_a_skipped_line_is_a_sign_of_life(file: str, line: str, right: str, wrong: str, tmp_path: Path) -> None:
+    for it in (OUTAGES / file).parent.glob("*.gz"):
+        extra = f"{line}\n" if it == OUTAGES / f"{file}.log.gz" else ""
+        (tmp_path / it.stem).write_bytes(gzip.decompress(it.read_bytes()) + extra.encode())
+
+    text = as_text(diagnosed(*sorted(tmp_path.glob("*.log"))), 900)
+
+    assert right in text
+    assert wrong not in text
+
+
+def test_a_saved_trace_keeps_the_times_of_many_skipped_lines(tmp_path: Path) -> None:
+    stamps = (datetime.fromtimestamp(it, UTC).isoformat() for it in range(1, 30_000))
+    skipped = (f'{{"level":"info","ts":"{it}","msg":"compact"}}\n' for it in stamps)
+    log = gzip.decompress((OUTAGES / "longfreeze-35" / "n2.log.gz").read_bytes()).decode()
+    (tmp_path / "n2.log").write_text("".join(skipped) + log)
+
+    CliRunner().invoke(main, ["import", str(tmp_path / "n2.log"), "-o", str(tmp_path / "trace.jsonl")])
+
+    assert len(open_traces([str(tmp_path / "trace.jsonl")]).timeline.header.line_times_us["n2"]) == 20_000

@@ -80,7 +80,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("open-files", "If you have raised the limit, restart n1."),
         ("new-addresses", "Before, the value was `http://127.0.0.1:2319"),
         ("new-databases-never-restored", "1b. If the cluster has a leader and a node's data is gone, remove"),
-        ("no-databases", "If you haven't moved this node's `member/snap` away yet"),
+        ("no-databases", "Move this node's `member/snap` away, unless you have already done so"),
         ("two-damaged-wals", "Do this first: Rebuild the cluster"),
         ("two-damaged-wals", "n1 begins a new start. So its old process has ended before this time. Without n1"),
         ("../outages/nowals-35", "Keep all nodes stopped."),

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from msgspec.structs import replace
+
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
@@ -23,8 +25,8 @@ _ALL_TIMEOUTS: Final = 2 * REPORT_DELAY
 
 def logs_nothing_while_late(case: Case) -> bool:
     """Check that a heartbeat is very late, and that the node logs nothing in this time."""
-    line = case.history.first("line", case.node, case.start_us + MOMENT, case.end_us - SLACK)
-    return case.end_us - case.start_us > _SHORTEST_PAUSE and not line
+    lines_us = case.history.line_times_us(case.node, case.start_us + MOMENT, case.end_us - SLACK)
+    return case.end_us - case.start_us > _SHORTEST_PAUSE and not lines_us
 
 
 def add_blame_of_the_disk(case: Case) -> None:
@@ -39,7 +41,7 @@ def add_quiet_followers(case: Case) -> None:
     new = case.marks.get("new_leader")
     if case.end_us - case.start_us > _LONG_PAUSE and not (new and new.at_us < case.end_us):
         followers = {it for it in case.voters if it in history.files and it != case.node}
-        silent = (it for it in followers if not history.first("line", it, *period))
+        silent = (it for it in followers if not history.line_times_us(it, *period))
         quiet = sorted(it for it in silent if not history.period("down", it, case.end_us))
         case.slowness.quiet_followers, case.slowness.all_paused = quiet, sorted([case.node, *quiet]) if quiet else []
 
@@ -62,6 +64,8 @@ def find_late_step_down(case: Case) -> bool:
     history, node = case.history, case.node
     wakes = history.first("line", node, case.start_us - _SILENT_BEFORE_THE_WIN) if node else None
     if not (history.is_etcd and wakes and wakes.at_us > case.start_us + _SILENT_AFTER_THE_WIN):
+        return False
+    if history.line_times_us(node, case.start_us - _SILENT_BEFORE_THE_WIN, case.start_us + _SILENT_AFTER_THE_WIN):
         return False
     case.end_us = wakes.at_us
     led_before = history.first("line", node, end_us=case.start_us) and not history.has_stepped_down(node, case.start_us)
@@ -87,16 +91,15 @@ def find_waiting_vote_requests(case: Case) -> bool:
         return False
     if follows.at_us > first.at_us - SLACK:  # The requests have waited until the node started or got a connection.
         return False
+    if history.line_times_us(case.node, first.at_us - _SHORTEST_PAUSE, first.at_us - MOMENT):
+        return False
     if search := history.period("search", first.peer, case.start_us):
         case.marks["vote_request"], case.start_us = search, search.at_us
     return not history.first("election", case.node, follows.at_us, first.at_us - MOMENT)
 
 
 def find_silence_of_follower(case: Case) -> bool:
-    """Find a time in which the node doesn't answer and logs nothing, if the same process continues later.
-
-    A node that is only cut off would log elections.
-    """
+    """Find a time in which the node doesn't answer and logs nothing, if the same process continues later."""
     history, node, error = case.history, case.node, case.logged.error
     # A paused process still accepts connections, so an error while connecting shows other trouble.
     if not history.is_etcd or (error and "timeout" not in error) or "dial tcp" in error:  # not translated
@@ -104,8 +107,10 @@ def find_silence_of_follower(case: Case) -> bool:
     wakes = history.first("line", node, case.start_us - ELECTION_TIME)
     # Without such a line, the node can still wake up for the shutdown at the end of the files.
     wakes_us = wakes.at_us if wakes else history.last_us.get(node, -EVER)
-    if not history.first("line", node, end_us=case.start_us):
+    if not (before := history.last("line", node, end_us=case.start_us)):
         return False
+    if earlier_us := history.line_times_us(node, case.start_us - ELECTION_TIME, wakes_us - MOMENT):
+        wakes, wakes_us = None, earlier_us[0]  # The node's first line has no event, so no step can show it.
     lasts_long_enough = wakes_us > max(case.start_us + _SHORTEST_PAUSE, case.last.at_us - REPORT_DELAY)
     # A second process logs "already-running", so this line doesn't show that the node continues.
     is_second_process = history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)
@@ -114,7 +119,8 @@ def find_silence_of_follower(case: Case) -> bool:
     case.mark("wakes", wakes)
     case.end_us = min(wakes_us, case.end_us + _ALL_TIMEOUTS)
     if node in case.voters or not case.voters:  # A learner never asks for votes, so its silence proves less.
-        case.mark("before_wakes", history.last("line", node, end_us=case.start_us))
+        last_us = history.line_times_us(node, before.at_us, case.start_us)[-1]
+        case.mark("before_wakes", replace(before, at_us=last_us))
     return _all_its_connections_time_out(case, wakes_us) or not _writer_can_be_cut_off(case)
 
 
@@ -147,7 +153,7 @@ def find_timeouts_at_once(case: Case) -> bool:
         return False
     are_timeouts = all(not it.logged.error or re.match("read tcp .*timeout", it.logged.error) for it in signs)
     are_at_once = case.end_us < at_us + MOMENT
-    was_silent = not history.first("line", case.node, at_us - _ALL_TIMEOUTS, at_us - MOMENT)
+    was_silent = not history.line_times_us(case.node, at_us - _ALL_TIMEOUTS, at_us - MOMENT)
     looks_paused = are_timeouts and are_at_once and was_silent and not _asks_for_votes(history, case.node, at_us)
     return looks_paused and len(set(case.others).difference(history.files)) > 1
 

@@ -1262,7 +1262,7 @@ paused-follower:
     first: "{first} gets no answer from {node}."
     last: "{last} gets no answer from {node}."
     wakes:
-      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
+      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
 paused-voter:
   traits: [pause, unseen-pause, reads-old-requests]
@@ -1274,7 +1274,7 @@ paused-voter:
   headline: "{node} was probably paused while {peer} asked for its vote."
   effect: "{node} continues at {first.time}."
   steps:
-    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. If {node} had only been cut off, it would have asked for votes. So {node} was probably paused."
+    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. A running node asks for votes if no messages reach it. So {node} was probably paused."
     vote_request: "{vote_request} asks for votes, but gets too few."
 paused-together:  # Other kinds become this kind: see their `merges_into`.
   traits: [unseen-pause]
@@ -1282,8 +1282,8 @@ paused-together:  # Other kinds become this kind: see their `merges_into`.
   effect: "The first pause begins at {time} or earlier, and the last pause ends at {end}."
   steps:
     wakes:
-      - "{?reads_old_requests}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
-      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. If {wakes} had only been cut off, it would have asked for votes. So {wakes} was probably paused."
+      - "{?reads_old_requests}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. A running node asks for votes if no messages reach it. So {wakes} was probably paused."
+      - "{wakes} writes to its log file again. This is its first sign of life since {before_wakes.time}. So {wakes} was probably paused."
       - "{wakes} writes to its log file again."
     also_wakes:
       - "{?also_reads_old_requests}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either. So {also_wakes} was probably paused, too."
@@ -1600,7 +1600,7 @@ all-time-out:
   when: [find_timeouts_at_once]
   unless: [node]
   headline: "{node}'s connections to {others} failed at the same moment. Perhaps {node} itself was paused."
-  steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. If {node} had only been cut off, it would have asked for votes. So perhaps {node} was paused."}
+  steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. A running node asks for votes if no messages reach it. So perhaps {node} was paused."}
 unreachable:
   traits: [needs-only-a-start, no-answer, explains-earlier-election]
   merges_into: leaders-lost

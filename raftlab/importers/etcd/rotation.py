@@ -176,5 +176,6 @@ def _append(before: Stream, part: Stream) -> None:
             break
         fact.at_us = latest_us
     before.facts.extend(part.facts)
+    before.line_times_us.extend(part.line_times_us)
     before.end_us = part.end_us
     before.resolution_us = max(before.resolution_us, part.resolution_us)

@@ -76,6 +76,9 @@ HANDLERS: Final[dict[str, Handler | str]] = {
 }
 """Maps each kind of fact to its handler, or to the reason why it gives no event."""
 
+_MOST_LINE_TIMES: Final = 20_000
+"""A trace's header has a limited size, so it keeps only the last times, at most this many for each node."""
+
 
 def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
     """Return one trace from the facts of all files. Raise TraceError if no file has anything about Raft."""
@@ -115,6 +118,11 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     imported.clock_jumps = {names.key(clock): jump_us for clock, jump_us in corrections.jumps.items()}
     imported.unclear_gaps = {names.key(clock): gap_us for clock, gap_us in corrections.unclear_gaps.items()}
     imported.times_contradict = corrections.times_contradict
+    for stream in streams:
+        if stream.line_times_us and stream.node not in corrections.jumps:
+            times_us = imported.line_times_us.setdefault(names.key(stream.node), [])
+            times_us += (it - corrections.offsets.get(stream.node, 0) for it in stream.line_times_us)
+            del times_us[:-_MOST_LINE_TIMES]
     _add_settings(imported, names, ordered)
     return imported
 

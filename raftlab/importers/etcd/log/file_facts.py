@@ -51,6 +51,7 @@ class FileFacts:
         self.modified_us = modified_us
         self.lines: list[FactLine] = []
         self.exact_stamps: dict[Key, bytes] = {}
+        self.first_stamps: dict[bytes, bytes] = {}  # the first time stamp in each second, even from a skipped line
         self.dated_us: list[tuple[int, int]] = []
         self.meets_other_cluster = False
 
@@ -105,6 +106,7 @@ class FileFacts:
         if len(streams) == 1:  # A line without a fact also shows that the process still runs.
             last_lines_us = (micros(it.decode()) or 0 for it in self.exact_stamps.values())
             streams[0].end_us = max([streams[0].end_us, *last_lines_us])
+            streams[0].line_times_us = [at_us for it in self.first_stamps.values() if (at_us := micros(it.decode()))]
         return streams
 
     def _share_directories(self, streams: list[Stream]) -> None:

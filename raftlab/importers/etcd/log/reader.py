@@ -24,6 +24,7 @@ from raftlab.importers.etcd.log.envelopes import (
 from raftlab.importers.etcd.log.file_facts import FileFacts
 from raftlab.importers.etcd.log.shapes import (
     NOT_ETCDS,
+    OWN_STAMP,
     TEXT,
     ZAP_MATTERS,
     ZAP_START,
@@ -79,7 +80,11 @@ class _Reader:
         is_unimportant = ZAP_UNIMPORTANT.match
         others = 0
         skipped = {NOT_RAFT: 0}
+        same_second = b"\n"  # If a line begins with these bytes, we already know its second. This test saves time.
         for number, line in lines:
+            if not line.startswith(same_second) and (found := OWN_STAMP.match(line)):
+                same_second = line[: found.end("second")]
+                self.facts.first_stamps.setdefault(found["second"], found["stamp"])
             if is_unimportant(line) or can_skip(line):
                 others += 1
                 continue

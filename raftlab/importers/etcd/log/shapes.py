@@ -46,6 +46,11 @@ ZAP_UNIMPORTANT: Final = re.compile(
 )
 """Matches most JSON lines that we can skip. It is fast, because it doesn't search the fields after the message."""
 
+OWN_STAMP: Final = re.compile(
+    rb'.*?(?:"ts\\?":\\?"|(?=' + _DAY + rb"\.\d{6} [A-Z] \| ))" + rb"(?P<stamp>(?P<second>[\d:T -]{19})[\d.:Z+-]*)"
+)
+"""Finds the time that zap or capnslog has written into a line, even behind a prefix."""
+
 QUOTED_ZAP_START: Final = rb"{\"level\""
 QUOTED_ZAP_MATTERS: Final = _zap_matters(rb'\\"')
 """Works like ZAP_MATTERS, but for JSON inside a JSON string."""
