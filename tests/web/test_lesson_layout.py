@@ -42,3 +42,9 @@ def test_a_repaired_partition_does_not_change_the_order_of_the_rows():
 )
 def test_the_last_picture_says_what_is_missing(name, step, key, words):
     assert words in on_phone(name, step, is_solved=True)[key][2]
+
+
+def test_the_line_under_a_log_keeps_its_label_when_the_log_grows():
+    shapes = on_phone("commit", "crash-it-now", is_solved=True)
+
+    assert [it[2] for key, it in shapes.items() if key.startswith("n2 commit text")] == ["commit", "index 1"]

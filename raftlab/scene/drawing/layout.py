@@ -69,8 +69,9 @@ class Layout:
         if self.has_wide_entries:
             places = replace(places, column=(places.right - places.log_x) / 2)
         self.theme, self.picture, self.later, self.places = theme, picture, later, places
-        # If not all entries fit, we show the last ones, or those up to the highlighted entry.
-        last = picture.lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
+        # If not all entries fit, we show the last ones, or those up to the last highlighted entry that fits.
+        lit = picture.lit and max((picture.lit, *(it for it in picture.also_lit if it < picture.lit + places.columns)))
+        last = lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
         end = picture.columns.index(last) + 1 if last in picture.columns else len(picture.columns)
         self.columns = picture.columns[max(0, end - places.columns) :][: places.columns]
         self.row_height, self.ys = self.places.rows(picture)

@@ -191,11 +191,18 @@ def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
     words = tr("{node} knows: committed up to {index}", node=row.name, index=row.commit_index)
     size = size_to_fit(words, min(32, layout.gap - 18), layout.places.right - layout.places.log_x)
     start = max(layout.places.log_x, end - width_of(words, size))
-    text = Text(f"{key} text", 1, start, y + size + 2, words, size, ink)
-    short = tr("commit index {index}", index=row.commit_index)
-    x = layout.entry_x(row.log[-1].index + 1) if row.log else end
-    if size < 32 and not row.remark and x + 16 + width_of(short, 36) <= layout.places.right:
-        text = Text(text.key, 1, x + 16, layout.y[row.name] + 13, short, 36, ink)  # The rows leave no room below.
-    elif size < 28:
-        return [line]  # Nobody could read the words.
-    return [line, text]
+    below = Text(f"{key} text", 1, start, y + size + 2, words, size, ink)
+    if size >= 32:
+        return [line, below]
+    # The rows leave little room below, so we try a short label after the log.
+    short, middle = tr("commit index {index}", index=row.commit_index), layout.y[row.name]
+    x = 16 + (layout.entry_x(row.log[-1].index + 1) if row.log else end)
+    room = 0 if row.remark else layout.places.right - x
+    if width_of(short, 36) <= room:
+        return [line, Text(below.key, 1, x, middle + 13, short, 36, ink)]
+    if size >= 28:
+        return [line, below]
+    beside = [
+        Text(below.key + " end" * at, 1, x, middle - 6 + 32 * at, it, 30, ink) for at, it in enumerate(two_lines(short))
+    ]
+    return [line, *beside] if all(width_of(it.text, 30) <= room for it in beside) else [line]

@@ -197,7 +197,8 @@ def _log(layout: Layout, row: Row, y: float) -> list[Shape]:
         found += draw_snapshot(layout, row, y)
     elif layout.columns and layout.columns[0] > 1 and (row.log or row.snapshot):
         found += draw_older(layout, row, y)
-    if row.has_newer and row.log and row.log[-1].index in layout.columns[-1:]:
+    reaches_edge = any(it.index in layout.columns[-1:] for it in row.log)
+    if reaches_edge and (row.has_newer or row.log[-1].index not in layout.columns):
         found += draw_newer(layout, row, y)
     return [faded(it, _DIM_ENTRY) for it in found] if row.is_dim else found
 
