@@ -336,6 +336,9 @@ class Cluster:
         found = self.links[source].get(target) if source in self.links else None
         return found is not None and found.cut
 
+    def has_cut_link(self) -> bool:
+        return any(self.is_cut(source, target) for source in self.nodes for target in self.nodes)
+
     def leaders(self) -> list[Node]:
         """Return the running and paused leaders. The highest term comes first, and unknown terms come last."""
         found = [node for node in self.nodes.values() if node.role is LEADER and node.status in (UP, PAUSED)]

@@ -123,7 +123,10 @@ class Menus:
 
     def heal(self) -> None:
         """Repair the network."""
-        self._display.give(Heal())
+        if self._cluster.has_cut_link():
+            self._display.give(Heal())
+        else:
+            self._display.refused(tr("No link is cut, so there is nothing to repair."))
 
     def more(self, names: Iterable[str] = ACTIONS) -> None:
         """Ask the user to choose one of the actions in `names`. Then ask this action's questions."""

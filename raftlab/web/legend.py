@@ -103,12 +103,12 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
 def _symbols_of_elections() -> _Symbols:
     return {
         tr(
-            "The **colour and small number of a node** show its term: `n4 1` is n4 in term 1."
+            "The **colour and small number of a node** show its term. Here, n2 is in term 2."
             " Each election starts a higher term. After term 12, the colours repeat."
         ): (Row("n1", term=1), Row("n2", term=2)),
         tr(
-            "An entry shows the **term** in which a leader created it: `2 x=3` is from term 2. "
-            "Its colour shows this term, too."
+            "An entry's colour shows the **term** in which a leader created it. Here, `y=2` is from term 2. "
+            "A small entry can show its term as a number at the left."
         ): (
             _FIRST,
             Cell(2, 2, "y=2", "committed"),

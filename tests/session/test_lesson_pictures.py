@@ -1407,7 +1407,8 @@ def test_a_waiting_message_has_an_arrow_and_a_caption_that_tells_its_two_parts()
     assert scene.sentence == "n4's message is on its way to n5."
     assert scene.reason == "The message checks entry 4, and brings entry 5 (term 2)."
     assert any(it.key.endswith("way head") for it in Drawing(DARK).nodes(scene).moving)
-    assert at("log-replication", 11).labelled_scene(0).reason == "The message checks entry 2, and brings no entry."
+    heartbeat = at("log-replication", 11).labelled_scene(0)
+    assert heartbeat.reason == "The message has no entries. It asks whether both logs have the same entry 2."
 
 
 def test_two_clusters_show_their_round_trips_at_the_nodes() -> None:

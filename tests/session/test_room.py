@@ -1101,6 +1101,15 @@ def test_the_game_says_that_a_node_accepts_a_heartbeat_that_does_not_match_its_l
     )
 
 
+def test_the_list_of_experiments_names_the_problem_only_once() -> None:
+    room = game_with("vote-twice")
+
+    press(room, "1", "h", "h", "escape")
+
+    assert room.game.findings.symptom in room.panel().text
+    assert room.panel().news == "**Hint:** Try experiment 2."
+
+
 def test_a_repair_without_a_cut_link_is_no_step() -> None:
     game = game_with("vote-twice").game
 

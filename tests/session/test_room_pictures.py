@@ -115,7 +115,7 @@ def test_experiment_5_shows_the_mistake_and_both_copies_in_one_picture() -> None
         "n1 is in term 2 now, but stays the leader.",
         "One term gets two leaders.",
     ]
-    assert [(it.text, it.target) for it in show.act(6).flights] == [("x=1", "n1"), ("for n2", "n2")]
+    assert [(it.text, it.target) for it in show.act(6).flights] == [("x=1", "n1"), ("x=1", "n2")]
 
 
 @pytest.mark.parametrize(("keys", "look"), [("2", "right"), ("1", "wrong"), ("2n1", "right"), ("2n2", "wrong")])

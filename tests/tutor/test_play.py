@@ -59,7 +59,7 @@ def test_a_number_is_asked_for() -> None:
     assert it.asks_number
     assert it.goal_text == "How many?"
 
-    with pytest.raises(CommandError, match="a whole number, not 'many'"):
+    with pytest.raises(CommandError, match="Type a whole number, with the digits 0 to 9"):
         it.answer("many")
     assert it.tries == 0
 

@@ -183,7 +183,7 @@ def test_a_lesson_has_a_legend_for_its_picture():
         for row in legend.children[1:]
     }
 
-    assert "An entry shows the term" in legend.text
+    assert "An entry's colour shows the term" in legend.text
     assert all(signs.values())
     assert all("n1 crown" in keys for words, keys in signs.items() if "grey crown" in words)
 

@@ -9,6 +9,10 @@ import pytest
 
 from raftlab.core import commands as c
 from raftlab.core.rulebook import VARIANT_IDS
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.painting import Painting
+from raftlab.scene.picture import Cell, Picture, Row
+from raftlab.scene.places import narrow
 from raftlab.session import experiment
 from raftlab.session.drafts import Membership
 from raftlab.session.opening import scenario_names
@@ -501,3 +505,30 @@ def test_the_first_picture_of_a_broken_rule_says_when_the_verdict_comes():
     reader.use("Watch the run")
 
     assert "The last picture shows whether your prediction is right." in reader.view.text
+
+
+def test_a_phone_shows_both_highlighted_entries():
+    reader = Reader("#/watch/symmetric-partition?step=99", width=390, height=844)
+    reader.wait()
+
+    assert {"column 3", "column 4"} <= {key for _, key, *_ in reader.now["draw The cluster still"]}
+
+
+def test_a_phone_marks_a_log_that_goes_on_after_the_picture():
+    log = tuple(Cell(index, 1, "x=1", "committed") for index in (1, 2, 3))
+    shown = Picture((Row("n1", log=log), Row("n2", log=log[:2])), columns=(1, 2, 3), lit=2)
+
+    keys = [it.key for it in Painting(DARK, shown, shown, narrow(3)).shapes()]
+
+    assert [it for it in keys if it.endswith("newer 0")] == ["n1 newer 0"]
+
+
+def test_a_repair_without_a_cut_link_is_refused():
+    reader = Reader("#/watch/leader-crash?step=2")
+    reader.wait()
+    before = reader.host.page.address()
+
+    reader.use("Repair the network")
+
+    assert reader.now["error"] == "No link is cut, so there is nothing to repair."
+    assert reader.host.page.address() == before

@@ -115,7 +115,7 @@ def check_and_entry(sent: MessageSent) -> str:
     """Return a sentence about an AppendEntries with a check and at most one entry. For other messages, return ""."""
     match sent.message:
         case AppendEntries(prev_log_index=index, entries=()) if index:
-            return tr("The message checks entry {index}, and brings no entry.", index=index)
+            return tr("The message has no entries. It asks whether both logs have the same entry {index}.", index=index)
         case AppendEntries(prev_log_index=index, entries=(entry,)) if index:
             text = tr("The message checks entry {index}, and brings entry {new} (term {term}).")
             return text.format(index=index, new=entry.index, term=entry.term)

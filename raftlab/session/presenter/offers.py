@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import permutations
 from string import ascii_letters
 from typing import TYPE_CHECKING, Final
 
@@ -73,8 +72,7 @@ class Offers:
         return tr("1 is the top row.") if name and name.lstrip(ascii_letters) != "1" else ""
 
     def is_network_cut(self) -> bool:
-        cluster = self.player.state()
-        return any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2))
+        return self.player.state().has_cut_link()
 
     def partition(self, nodes: Sequence[str]) -> Partition:
         """Return the command that cuts off the `nodes`. Nodes that are already separated stay separated."""

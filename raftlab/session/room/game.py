@@ -13,7 +13,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.core.operations import Opaque, parse
 from raftlab.language import tr
-from raftlab.session.room.content import NODES, Experiment, content
+from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.definitions import Definitions
 from raftlab.session.room.experiments import OWN, Move, all_experiments, commands_of, moves_of, run_of, whole_run
 from raftlab.session.room.findings import Findings
@@ -158,7 +158,7 @@ class Game:
             raise CommandError(tr("The nodes don't know this command. Write a command such as `x=1` or `del x`."))
         timeline = self.run.player.lane.timeline
         cluster = timeline.state(len(timeline) - 1)
-        if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
+        if isinstance(command, Heal) and not cluster.has_cut_link():
             raise CommandError(tr("No link is cut, so there is nothing to repair."))
         commands = [*self.run.commands, command]
         self._play(commands, is_paused=bool(self.experiment.verdict) and commands == commands_of(self.experiment))

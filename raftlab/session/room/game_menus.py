@@ -48,7 +48,7 @@ def experiments_panel(game: Game) -> Panel:
         tr('New to Raft? First look at the pictures in "Raft words".') if is_new else "",
     )
     buttons, heading = [guess_button(game), hint_button(game), LEAVE], tr("Choose an experiment")
-    news = game.reply or game.hints.text
+    news = game.reply or game.hints.text_without_problem
     return Panel("experiments", tr("Which rule is off?"), text, news, buttons, heading=heading, options=options)
 
 

@@ -21,7 +21,12 @@ class Hints:
     def __init__(self, findings: Findings) -> None:
         self._findings = findings
         self._last: int | None = None
-        self.text = ""
+        self.text = self._look_for = ""
+
+    @property
+    def text_without_problem(self) -> str:
+        """Return the hint for a screen that already names the problem."""
+        return self.text.removeprefix(self._look_for).strip()
 
     @property
     def were_used(self) -> bool:
@@ -48,9 +53,9 @@ class Hints:
             self.text = text.format(number=number_of(experiment), hint=experiment.hint)
         else:  # The second hint only says where to look, so the first hint stays.
             symptom = sentences(findings.symptom, experiment.own_hint if running is OWN else "")
-            look_for = tr("**Look for this problem in the experiments:** {symptom}", symptom=symptom)
+            self._look_for = tr("**Look for this problem in the experiments:** {symptom}", symptom=symptom)
             self.text = paragraphs(
-                look_for if first_useful == _SYMPTOM else "",
+                self._look_for if first_useful == _SYMPTOM else "",
                 self._which_experiment(number_of(experiment)) if hint == _WHICH_EXPERIMENT else "",
             )
 

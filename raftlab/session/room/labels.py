@@ -63,7 +63,7 @@ def _other_copies(timeline: Timeline, beat: Beat, flight: Flight) -> Iterator[Fl
         if isinstance(it, MessageSent) and it.fate == "deliver" and it.node == flight.source and it.to != flight.target:
             copy = look_of(it.message, flight.source, it.to).flight
             if (copy.kind, copy.text) == (flight.kind, flight.text):
-                yield replace(copy, text=tr("for {node}", node=it.to), stays=True, is_late=True, is_slow=True)
+                yield replace(copy, stays=True, is_late=True, is_slow=True)
 
 
 def with_values(last: Beat, act: Act, beat: Beat, timeline: Timeline) -> Act:

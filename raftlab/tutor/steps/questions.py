@@ -217,7 +217,7 @@ def _whole_number(text: str, unit: str = "") -> str:
     try:
         return str(int(text.removesuffix(unit)))
     except ValueError:
-        raise CommandError(tr("the answer must be a whole number, not {text!r}", text=text)) from None
+        raise CommandError(tr("Type a whole number, with the digits 0 to 9.")) from None
 
 
 def _question(fields: StepFields, answer: str, wrong: Mapping[str, str]) -> dict[str, Any]:
