@@ -101,7 +101,7 @@ _KEY: Final = tr("type a name, such as “x”. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
         tr("normal read"),
-        tr("In a correct Raft, you never get an old value."),
+        tr("A correct Raft never gives an old value."),
         "read",
         lambda node, key: Read(key, node or None),
         tr("Which node should answer?"),
@@ -200,7 +200,7 @@ ACTIONS: Final = {
         tr("Which node should never start again?"),
     ),
     "histories": Action(
-        tr("check the answers"), tr("Could a single computer have given the same answers?"), "histories"
+        tr("check the answers"), tr("Could one computer give these answers?"), "histories"
     ),
 }
 """The menu offers the actions in this order."""
