@@ -243,9 +243,8 @@ def with_other_failed_starts(known: Evidence, main: Finding) -> Finding:
     others = sorted({it.node for it in failed} - {*main.nodes})
     covered = {node for it in main.do_first for node in it.mentions}
     if main.place_of("new-cluster") is not None:  # A rebuild gives each node new data, but it repairs no wrong flag.
-        covered |= {*others} - {
-            it.node for it in failed if it.kind not in (*DATA_IS_GONE, *DATA_IS_DAMAGED, "not-added")
-        }
+        repaired = (*DATA_IS_GONE, *DATA_IS_DAMAGED, "not-added")
+        covered |= {node for node in others if all(it.kind in repaired for it in failed if it.node == node)}
     unnamed = [node for node in others if node not in covered]
     if advice := fill(tr("Also repair {nodes}. The advice for this is under “Also found”."), {"nodes": unnamed}):
         main = replace(main, do_first=(*main.do_first, Action(advice)))

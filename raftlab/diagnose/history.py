@@ -99,7 +99,7 @@ class ClusterHistory:
         return signs[place - 1] if place and signs[place - 1].at_us >= start_us else None
 
     def line_times_us(self, node: str, start_us: int = -EVER, end_us: int = EVER) -> list[int]:
-        """Return the sorted times at which the node logs anything in this period. Lines without a sign count, too."""
+        """Return the sorted times of the node's known lines in this period. Lines without a sign count, too."""
         times_us = self._line_times_us.get(node, [])
         times_us = times_us[bisect_left(times_us, start_us) : bisect_right(times_us, min(end_us, self.end_us))]
         return sorted([*times_us, *map(_TIME, self.all("line", node, start_us, end_us))])

@@ -48,7 +48,8 @@ class Stream(Struct, eq=False):
     `clock` names the source of the times: a node's id, "tap" (captured messages) or "poller". It is None for a WAL,
     which has no times. `node` is the id of the node that all facts are about, or "". `resolution_us` is the precision
     of the time stamps. `end_us` is the time of the node's last known line, which can come after the last fact.
-    `line_times_us` has the time of the node's first line in each second. Skipped lines count, too.
+    `line_times_us` has the time of the node's first line in each second. Skipped lines count, too. If the
+    file has several nodes, this list is empty.
     """
 
     facts: list[Fact]

@@ -199,9 +199,7 @@ ACTIONS: Final = {
         lambda node, _: Remove(node),
         tr("Which node should never start again?"),
     ),
-    "histories": Action(
-        tr("check the answers"), tr("Could one computer give these answers?"), "histories"
-    ),
+    "histories": Action(tr("check the answers"), tr("Could one computer give these answers?"), "histories"),
 }
 """The menu offers the actions in this order."""
 

@@ -73,7 +73,10 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     unclear_gaps: dict[str, int] = {}
     """This field has the length, in microseconds, of a gap in a node's log file that can also be a clock jump."""
     line_times_us: dict[str, list[int]] = {}
-    """This field has the time of an etcd node's first log line in each second. Lines without an event count, too."""
+    """This field has the time of an etcd node's first log line in each second. Lines without an event count, too.
+
+    The list can be incomplete: it has a limit, and it lacks a node with a clock jump or without a file of its own.
+    """
     peer_urls: dict[str, str] = {}
     """This field has the first known peer URLs of each node of etcd, with commas between them."""
     client_urls: dict[str, str] = {}

@@ -8,7 +8,7 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.importers.etcd.wal.merging import merged_writes
-from raftlab.importers.etcd.wal.writes import Wal
+from raftlab.importers.etcd.wal.writes import Wal, Write
 from tests.importers.wals import Writer, number, octets
 
 PUT = octets(1, b"k") + octets(2, b"v")
@@ -496,3 +496,9 @@ def test_two_copies_do_not_prove_a_commit(tmp_path: Path) -> None:
     wals = [Wal(_wal("1a1 2b1", 1, node=it).write(tmp_path / str(it))) for it in (1, 2)]  # They can be 2 of 5 nodes.
 
     assert [it.lines()[-1] for it in merged_writes(wals)[0]] == ["etcdctl put -- a v", "# etcdctl put -- b v"]
+
+
+def test_an_assumed_write_with_another_doubt_names_both_doubts() -> None:
+    _, commit, lease, _ = Write(1, octets(4, PUT + number(3, 7)), is_assumed=True).lines()
+
+    assert (commit, lease) == ("# This WAL doesn't show whether the cluster has committed this write.", LEASE)

@@ -84,6 +84,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("../outages/stopall-34/n[12]*", "Also found: n1 could not reach", "Also found: n1 and n2 were down"),
         ("last-lines-of-removal", "Somebody removed the node in n2.log.gz and", "removed c04669"),
         ("last-lines-of-damage", "Perhaps 102055 or fcee34 is the ID of n3.", "no log lines from"),
+        ("zeroed-databases", "move `member/snap` away on n1, n2 and n3.", "away on n1."),
         ("pause-then-hang", "Also found: n1 was probably paused", "first: Check whether something paused"),
         ("leader-cannot-send", "Leader n1 lost its majority", "probably paused"),
         ("damaged-wals-after-restore", "but they can be confirmed writes", "don't run."),
@@ -140,11 +141,13 @@ def test_a_skipped_line_is_a_sign_of_life(file: str, line: str, right: str, wron
 
 
 def test_a_saved_trace_keeps_the_times_of_many_skipped_lines(tmp_path: Path) -> None:
-    stamps = (datetime.fromtimestamp(it, UTC).isoformat() for it in range(1, 30_000))
+    stamps = (datetime.fromtimestamp(it, UTC).isoformat() for it in range(2_000_000_000, 2_000_030_000))
     skipped = (f'{{"level":"info","ts":"{it}","msg":"compact"}}\n' for it in stamps)
     log = gzip.decompress((OUTAGES / "longfreeze-35" / "n2.log.gz").read_bytes()).decode()
-    (tmp_path / "n2.log").write_text("".join(skipped) + log)
+    (tmp_path / "n2.log").write_text(log + "".join(skipped))
 
     CliRunner().invoke(main, ["import", str(tmp_path / "n2.log"), "-o", str(tmp_path / "trace.jsonl")])
 
-    assert len(open_traces([str(tmp_path / "trace.jsonl")]).timeline.header.line_times_us["n2"]) == 20_000
+    timeline = open_traces([str(tmp_path / "trace.jsonl")]).timeline
+    assert len(timeline.header.line_times_us["n2"]) == 20_000
+    assert any(it < timeline.end_us for it in timeline.header.line_times_us["n2"])  # The times near events stay.

@@ -1741,4 +1741,4 @@ def test_a_what_if_names_the_removed_node_that_keeps_the_cluster_without_a_leade
         presenter.player.finish()
         presenter._reaction_left_ms = 0
 
-    assert "There is no leader. n1 asks for votes, but isn't in the newest list" in presenter.player.scene().sentence
+    assert "There is no leader. n1 is a candidate, but isn't in the newest list" in presenter.player.scene().sentence

@@ -77,7 +77,8 @@ HANDLERS: Final[dict[str, Handler | str]] = {
 """Maps each kind of fact to its handler, or to the reason why it gives no event."""
 
 _MOST_LINE_TIMES: Final = 20_000
-"""A trace's header has a limited size, so it keeps only the last times, at most this many for each node."""
+"""A trace's header has a limited size, so it keeps at most this many times for each node."""
+_MINUTE_US: Final = 60_000_000
 
 
 def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
@@ -122,9 +123,17 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
         if stream.line_times_us and stream.node not in corrections.jumps:
             times_us = imported.line_times_us.setdefault(names.key(stream.node), [])
             times_us += (it - corrections.offsets.get(stream.node, 0) for it in stream.line_times_us)
-            del times_us[:-_MOST_LINE_TIMES]
+            _limit_line_times(times_us, ordered)
     _add_settings(imported, names, ordered)
     return imported
+
+
+def _limit_line_times(times_us: list[int], ordered: Sequence[Sequence[Fact]]) -> None:
+    """If there are too many times, delete some. Begin with those that are far from all facts, then the oldest ones."""
+    if len(times_us) > _MOST_LINE_TIMES:
+        minutes = {it.at_us // _MINUTE_US + step for facts in ordered for it in facts for step in (-1, 0, 1)}
+        times_us.sort(key=lambda it: it // _MINUTE_US in minutes)
+        del times_us[:-_MOST_LINE_TIMES]
 
 
 def _add_settings(imported: Imported, names: Names, streams: Sequence[Sequence[Fact]]) -> None:

@@ -54,7 +54,7 @@ def _no_leader(cluster: Cluster) -> str:
     voters = voters_of(configuration(cluster))
     for name, node in cluster.nodes.items():
         if node.role is CANDIDATE and runs(cluster, name) and voters and name not in voters:
-            return tr("There is no leader. {node} asks for votes, but isn't in the newest list of voters.", node=name)
+            return tr("There is no leader. {node} is a candidate, but isn't in the newest list of voters.", node=name)
     return tr("There is no leader.")
 
 

@@ -38,8 +38,8 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
     writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
     if not (after and database):
         return writes, [*notes, *gaps]
-    last = set() if gaps else _perhaps_confirmed(writes, database, wals)  # A gap can hide a membership change.
-    writes = [it._replace(is_above_commit=False, is_assumed=True) if it.entry in last else it for it in writes]
+    assumed = set() if gaps else _perhaps_confirmed(writes, database, wals)  # A gap can hide a membership change.
+    writes = [it._replace(is_above_commit=False, is_assumed=True) if it.entry in assumed else it for it in writes]
     return writes, [*_file_notes(after, database, wals), *notes, *gaps]
 
 
@@ -55,16 +55,18 @@ def _perhaps_confirmed(writes: Sequence[Write], database: Database, wals: Sequen
         return set()
     # A WAL that ends before the database can be from a node that has lost its data.
     whole = [it for it in wals if not it.damaged and it.end.entry >= database.last_entry]
-    nodes, read = _real_nodes(database, wals), {it.node for it in whole}
-    # etcd 3.5 can forget to save a promotion in the database. So each node can be a voter.
-    if len(read & database.voters) <= len(nodes - read):
+    nodes = _real_nodes(database, wals)
+
+    def lead(group: list[Wal]) -> int:
+        """Return the group's voters minus all other nodes. Above 0, the group is surely a majority."""
+        # etcd 3.5 can forget to save a promotion in the database. So each other node can be a voter.
+        members = {it.node for it in group}
+        return len(members & database.voters) - len(nodes - members)
+
+    if lead(whole) <= 0:
         return set()
-
-    def can_be_on_a_majority(write: Write) -> bool:
-        without = {it.node for it in whole if not it.has(write)}
-        return len(nodes - without) > len(without & database.voters)
-
-    return {it.entry for it in last if can_be_on_a_majority(it)}
+    # If half of the voters lack a write, it has never been on a majority.
+    return {write.entry for write in last if lead([it for it in whole if not it.has(write)]) < 0}
 
 
 def _changed_nodes(database: Database, wals: Sequence[Wal]) -> set[int]:

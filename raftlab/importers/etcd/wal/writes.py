@@ -32,6 +32,7 @@ _LONGEST_ARGUMENT: Final = 4096
 _MOST_DAMAGED: Final = 100
 """Each damaged record can make raftlab read the rest of its file again."""
 _NO_COMMAND: Final = tr("raftlab has no command for this write.")
+_NO_COMMIT: Final = tr("This WAL doesn't show whether the cluster has committed this write.")
 _ASSUMED: Final = tr(
     "The WALs don't show whether etcd has confirmed this write. The command runs, unless you delete it."
 )
@@ -62,7 +63,7 @@ class Write(NamedTuple):
         """Return lines for a shell: a comment about the entry, and then its commands."""
         commands, doubts = self._commands_and_doubts()
         if doubts:
-            commands = [f"# {it}" for it in (*doubts, *commands)]
+            commands = [f"# {it}" for it in (*[_NO_COMMIT] * self.is_assumed, *doubts, *commands)]
         elif self.is_assumed:
             commands.insert(0, f"# {_ASSUMED}")
         return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
@@ -90,7 +91,7 @@ class Write(NamedTuple):
         elif self.is_replaced:
             yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
         elif self.is_above_commit and not self.has_damaged_wal:
-            yield tr("This WAL doesn't show whether the cluster has committed this write.")
+            yield _NO_COMMIT
         if self.is_during_alarm:
             yield tr("An alarm was on. So perhaps etcd has refused this write.")
         if self.needs_rights and (user := _user(request)):
