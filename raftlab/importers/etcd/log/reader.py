@@ -80,11 +80,11 @@ class _Reader:
         is_unimportant = ZAP_UNIMPORTANT.match
         others = 0
         skipped = {NOT_RAFT: 0}
-        same_second = b"\n"  # If a line begins with these bytes, we already know its second. This test saves time.
+        second, end = b"\n", 0  # If a line has these bytes before `end`, we know its second. This test saves time.
         for number, line in lines:
-            if not line.startswith(same_second) and (found := OWN_STAMP.match(line)):
-                same_second = line[: found.end("second")]
-                self.facts.first_stamps.setdefault(found["second"], found["stamp"])
+            if line.find(second, 0, end) < 0 and (found := OWN_STAMP.match(line)):
+                second, end = found["second"], found.end("stamp")  # A longer name of a level moves the time a little.
+                self.facts.first_stamps.setdefault(second, found["stamp"])
             if is_unimportant(line) or can_skip(line):
                 others += 1
                 continue
