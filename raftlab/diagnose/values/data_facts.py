@@ -50,11 +50,14 @@ class DataFacts:
         A memory fault counts too. Its advice first tells the user to rule out other causes.
         """
         signs = self._history.all("damaged-files")
-        lasts = {it.node: it for it in signs if it.logged.behind or it.logged.database or it.logged.no_file}
-        errors = (it for it in lasts.values() if not it.logged.no_file)  # Without all WAL files, no new database helps.
         page_errors = ("freepages", "invalid page", "invalid freelist")  # not translated
-        bad_pages = (it for it in signs if it.logged.error.startswith(page_errors))
-        return sorted({it.node for it in (*errors, *bad_pages, *self._history.all("memory-fault"))} & self._bad)
+        lasts = {
+            it.node: it
+            for it in signs
+            if it.logged.behind or it.logged.database or it.logged.no_file or it.logged.error.startswith(page_errors)
+        }
+        errors = (it for it in lasts.values() if not it.logged.no_file)  # Without all WAL files, no new database helps.
+        return sorted({it.node for it in (*errors, *self._history.all("memory-fault"))} & self._bad)
 
     @property
     def restored_nodes(self) -> list[str]:

@@ -132,7 +132,7 @@ def _limit_line_times(times_us: list[int], ordered: Sequence[Sequence[Fact]]) ->
     """If there are too many times, delete some. Begin with those that are far from all facts, then the oldest ones."""
     if len(times_us) > _MOST_LINE_TIMES:
         minutes = {it.at_us // _MINUTE_US + step for facts in ordered for it in facts for step in (-1, 0, 1)}
-        times_us.sort(key=lambda it: it // _MINUTE_US in minutes)
+        times_us.sort(key=lambda it: (it // _MINUTE_US in minutes, it))
         del times_us[:-_MOST_LINE_TIMES]
 
 

@@ -80,11 +80,12 @@ class _Reader:
         is_unimportant = ZAP_UNIMPORTANT.match
         others = 0
         skipped = {NOT_RAFT: 0}
-        second, end = b"\n", 0  # If a line has these bytes before `end`, we know its second. This test saves time.
+        # If a line has one of these beginnings, we know its second. This test saves time. Each log level needs one.
+        known: tuple[bytes, ...] = ()
         for number, line in lines:
-            if line.find(second, 0, end) < 0 and (found := OWN_STAMP.match(line)):
-                second, end = found["second"], found.end("stamp")  # A longer name of a level moves the time a little.
-                self.facts.first_stamps.setdefault(second, found["stamp"])
+            if not line.startswith(known) and (found := OWN_STAMP.match(line)):
+                known = (line[: found.end("second")], *known[:2])
+                self.facts.first_stamps.setdefault(found["second"], found["stamp"])
             if is_unimportant(line) or can_skip(line):
                 others += 1
                 continue

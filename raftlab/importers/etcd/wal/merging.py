@@ -57,16 +57,16 @@ def _perhaps_confirmed(writes: Sequence[Write], database: Database, wals: Sequen
     whole = [it for it in wals if not it.damaged and it.end.entry >= database.last_entry]
     nodes = _real_nodes(database, wals)
 
-    def lead(group: list[Wal]) -> int:
-        """Return the group's voters minus all other nodes. Above 0, the group is surely a majority."""
+    def margin(group: list[Wal]) -> int:
+        """Return the number of voters in the group, minus the number of nodes outside it. Above 0 proves a majority."""
         # etcd 3.5 can forget to save a promotion in the database. So each other node can be a voter.
         members = {it.node for it in group}
         return len(members & database.voters) - len(nodes - members)
 
-    if lead(whole) <= 0:
+    if margin(whole) <= 0:
         return set()
     # If half of the voters lack a write, it has never been on a majority.
-    return {write.entry for write in last if lead([it for it in whole if not it.has(write)]) < 0}
+    return {write.entry for write in last if margin([it for it in whole if not it.has(write)]) < 0}
 
 
 def _changed_nodes(database: Database, wals: Sequence[Wal]) -> set[int]:
