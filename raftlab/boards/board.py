@@ -63,7 +63,7 @@ class Board(Struct, frozen=True):
         return self.sheet()
 
     def choices_on_slide(self) -> Rows:
-        """Return the rows in which a hall can find this solved state. If it needs no other rows, return ()."""
+        """Return the rows from which the students must choose the solution. Return () if the usual rows are enough."""
         return ()
 
     def shows_modified_raft(self) -> bool:

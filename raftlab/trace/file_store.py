@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 _KEPT_BLOCKS = 64
 _PEEK_BYTES = 1 << 12
 """We look at this many bytes after the last whole line, to tell white space from an incomplete line."""
-_LONGEST_HEADER = 1 << 24
+LONGEST_HEADER = 1 << 24
 """We read at most this many bytes of the first line, because a file of another kind can have a huge first line."""
 
 
@@ -47,7 +47,7 @@ class FileStore:
         self._file = TraceFile(path)
         self._lines = Lines(self._file)
         line_end = self._lines.line_end(0)
-        line = self._file.read(0, min(self._file.size if line_end is None else line_end, _LONGEST_HEADER))
+        line = self._file.read(0, min(self._file.size if line_end is None else line_end, LONGEST_HEADER))
         if not line:
             if self._file.damage:
                 raise TraceError(tr("this trace is damaged. Copy it again"), file=str(path))

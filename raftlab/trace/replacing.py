@@ -16,11 +16,11 @@ from raftlab.files import JSON_ERRORS, STANDARD_OUTPUT, is_notes, is_stream
 from raftlab.files.note_paths import path_beside, path_in_user_folder
 from raftlab.language import tr
 from raftlab.trace.codec import TraceHeader
+from raftlab.trace.file_store import LONGEST_HEADER
 from raftlab.trace.loader import TraceLoader
 from raftlab.trace.timeline import Timeline
 
 _BEGINNING = b'{"raftlab_trace"'
-_MOST_HEADER_BYTES = 1 << 24
 
 
 def _start(path: str, size: int) -> bytes:
@@ -53,7 +53,7 @@ def check_replaceable(path: Path | str, *, is_simulation: bool) -> None:
     if str(path) in STANDARD_OUTPUT or not file.is_file() or not file.stat().st_size:
         return
     try:  # `decode_header` would refuse the traces of other versions.
-        header = msgspec.json.decode(_start(str(file), _MOST_HEADER_BYTES), type=TraceHeader)
+        header = msgspec.json.decode(_start(str(file), LONGEST_HEADER), type=TraceHeader)
     except JSON_ERRORS:
         raise RaftlabError(
             tr("{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name", path=path)

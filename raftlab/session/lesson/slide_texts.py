@@ -28,9 +28,8 @@ _KEYS: Final = re.compile(
 _PRESS: Final = re.compile(rf"(?:Then press|Press|Use) {_KEY},? (?:and |to )?(\w)")
 """With this pattern, "Press `c` to crash n1" becomes "Crash n1"."""
 _ABOUT_A_KEY: Final = re.compile(
-    r"(?:^|(?<=[.?]) )(?:Keys: `|With `e`,|In its window, `|In that window,|[^.?]*: press `"
-    r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: play the game"
-    r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a|For this, move it to )[^.]*\."
+    r"(?:^|(?<=[.?]) )(?:With `e`,|In that window,|[^.?]*: press `|[^.?]*: play the game"
+    r"|`r` restarts|`x` repairs|`e` starts an election|For this, move it to )[^.]*\."
 )
 """This matches a sentence about keyboard keys. A letter alone isn't enough: `c` can also be a key in the store."""
 _CHINESE_KEYS: Final = re.compile(

@@ -80,7 +80,8 @@ class _Reader:
         is_unimportant = ZAP_UNIMPORTANT.match
         others = 0
         skipped = {NOT_RAFT: 0}
-        # If a line has one of these beginnings, we know its second. This test saves time. Each log level needs one.
+        # If a line has one of these beginnings, we already know its second. This test saves time.
+        # We keep three beginnings, because lines with different log levels begin differently.
         known: tuple[bytes, ...] = ()
         for number, line in lines:
             if not line.startswith(known) and (found := OWN_STAMP.match(line)):

@@ -58,12 +58,12 @@ def _perhaps_confirmed(writes: Sequence[Write], database: Database, wals: Sequen
     nodes = _real_nodes(database, wals)
 
     def margin(group: list[Wal]) -> int:
-        """Return the number of voters in the group, minus the number of nodes outside it. Above 0 proves a majority."""
+        """Return the number of voters in the group, minus the number of nodes outside it."""
         # etcd 3.5 can forget to save a promotion in the database. So each other node can be a voter.
         members = {it.node for it in group}
         return len(members & database.voters) - len(nodes - members)
 
-    if margin(whole) <= 0:
+    if margin(whole) <= 0:  # Only a positive margin proves a majority.
         return set()
     # If half of the voters lack a write, it has never been on a majority.
     return {write.entry for write in last if margin([it for it in whole if not it.has(write)]) < 0}

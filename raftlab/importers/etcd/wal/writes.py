@@ -63,7 +63,8 @@ class Write(NamedTuple):
         """Return lines for a shell: a comment about the entry, and then its commands."""
         commands, doubts = self._commands_and_doubts()
         if doubts:
-            commands = [f"# {it}" for it in (*[_NO_COMMIT] * self.is_assumed, *doubts, *commands)]
+            reasons = [_NO_COMMIT, *doubts] if self.is_assumed else doubts
+            commands = [f"# {it}" for it in (*reasons, *commands)]
         elif self.is_assumed:
             commands.insert(0, f"# {_ASSUMED}")
         return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
