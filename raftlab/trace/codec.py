@@ -75,8 +75,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     line_times_us: dict[str, list[int]] = {}
     """This field has the time of an etcd node's first log line in each second. Lines without an event count, too.
 
-    The times can be incomplete, because their number is limited. A node has no times here if its clock jumps, or if it
-    shares a file with other nodes.
+    The times can be incomplete, because their number is limited. A node has no times here if raftlab finds a jump of
+    its clock, or if the node shares a file with other nodes.
     """
     peer_urls: dict[str, str] = {}
     """This field has the first known peer URLs of each node of etcd, with commas between them."""

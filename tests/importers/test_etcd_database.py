@@ -224,3 +224,26 @@ def test_each_node_has_its_own_alarm(node: int, is_still_on: bool, tmp_path: Pat
     (write,), _ = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA, alarm=True)))
 
     assert write.is_during_alarm == is_still_on
+
+
+@pytest.mark.parametrize(
+    ("logs", "has_alarm"),
+    [
+        pytest.param(["20+ 21- 21k 22k"], False, id="a leader has replaced the end of the alarm"),
+        pytest.param(["21S 22k", "20k 21+ 22k"], False, id="only the second WAL has the alarm"),
+        pytest.param(["17+ 18- 20S 21k"], True, id="the alarm has begun again inside a snapshot"),
+    ],
+)
+def test_a_write_stays_a_comment_while_an_alarm_can_be_on(logs: list[str], has_alarm: bool, tmp_path: Path) -> None:
+    for node, log in enumerate(logs):
+        wal = Writer()
+        for index, what in ((int(it[:2]), it[2]) for it in log.split()):
+            alarm = octets(10, number(1, 1 if what == "+" else 2) + number(2, 7) + number(3, 1))
+            wal.snapshot(index, 1) if what == "S" else wal.entry(index, 1, octets(4, b"") if what == "k" else alarm)
+        wal.state(1, 0, 22)
+        wal.write(tmp_path / str(node))
+    file = written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA, alarm=has_alarm))
+
+    writes, _ = read_writes([tmp_path / str(it) for it in range(len(logs))], file)
+
+    assert writes[-1].is_during_alarm

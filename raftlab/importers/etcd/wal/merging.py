@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import pairwise
 from pathlib import Path
@@ -9,7 +10,7 @@ from typing import Final, Literal
 
 from raftlab.core.errors import RaftlabError
 from raftlab.importers.etcd.database import Database, read_database
-from raftlab.importers.etcd.wal.writes import Wal, Write, wal_files
+from raftlab.importers.etcd.wal.writes import AlarmChange, Wal, Write, wal_files
 from raftlab.language import tr
 
 _WITHOUT_AFTER: Final = tr(
@@ -33,9 +34,9 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
                 raise RaftlabError("\n".join([text.format(directory=directory), *file_notes]))
             notes.append(tr("raftlab skips {directory}, because it has no WAL", directory=directory))
             continue
-        wals.append(Wal(segments, alarms=database.alarms if database else ()))
+        wals.append(Wal(segments))
         notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
-    writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None)
+    writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None, database)
     if not (after and database):
         return writes, [*notes, *gaps]
     assumed = set() if gaps else _perhaps_confirmed(writes, database, wals)  # A gap can hide a membership change.
@@ -123,7 +124,7 @@ def _compare_data(database: Database, wals: Sequence[Wal]) -> Literal["same", "d
 
     A database can lack the data of its last entry. So its last change is one of the last two writes.
     """
-    writes, committed = merged_writes(wals)[0], _committed(wals)
+    writes, committed = merged_writes(wals, None, database)[0], _committed(wals)
     last = [it for it in writes if it.entry <= database.last_entry][-2:]
     if not last or any(it not in committed for it in range(last[0].entry, database.last_entry + 1)):
         return "unknown"  # A missing entry can be another write.
@@ -136,7 +137,9 @@ def _compare_data(database: Database, wals: Sequence[Wal]) -> Literal["same", "d
     return "same" if len(copies) == 1 else "unknown"
 
 
-def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[Write], list[str]]:
+def merged_writes(
+    wals: Sequence[Wal], after: int | None = None, database: Database | None = None
+) -> tuple[list[Write], list[str]]:
     """Return the writes that follow the entry `after`. Also return a note for each gap between the entries.
 
     A committed entry can come from any WAL. For other entries, the most up-to-date log comes first (section 5.4.1).
@@ -149,10 +152,30 @@ def merged_writes(wals: Sequence[Wal], after: int | None = None) -> tuple[list[W
     sources = others | certain
     writes = [it for wal in wals for it in wal.writes if it.is_dropped or sources.get(it.entry, newest) is wal]
     writes = [_checked_with_others(it, wals) if it.has_damaged_wal else it for it in writes]
+    writes = _with_alarms(writes, wals, sources, database)
     if len(wals) > 1:  # A single WAL keeps its order: dropped writes are older than the entries that replace them.
         writes.sort(key=lambda it: it.entry)
     start = min(certain, default=last_index) if after is None else after
     return [it for it in writes if it.is_dropped or it.entry > (after or 0)], _gaps(start, [*certain, last_index + 1])
+
+
+def _with_alarms(
+    writes: list[Write], wals: Sequence[Wal], sources: dict[int, Wal], database: Database | None
+) -> list[Write]:
+    """Mark each write during which an alarm can have been on. `sources` has the WAL for each entry of the log."""
+    log = {index: wal.checksums[index] for index, wal in sources.items()}
+    # If a leader has replaced an entry, this entry has ended no alarm.
+    changes = [it for wal in wals for it in wal.alarm_changes if it.is_on or log.get(it.entry) == it.checksum]
+    if database:  # Its alarms can have begun in a deleted WAL file, or inside a snapshot.
+        changes += (AlarmChange(at, True, it) for it in database.alarms for at in (0, database.last_entry))
+    changes.sort()
+    alarms: dict[tuple[int, int], bool] = {}
+    is_on = [False]  # Item n is the state after n changes.
+    for change in changes:
+        alarms[change.alarm] = change.is_on
+        is_on.append(any(alarms.values()))
+    indexes = [it.entry for it in changes]
+    return [it._replace(is_during_alarm=is_on[bisect_left(indexes, it.entry)]) for it in writes]
 
 
 def _checked_with_others(write: Write, wals: Sequence[Wal]) -> Write:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from base64 import b64encode
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -152,29 +152,38 @@ class LogEnd(NamedTuple):
     entry: int
 
 
+class AlarmChange(NamedTuple):
+    """An entry that turns an alarm on or off. `alarm` has the alarm's node and kind."""
+
+    entry: int
+    is_on: bool
+    alarm: tuple[int, int]
+    checksum: int = 0
+
+
 class Wal:
     """The writes in a WAL, without those that a leader has replaced.
-
-    etcd deletes old WAL files. The `alarms` can have begun in such a file. Each one has a node and a kind.
 
     Attributes:
         notes: A note for each damage.
         checksums: For each index in the log, a checksum of its entry.
         end: The log's last entry, which can be inside a snapshot.
         membership_changes: The index and the node of each membership entry. A leader can have replaced some.
+        alarm_changes: The entries that turn an alarm on or off. A leader can have replaced some.
         damaged: The number of damaged records.
     """
 
-    def __init__(self, segments: Sequence[Path], *, alarms: Iterable[tuple[int, int]] = ()) -> None:
+    def __init__(self, segments: Sequence[Path]) -> None:
         self.writes: list[Write] = []
         self.notes: list[str] = []
         self.checksums: dict[int, int] = {}
         self.end = LogEnd(0, 0)
         self.node = self.cluster = self._last_index = self._commit_index = 0
         self.membership_changes: list[tuple[int, int]] = []
+        self.alarm_changes: list[AlarmChange] = []
         self.damaged = 0
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
-        self._has_users, self._alarms = False, set(alarms)
+        self._has_users = False
         self._terms: dict[int, int] = {}
         for record in Frames(segments, skips_damage=True).records():
             self._read(record)
@@ -242,10 +251,10 @@ class Wal:
         if integer(entry, 1):
             self.membership_changes.append((index, integer(message(data), _CHANGED_NODE)))
         if (alarm := octets(request, _ALARM)).startswith((_ACTIVATE, _DEACTIVATE)):
-            change = self._alarms.add if alarm.startswith(_ACTIVATE) else self._alarms.discard
-            change((integer(message(alarm), 2), integer(message(alarm), 3)))
+            which = integer(message(alarm), 2), integer(message(alarm), 3)
+            self.alarm_changes.append(AlarmChange(index, alarm.startswith(_ACTIVATE), which, self.checksums[index]))
         if request.keys() & {_PUT, _DELETE, _TRANSACTION, _REVOKE}:
-            self.writes.append(Write(index, data, is_during_alarm=bool(self._alarms), term=term))
+            self.writes.append(Write(index, data, term=term))
 
     def _replace_from(self, index: int, *, by_membership_entry: bool) -> None:
         """Forget the writes that a leader has replaced, but keep those that `--force-new-cluster` has dropped.
