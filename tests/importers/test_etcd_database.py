@@ -227,14 +227,17 @@ def test_each_node_has_its_own_alarm(node: int, is_still_on: bool, tmp_path: Pat
 
 
 @pytest.mark.parametrize(
-    ("logs", "has_alarm"),
+    ("logs", "has_alarm", "is_marked"),
     [
-        pytest.param(["20+ 21- 21k 22k"], False, id="a leader has replaced the end of the alarm"),
-        pytest.param(["21S 22k", "20k 21+ 22k"], False, id="only the second WAL has the alarm"),
-        pytest.param(["17+ 18- 20S 21k"], True, id="the alarm has begun again inside a snapshot"),
+        pytest.param(["20+ 21- 21k 22k"], False, True, id="a leader has replaced the end of the alarm"),
+        pytest.param(["21S 22k", "20k 21+ 22k"], False, True, id="only the second WAL has the alarm"),
+        pytest.param(["17+ 18- 20S 21k"], True, True, id="the alarm has begun again inside a snapshot"),
+        pytest.param(["17+ 18- 19S 20k"], True, True, id="the database's last entry is a refused write"),
+        pytest.param(["19+ 20- 21k"], True, False, id="the database lacks the end of the alarm"),
+        pytest.param(["20k 21+ 21k 22k"], False, False, id="a leader has replaced the start of the alarm"),
     ],
 )
-def test_a_write_stays_a_comment_while_an_alarm_can_be_on(logs: list[str], has_alarm: bool, tmp_path: Path) -> None:
+def test_a_write_stays_a_comment_while_an_alarm_can_be_on(logs, has_alarm, is_marked, tmp_path: Path) -> None:
     for node, log in enumerate(logs):
         wal = Writer()
         for index, what in ((int(it[:2]), it[2]) for it in log.split()):
@@ -246,4 +249,4 @@ def test_a_write_stays_a_comment_while_an_alarm_can_be_on(logs: list[str], has_a
 
     writes, _ = read_writes([tmp_path / str(it) for it in range(len(logs))], file)
 
-    assert writes[-1].is_during_alarm
+    assert writes[-1].is_during_alarm == is_marked

@@ -113,7 +113,7 @@ def _has_ended_before(case: Case, other: Case) -> bool:
 def _is_over_while_a_node_hangs(case: Case, other: Case) -> bool:
     """Return whether `case` is over, and a node still doesn't answer at the end of the files."""
     is_pause = case.kind in kinds_with("pause") | kinds_with("unseen-pause")  # Only its end shows such a pause.
-    # If the cluster has lost its majority, that trouble can go on while the node is silent.
+    # A cluster that has lost its majority can still lack it while this node is silent.
     has_ended = is_pause or (case.is_back and _is_over(case) and case.kind not in kinds_with("stops-writes"))
     still_fails = other.kind == "unreachable" and other.end_us > other.history.end_us - _WELL_BEFORE
     hangs = other.kind == "silent-leader" or (still_fails and not other.is_back)

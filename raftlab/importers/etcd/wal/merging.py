@@ -163,14 +163,20 @@ def _with_alarms(
     writes: list[Write], wals: Sequence[Wal], sources: dict[int, Wal], database: Database | None
 ) -> list[Write]:
     """Mark each write during which an alarm can have been on. `sources` has the WAL for each entry of the log."""
-    log = {index: wal.checksums[index] for index, wal in sources.items()}
-    # If a leader has replaced an entry, this entry has ended no alarm.
-    changes = [it for wal in wals for it in wal.alarm_changes if it.is_on or log.get(it.entry) == it.checksum]
+
+    def counts(change: AlarmChange) -> bool:
+        """Return whether the log has this change. If raftlab isn't sure, only the start of an alarm counts."""
+        source = sources.get(change.entry)
+        if source and source.checksums[change.entry] == change.checksum:
+            return True
+        return change.is_on and not (source and source.is_committed(change.entry))
+
+    changes = [it for wal in wals for it in wal.alarm_changes if counts(it)]
     if database:  # Its alarms can have begun in a deleted WAL file, or inside a snapshot.
-        changes += (AlarmChange(at, True, it) for it in database.alarms for at in (0, database.last_entry))
+        changes += (AlarmChange(at, True, it) for it in database.alarms for at in (0, database.last_entry - 1))
     changes.sort()
     alarms: dict[tuple[int, int], bool] = {}
-    is_on = [False]  # Item n is the state after n changes.
+    is_on = [False]  # `is_on[n]` says whether any alarm is on after the first n changes.
     for change in changes:
         alarms[change.alarm] = change.is_on
         is_on.append(any(alarms.values()))
