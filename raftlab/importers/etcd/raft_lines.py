@@ -152,11 +152,11 @@ _BY_WORD_AFTER_ID: Final = _by_word(_OF_A_NODE, r"[0-9a-f]+ ")
 _BY_FIRST_WORD: Final = _by_word(_OTHERS, "")
 
 _HEX: Final = frozenset("0123456789abcdef")
-_ABSURD: Final = re.compile(r"\d\d{20}", re.ASCII)
+_ABSURD: Final = re.compile(r"[0-9][0-9]{20}")
 """Matches a number that is too long for 64 bits. Such a number can't be a term, an index or an id."""
 
 LINE_STARTS: Final = (
-    rf"{_ME} (?:{'|'.join(re.escape(word) for word in _BY_WORD_AFTER_ID)})[ .]?|"
+    rf"[0-9a-f]++ (?:{'|'.join(re.escape(word) for word in _BY_WORD_AFTER_ID)})[ .]?|"
     + "|".join(re.escape(word) for word in _BY_FIRST_WORD)
 ).encode()
 """Matches the start of each known message. With it, we can skip other lines without decoding them."""

@@ -30,18 +30,23 @@ TEXT: Final = re.compile(
 """Matches the time and the level at the start of a line that isn't JSON."""
 
 
-def _zap_matters(quote: bytes) -> re.Pattern[bytes]:
+def _important_message(quote: bytes) -> bytes:
+    """Return a pattern for the messages that matter. `quote` ends a message."""
     texts = b"|".join(re.escape(text).encode() + quote for text in ZAP_TEXTS)
-    texts += rb"|trace\[.*" + SLOW_STEP.encode()
-    return re.compile(quote + rb"msg" + quote + rb":\s*" + quote + rb"(?:" + LINE_STARTS + rb"|" + texts + rb")")
+    slow_request = rb"trace\[[^']*+.*" + SLOW_STEP.encode()  # Most such lines have no `'`, so they fail early.
+    return rb"(?:" + LINE_STARTS + rb"|" + texts + rb"|" + slow_request + rb")"
+
+
+def _zap_matters(quote: bytes) -> re.Pattern[bytes]:
+    return re.compile(quote + rb"msg" + quote + rb":\s*" + quote + _important_message(quote))
 
 
 ZAP_MATTERS: Final = _zap_matters(b'"')
 """Finds the JSON lines that can be about Raft. This search is much faster than decoding each line."""
 
 ZAP_UNIMPORTANT: Final = re.compile(
-    rb'\{"level":"(?:debug|info)","ts":[^,]*+,"caller":[^,]*+,(?="msg":")(?!'
-    + ZAP_MATTERS.pattern
+    rb'\{"level":"(?:debug|info)","ts":[^,]*+,"caller":[^,]*+,"msg":"(?!'
+    + _important_message(b'"')
     + rb")(?s:.*+)(?<=\}\n)"
 )
 """Matches most JSON lines that we can skip. It is fast, because it doesn't search the fields after the message."""
