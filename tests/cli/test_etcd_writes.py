@@ -204,7 +204,7 @@ def test_a_write_during_an_alarm_is_a_comment_and_a_new_user_changes_nothing(tmp
         wal.entry(index, 1, data)
 
     assert _commands(wal, tmp_path)[:-1] == [
-        "# An alarm was on. So perhaps etcd has refused this write.",
+        "# Perhaps an alarm was on, and etcd refused this write.",
         "# etcdctl put -- k v",
         "etcdctl put -- k v",
     ]

@@ -1,5 +1,6 @@
 """raftlab must read the last entry of a bbolt file with any shape. tests/lab reads the files of a real etcd."""
 
+import os
 import re
 import struct
 from functools import reduce
@@ -129,7 +130,7 @@ def test_one_wal_of_two_nodes_gets_a_note(tmp_path: Path) -> None:
     wal.write(tmp_path / "wal")
     file = written(tmp_path, meta(1, 3), b"?", leaf({b"a": b"", b"b": b""}), buckets(20, members_page=2))
 
-    assert "had other nodes" in read_writes([tmp_path, tmp_path / "wal"], file)[1][-1]
+    assert "can have more writes" in read_writes([tmp_path, tmp_path / "wal"], file)[1][-1]
 
 
 @pytest.mark.parametrize(
@@ -175,6 +176,20 @@ def test_only_the_wals_of_a_majority_turn_the_last_writes_into_commands(logs, vo
     assert sum("unless you delete it" in it.lines()[1] for it in writes) == len(keys)
 
 
+@pytest.mark.parametrize("size", [64_000_000, 64_000_008])
+def test_a_full_last_file_shows_that_a_later_file_can_be_missing(size: int, tmp_path: Path) -> None:
+    wal = Writer(0xA)
+    wal.entry(20, 1)
+    wal.state(1, 0, 20)
+    wal.put(21, 1, b"k")
+    os.truncate(wal.write(tmp_path / "wal")[-1], size)
+    file = written(tmp_path, meta(1, 3), b"?", leaf({b"a": b"{}"}), buckets(20, members_page=2))
+
+    (write,), notes = read_writes([tmp_path], file)
+
+    assert write.is_above_commit == ("is probably missing" in notes[-1]) == (size > 64_000_000)
+
+
 def test_an_uncommitted_write_does_not_overwrite_the_last_entry_of_the_database(tmp_path: Path) -> None:
     wal = Writer()
     wal.put(20, 1, b"k")
@@ -200,7 +215,7 @@ def test_a_complete_wal_shows_which_nodes_are_from_before_a_restore(first_entry,
     writes, notes = read_writes([tmp_path], file)
 
     assert writes[-1].is_above_commit != is_command
-    assert any("had other nodes" in it for it in notes) != is_command
+    assert any("can have more writes" in it for it in notes) != is_command
 
 
 def test_a_node_that_has_joined_after_the_backup_can_have_other_writes(tmp_path: Path) -> None:
@@ -211,7 +226,7 @@ def test_a_node_that_has_joined_after_the_backup_can_have_other_writes(tmp_path:
 
     _, notes = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA)))
 
-    assert "had other nodes" in notes[-1]
+    assert "can have more writes" in notes[-1]
 
 
 @pytest.mark.parametrize(("node", "is_still_on"), [(7, False), (8, True)])

@@ -55,7 +55,7 @@ def _perhaps_confirmed(writes: Sequence[Write], database: Database, wals: Sequen
     if any(it.entry <= database.last_entry for it in last) or _changed_nodes(database, wals):
         return set()
     # A WAL that ends before the database can be from a node that has lost its data.
-    whole = [it for it in wals if not it.damaged and it.end.entry >= database.last_entry]
+    whole = [it for it in wals if not it.damaged and not it.can_lack_last_file and it.end.entry >= database.last_entry]
     nodes = _real_nodes(database, wals)
 
     def margin(group: list[Wal]) -> int:
@@ -115,7 +115,7 @@ def _file_notes(file: Path, database: Database, wals: Sequence[Wal]) -> list[str
     if all(it.end.entry < database.last_entry for it in wals):
         notes.append(tr("these WALs end before entry {index}. If you have another node's DIR, add it", **facts))
     elif len(nodes) < len(_real_nodes(database, wals) | _changed_nodes(database, wals)):
-        notes.append(tr("a WAL can lack the last confirmed writes. If the cluster had other nodes, add their DIRs"))
+        notes.append(tr("another node's WAL can have more writes. If you have another node's DIR, add it"))
     return notes
 
 

@@ -29,6 +29,8 @@ _CHANGED_NODE: Final = 3
 _ACTIVATE, _DEACTIVATE = b"\x08\x01", b"\x08\x02"
 """An AlarmRequest begins with these bytes to turn an alarm on or off. A health check only asks for the alarms."""
 _LONGEST_ARGUMENT: Final = 4096
+_FULL_FILE_BYTES: Final = 64_000_000
+"""etcd reserves this space for each WAL file. When a file grows beyond it, etcd begins the next file."""
 _MOST_DAMAGED: Final = 100
 """Each damaged record can make raftlab read the rest of its file again."""
 _NO_COMMAND: Final = tr("raftlab has no command for this write.")
@@ -94,7 +96,7 @@ class Write(NamedTuple):
         elif self.is_above_commit and not self.has_damaged_wal:
             yield _NO_COMMIT
         if self.is_during_alarm:
-            yield tr("An alarm was on. So perhaps etcd has refused this write.")
+            yield tr("Perhaps an alarm was on, and etcd refused this write.")
         if self.needs_rights and (user := _user(request)):
             yield tr(
                 "The user {user} sent this write. If this user had no permission, etcd refused it.",
@@ -171,6 +173,7 @@ class Wal:
         membership_changes: The index and the node of each membership entry. A leader can have replaced some.
         alarm_changes: The entries that turn an alarm on or off. A leader can have replaced some.
         damaged: The number of damaged records.
+        can_lack_last_file: Whether the last file is full, so that etcd has probably begun another one.
     """
 
     def __init__(self, segments: Sequence[Path]) -> None:
@@ -192,6 +195,10 @@ class Wal:
                 break
         self.writes = [self._with_doubts(it) for it in self.writes]
         self.notes = list(dict.fromkeys(self.notes))
+        self.can_lack_last_file = segments[-1].exists() and segments[-1].stat().st_size > _FULL_FILE_BYTES
+        if self.can_lack_last_file:
+            text = tr("{file} is full, so the next WAL file is probably missing. Copy the whole folder again")
+            self.notes.append(text.format(file=segments[-1].name))
 
     def is_committed(self, index: int) -> bool:
         """Return whether this WAL proves that its entry at `index` is committed."""
