@@ -43,8 +43,9 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     You can also give a trace. Then the line numbers refer to the trace file. The first line of this file is a header,
     so event 0 is on line 2.
 
-    Exit code 1 means that the answer reports a broken rule of Raft. For other problems, the exit code is 0. If lost or
-    replaced data can explain a broken rule, the answer leaves out this rule. `raftlab debug` still shows it.
+    Exit code 1 means that the answer reports a broken rule of Raft. For other problems, the exit code is 0. If a
+    node's data was lost or replaced, a rule can look broken. Then the answer doesn't report this rule, but `raftlab
+    debug` shows it.
     """
     from raftlab.diagnose import as_markdown, as_text, diagnose, diagnose_clusters
 

@@ -32,7 +32,8 @@ from raftlab.view.clock_words import clock_sentences
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
     """Turn the logs of one cluster into a trace.
 
-    raftlab keeps a copy of an existing output file, unless the new trace includes the old one.
+    If the output file exists, raftlab first saves a copy of it. raftlab makes no copy if the new trace contains the
+    old one.
     """
     refuse_input(trace, (*files, kind))
     with progress_bar(tr("reading")) as progress:

@@ -118,7 +118,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
     """Return a sentence about the writes at the end of the files, or "" if there is nothing to add."""
     ending = known.ending
     if ending.enough and known.has_alarm():
-        return tr("An alarm seems to be on. During an alarm, nobody can write.")
+        return tr("An alarm seems to be on. During an alarm, etcd refuses each `put`.")
     if known.lacks_old_data():
         has_databases = any(it.kind in kinds_with("loses-data") and it.has("high_revision") for it in known.outcomes)
         if not has_databases and any(it.lost_data.has_unknown_database for it in known.outcomes):

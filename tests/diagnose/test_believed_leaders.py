@@ -28,7 +28,7 @@ def test_each_node_knows_the_leader_that_the_diagnosis_says(name: str, full: boo
             claims = [(it.event, *pair) for it in finding.steps for c in CLAIMS for pair in re.findall(c, it.text)]
             if found := re.match(r"(.+) seemed to hang, and didn't notice that (n\d)", finding.headline):
                 claims += ((finding.main, it, found[2]) for it in re.findall(r"n\d", found[1]))
-            if found := re.search(r"could not hear leader (n\d), but its own messages reached (.+)", finding.headline):
+            if found := re.search(r"could not hear leader (n\d), but n\d's messages reached (.+)", finding.headline):
                 claims += ((finding.main, it, found[1]) for it in re.findall(r"n\d", found[2]))
             for position, node, leader in claims:
                 nodes = timeline.state(position).nodes

@@ -112,7 +112,7 @@ def test_the_help_explains_exit_code_0_after_lost_data_has_broken_a_rule() -> No
 
     assert recorded(folder).broken
     assert not diagnosed(folder).is_broken
-    assert "`raftlab debug` still shows" in " ".join(CliRunner().invoke(command, ["--help"]).output.split())
+    assert "`raftlab debug` shows it" in " ".join(CliRunner().invoke(command, ["--help"]).output.split())
 
 
 @pytest.mark.parametrize(

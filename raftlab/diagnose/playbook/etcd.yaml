@@ -732,7 +732,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl alarm disarm
     - {text: "{?!back}{?start_in_alarm}If each node's limit is now far above the size of its database, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
     - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save FILE, reason: *new-file}
-    - text: "{?!back}Look up the current revision."
+    - text: "{?!back}If you have keys that you don't need, delete them with `etcdctl del`. Then look up the current revision."
       command: etcdctl endpoint status -w json
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
     - text: "{?!back}Delete the history that is older than this revision."
@@ -953,8 +953,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?!refusals_have_stopped}{?!owners}Replace this certificate with one that allows client authentication."
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
       reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`.
-    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that doesn't allow client authentication.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If the new file has the same path, etcd needs no restart."}
-    - text: "{?refusals_have_stopped}Check whether the nodes still log this error. The files don't show it after {last.time}. If it returns, replace each certificate that doesn't allow client authentication."
+    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that lacks the usage `clientAuth`.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If the new file has the same path, etcd needs no restart."}
+    - text: "{?refusals_have_stopped}Check whether the nodes still log this error. The files don't show it after {last.time}. If it returns, replace each certificate that lacks the usage `clientAuth`."
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.

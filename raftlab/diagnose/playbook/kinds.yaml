@@ -533,7 +533,7 @@ key-usage:
   about: cluster
   each: address
   add: [add_certificate_owner, add_all_owners]
-  headline: ["The certificates of {owners} didn't allow client authentication.", "{owner}'s certificate didn't allow client authentication.", "The certificate from {sender} didn't allow client authentication."]
+  headline: ["The certificates of {owners} lacked the usage `clientAuth`.", "{owner}'s certificate lacked the usage `clientAuth`.", "The certificate from {sender} lacked the usage `clientAuth`."]
   effect: *refuse
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
@@ -1392,7 +1392,7 @@ one-way-network:
   unless: [node, cut, rare-heartbeats]
   headline:
     - "In region {region}, peer {node} tried to become the leader, but <others:peer|peers> {others} ignored its requests."
-    - "{node} could not hear leader {leader}, but its own messages reached {others}."
+    - "{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{node} heard nothing from a leader, but {others} still believed that there was one."
   effect:
     - "From {time} to {end}, peer {node} knew no leader and asked for votes. But {others} believed that region {region} still had a leader. raftlab can't tell whether the region really had a leader. Without a leader, nobody can write to this region."
