@@ -210,6 +210,16 @@ def test_a_write_during_an_alarm_is_a_comment_and_a_new_user_changes_nothing(tmp
     ]
 
 
+@pytest.mark.parametrize(("kind", "command"), [(1, "etcdctl del -- k"), (2, "# etcdctl del -- k")])
+def test_an_alarm_that_began_before_the_wal_can_refuse_writes(kind: int, command: str, tmp_path: Path) -> None:
+    wal = Writer()
+    off = octets(10, number(1, 2) + number(3, kind))
+    for index, data in enumerate((octets(4, PUT), octets(5, octets(1, b"k")), off), 1):
+        wal.entry(index, 1, data)
+
+    assert [it for it in _commands(wal, tmp_path) if "-- k" in it] == ["# etcdctl put -- k v", command]
+
+
 def test_a_question_about_alarms_gets_no_note(tmp_path: Path) -> None:
     wal = Writer()
     for index, data in enumerate((octets(10, b""), octets(4, PUT)), 1):
@@ -419,7 +429,7 @@ def test_a_write_above_the_commit_index_is_a_comment(tmp_path: Path) -> None:
 
     assert _commands(wal, tmp_path)[:-1] == [
         "etcdctl put -- committed v",
-        "# This WAL doesn't show whether the cluster has committed this write.",
+        "# raftlab found no proof that the cluster has committed this write.",
         "# etcdctl put -- waiting v",
     ]
 
@@ -501,4 +511,4 @@ def test_two_copies_do_not_prove_a_commit(tmp_path: Path) -> None:
 def test_an_assumed_write_with_another_doubt_names_both_doubts() -> None:
     _, commit, lease, _ = Write(1, octets(4, PUT + number(3, 7)), is_assumed=True).lines()
 
-    assert (commit, lease) == ("# This WAL doesn't show whether the cluster has committed this write.", LEASE)
+    assert (commit, lease) == ("# raftlab found no proof that the cluster has committed this write.", LEASE)

@@ -162,7 +162,7 @@ def merged_writes(
 def _with_alarms(
     writes: list[Write], wals: Sequence[Wal], sources: dict[int, Wal], database: Database | None
 ) -> list[Write]:
-    """Mark each write during which an alarm can have been on. `sources` has the WAL for each entry of the log."""
+    """Mark each write that an alarm can have refused. `sources` has the WAL for each entry of the log."""
 
     def counts(change: AlarmChange) -> bool:
         """Return whether the log has this change. If raftlab isn't sure, only the start of an alarm counts."""
@@ -174,14 +174,17 @@ def _with_alarms(
     changes = [it for wal in wals for it in wal.alarm_changes if counts(it)]
     if database:  # Its alarms can have begun in a deleted WAL file, or inside a snapshot.
         changes += (AlarmChange(at, True, it) for it in database.alarms for at in (0, database.last_entry - 1))
+    # If the WALs have only the end of an alarm, it has begun before them. For example, a restore keeps the alarms.
+    first_changes = {it.alarm: it for it in sorted((it for wal in wals for it in wal.alarm_changes), reverse=True)}
+    changes += (AlarmChange(0, True, it.alarm) for it in first_changes.values() if not it.is_on)
     changes.sort()
     alarms: dict[tuple[int, int], bool] = {}
-    is_on = [False]  # `is_on[n]` says whether any alarm is on after the first n changes.
+    kinds: list[set[int]] = [set()]  # `kinds[n]` has the kinds of the alarms that are on after the first n changes.
     for change in changes:
         alarms[change.alarm] = change.is_on
-        is_on.append(any(alarms.values()))
+        kinds.append({kind for (_, kind), is_on in alarms.items() if is_on})
     indexes = [it.entry for it in changes]
-    return [it._replace(is_during_alarm=is_on[bisect_left(indexes, it.entry)]) for it in writes]
+    return [it.during_alarms(kinds[bisect_left(indexes, it.entry)]) for it in writes]
 
 
 def _checked_with_others(write: Write, wals: Sequence[Wal]) -> Write:

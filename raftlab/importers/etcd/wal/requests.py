@@ -111,8 +111,7 @@ def _v2(found: Fields) -> Described:
 
 def _put(found: Fields) -> str:
     text = f"put {shown(octets(found, 1))}"
-    if not integer(found, 5):
-        text += f" = {shown(octets(found, 2))}"
+    text += " (keeps its value)" if integer(found, 5) else f" = {shown(octets(found, 2))}"
     if integer(found, 3):
         text += f" (lease {integer(found, 3):x})"
     if integer(found, 6):

@@ -28,13 +28,15 @@ _CHANGED_NODE: Final = 3
 """This is a field number in a ConfChange."""
 _ACTIVATE, _DEACTIVATE = b"\x08\x01", b"\x08\x02"
 """An AlarmRequest begins with these bytes to turn an alarm on or off. A health check only asks for the alarms."""
+_NO_SPACE: Final = 1
+"""This is the number of the alarm NOSPACE."""
 _LONGEST_ARGUMENT: Final = 4096
 _FULL_FILE_BYTES: Final = 64_000_000
 """etcd reserves this space for each WAL file. When a file grows beyond it, etcd begins the next file."""
 _MOST_DAMAGED: Final = 100
 """Each damaged record can make raftlab read the rest of its file again."""
 _NO_COMMAND: Final = tr("raftlab has no command for this write.")
-_NO_COMMIT: Final = tr("This WAL doesn't show whether the cluster has committed this write.")
+_NO_COMMIT: Final = tr("raftlab found no proof that the cluster has committed this write.")
 _ASSUMED: Final = tr(
     "The WALs don't show whether etcd has confirmed this write. The command runs, unless you delete it."
 )
@@ -70,6 +72,12 @@ class Write(NamedTuple):
         elif self.is_assumed:
             commands.insert(0, f"# {_ASSUMED}")
         return [f"# {self.entry}: {describe(0, self.data).text}", *commands]
+
+    def during_alarms(self, kinds: set[int]) -> Write:
+        """Return this write, with a mark if these kinds of alarm can refuse it. A full database still deletes keys."""
+        if not kinds or (kinds == {_NO_SPACE} and _DELETE in message(self.data)):
+            return self
+        return self._replace(is_during_alarm=True)
 
     def certain_put(self) -> tuple[bytes, bytes] | None:
         """Return the key and the value if this write is a put that raftlab has no doubts about."""
