@@ -1,4 +1,4 @@
-"""Make the label for a run with a broken rule, such as "modified Raft: vote-twice".
+"""Make the label for a run with a broken rule, such as "modified Raft: the rule “Vote only once” is off".
 
 Such a run doesn't show real Raft. So each screen and each picture of the run always has this label.
 An export of an incomplete trace has a similar warning.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.core.rulebook import VARIANTS_BY_ID
 from raftlab.language import shown, tr
 
 if TYPE_CHECKING:
@@ -32,5 +33,7 @@ def incomplete_note(timeline: Timeline) -> str:
 
 
 def modified_label(variants: tuple[str, ...]) -> str:
-    """Return the label, or "" for a run without a broken rule."""
-    return tr("modified Raft: {variants}", variants=", ".join(variants)) if variants else ""
+    """Return the label, or "" for a run without a broken rule. A rule that raftlab doesn't know keeps its name."""
+    off = tr("the rule “{title}” is off")
+    rules = ", ".join(off.format(title=VARIANTS_BY_ID[it].title) if it in VARIANTS_BY_ID else it for it in variants)
+    return tr("modified Raft: {variants}", variants=rules) if variants else ""

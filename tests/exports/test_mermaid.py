@@ -106,7 +106,7 @@ def test_a_diagram_of_modified_raft_says_so() -> None:
 
     text = mermaid(timeline, range(100, 160))
 
-    assert "Note over p0,p2: modified Raft: stand-without-raising-term" in text
+    assert "Note over p0,p2: modified Raft: the rule “Start a new term” is off" in text
     assert "Vote Once is broken" in text
 
 

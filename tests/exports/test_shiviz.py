@@ -82,7 +82,7 @@ def test_an_execution_of_modified_raft_is_called_so() -> None:
 
     before, name, events = re.split(delimiter.replace("(?<", "(?P<"), log, flags=re.MULTILINE)
     assert before == ""
-    assert name == "raftlab: modified Raft: stand-without-raising-term"
+    assert name == "raftlab: modified Raft: the rule “Start a new term” is off"
     assert len(read(f"{pattern}\n\n=== raftlab ===\n{events}")) == len(timeline)
 
 

@@ -149,8 +149,7 @@ class ScenarioPage(Page):
     def _card(self) -> Element:
         scene = self._player.scene()
         picture = tag("div.room", self._acting.picture(self._stage, lambda: self._player.scene()))
-        off = self._run.off and tr("the rule “{title}” is off", title=VARIANTS_BY_ID[self._run.off].title)
-        label = tag("p.modified", off and modified_label((off,)))
+        label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
         # On a phone, the buttons are below the card. So scroll back to the picture after each action.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
         parts = (label, caption(scene), picture, self._options(scene), self._controls(scene))
