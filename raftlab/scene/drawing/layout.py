@@ -82,6 +82,7 @@ class Layout:
         # A small circle has room for a name, but not for a term.
         self.has_pills = self.row_height < (65 if picture.without_terms else 100)
         self.entry_width = places.column - ENTRY_GAP
+        self.after_logs_x = places.log_x + max(3, places.columns) * places.column
         self.shows_only_terms = places.columns > COLUMNS  # So many entries have no room for their commands.
         self.has_tall_entries = self.has_memory_column and self.row_height >= 200  # They can name their clients.
         self.cell_height, self.command_size = self._entry_sizes()

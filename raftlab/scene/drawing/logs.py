@@ -76,19 +76,11 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
         return []
     if row.role != "follower" and not (row.log or row.fault):  # This empty log is too far from its node.
         return draw_beside(layout, row, "remark", row.remark, layout.theme.ink)
-    place = layout.picture.before_label(row, layout.columns)
-    x = layout.places.log_x + place * layout.places.column + 8
-    room, inside = layout.places.right - x, layout.places.column - 16
-    is_lit = layout.picture.lit in layout.columns[place : place + 1]
-    if is_lit and all(size_to_fit(it, 30, inside) >= 24 for it in two_lines(row.remark)):
-        room = inside  # A short remark must not stick out of the highlighted column.
-    if row.role == "follower" and any(size_to_fit(it, 30, room) < _SMALLEST_REMARK for it in two_lines(row.remark)):
-        if row.name in layout.picture.refused or layout.picture.arrows() or layout.picture.is_cut(row):
-            return []  # A vote or a broken link needs the room at the left.
-        if draw_deleted(layout, row, y) and not has_deleted_below(layout, row):
-            return []  # A deleted entry is at the left.
-        room = min(220, layout.places.follower_x - layout.radius - 32)  # A long log leaves room only at the left.
-        x = layout.places.follower_x - layout.radius - 16 - room
+    x, room = _room_after_log(layout, row)
+    if row.role == "follower" and _size_in_two_lines(row.remark, room) < _SMALLEST_REMARK:
+        if not _is_free_at_left(layout, row, y):
+            return []
+        x, room = _room_at_left(layout)
     lines = [row.remark] if size_to_fit(row.remark, 36, room) >= 30 else two_lines(row.remark)
     size = min(size_to_fit(it, 36 if len(lines) == 1 or layout.has_wide_entries else 30, room) for it in lines)
     is_tight = (size < _SMALLEST_REMARK and row.snapshot) or (size < 30 and row.role == "leader")
@@ -104,6 +96,32 @@ def draw_remark(layout: Layout, row: Row, y: float) -> list[Shape]:
     ]
 
 
+def _size_in_two_lines(remark: str, room: float) -> float:
+    return min(size_to_fit(it, 30, room) for it in two_lines(remark))
+
+
+def _room_after_log(layout: Layout, row: Row) -> tuple[float, float]:
+    """Return the x and the width for a remark after the log. A short remark stays inside a highlighted column."""
+    places, column = layout.places, layout.picture.before_label(row, layout.columns)
+    x, inside = places.log_x + column * places.column + 8, places.column - 16
+    is_lit = layout.picture.lit in layout.columns[column : column + 1]
+    return x, inside if is_lit and _size_in_two_lines(row.remark, inside) >= 24 else places.right - x
+
+
+def _room_at_left(layout: Layout) -> tuple[float, float]:
+    """Return the x and the width for a remark at the left of a follower."""
+    end = layout.places.follower_x - layout.radius - 16
+    width = min(220, end - 16)
+    return end - width, width
+
+
+def _is_free_at_left(layout: Layout, row: Row, y: float) -> bool:
+    """Return whether no vote, no broken link and no deleted entry needs the room at the left of a follower."""
+    has_votes = row.name in layout.picture.refused or layout.picture.arrows()
+    has_deleted = draw_deleted(layout, row, y) and not has_deleted_below(layout, row)
+    return not (has_votes or has_deleted or layout.picture.is_cut(row))
+
+
 def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Draw the node's state machine in a box behind the logs. Without room there, write it below the log."""
     places, theme, key = layout.places, layout.theme, f"{row.name} memory"  # not translated
@@ -113,7 +131,7 @@ def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
             return []
         size = size_to_fit(row.memory_line, 34, places.right - places.log_x)
         return [Text(key, 1, places.log_x, y + layout.cell_height / 2 + 34, row.memory_line, size, ink)]
-    x = places.log_x + max(3, places.columns) * places.column + 12
+    x = layout.after_logs_x + 12
     width, height = places.right - x, min(172, layout.row_height - 12)
     scale, middle = height / 172, x + width / 2
     found: list[Shape] = [Box(key, 1, x, y - height / 2, width, height, 11, "", theme.muted, 3)]
@@ -129,23 +147,24 @@ def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:
 
 def draw_group(layout: Layout, row: Row, y: float) -> list[Shape]:
     """Write the node's group behind the logs. Without room there, use the left of the followers if it is free."""
-    if group := layout.groups.get(row.name):
-        lines = [group] if width_of(group, 36) <= 152 else two_lines(group)
-        x = layout.places.log_x + max(3, layout.places.columns) * layout.places.column + 10
-        top = y + 32 - 20 * len(lines)
-        return [
-            Text(f"{row.name} group {place}", 1, x, top + 40 * place, line, 36, layout.theme.ink)
-            for place, line in enumerate(lines)
-        ]
+    if not (group := layout.groups.get(row.name)):
+        return _group_at_left(layout, row, y)
+    lines = [group] if width_of(group, 36) <= 152 else two_lines(group)
+    x, top = layout.after_logs_x + 10, y + 32 - 20 * len(lines)
+    return [
+        Text(f"{row.name} group {place}", 1, x, top + 40 * place, line, 36, layout.theme.ink)
+        for place, line in enumerate(lines)
+    ]
+
+
+def _group_at_left(layout: Layout, row: Row, y: float) -> list[Shape]:
     spans = (sorted((layout.y[it.candidate], layout.y[it.voter])) for it in layout.picture.arrows())
     has_votes = row.name in layout.picture.refused or any(top <= y <= bottom for top, bottom in spans)
     has_deleted = any(name == row.name for name, _ in layout.picture.deleted)
     if not row.group or has_votes or has_deleted or layout.picture.is_cut(row):
         return []
-    x, width = (
-        layout.places.follower_x - (PILL[0] / 2 if layout.has_pills else layout.radius) - 16,
-        width_of(row.group, 32),
-    )
+    x = layout.places.follower_x - (PILL[0] / 2 if layout.has_pills else layout.radius) - 16
+    width = width_of(row.group, 32)
     if row.role != "follower":  # In a narrow picture, the node would cover the label.
         x = max(x, min(layout.x(row) + layout.half_width(row) + 24 + width, layout.places.log_x - 12))
     return [
