@@ -224,6 +224,7 @@ def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
 
     If several candidates have many slow requests, their boxes would cover each other. So these requests don't stay.
     A slow request also doesn't stay if it would cover the label of a request that has arrived.
+    Neither does a request to a rival, because its curve would cross these labels.
     """
     sent = messages_on_their_way(cluster)
     slow = {(it.node, it.to) for it in sent if isinstance(it.message, RequestVote) and runs(cluster, it.to)}
@@ -232,7 +233,8 @@ def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
         return act
     bars = (replace(it, asked=tuple(to for to in it.asked if (it.node, to) not in slow)) for it in act.end.bars)
     has_room = len(asked & slow) <= 2 or len({node for node, _ in asked & slow}) == 1
-    staying = {to for _, to in slow if has_room} - {to for _, to in asked - slow}
+    followers = {it.name for it in act.end.rows if it.role == "follower"}
+    staying = {to for _, to in slow if has_room and to in followers} - {to for _, to in asked - slow}
     flights = (
         replace(it, is_late=True, stays=it.target in staying, is_slow=it.target in staying)
         if it.text in (ASK, PRE_ASK) and (it.source, it.target) in slow

@@ -64,7 +64,7 @@ class Show:
         self.is_lecture, self.hidden = is_lecture, hidden
         self.terms = tuple(map(self._term, self.beats))
         self.unplayed = frozenset[int]()  # See `Scene.unplayed`.
-        self._story = story
+        self._story, self.planned_run = story, story.planned_run or story.timeline
         self._acts = BeatActs(story, is_lecture=is_lecture, hidden=hidden, cuts=cuts)
         self.stage = self._acts.director.stage
         self._movements: dict[int, Movement] = {}
@@ -246,7 +246,7 @@ class Show:
         sentence, reason = self._caption(number, at_ms, moved_ms, by_key=by_key)
         if beat.question is not None:
             if is_revealed is None:
-                is_revealed = at_ms > self.result_ms(number) + ANSWER_MS
+                is_revealed = at_ms > self.result_ms(number) + ANSWER_MS and not beat.question.is_answered_later
             if is_revealed and beat.look.marked:
                 before, after = replace(before, marked=beat.look.marked), replace(after, marked=beat.look.marked)
             hands_up = "" if lit is None else tr("Hands up for {letter}!", letter=LETTERS[lit])

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.commands import DropMessage, Propose, Restart
 from raftlab.core.model import PAUSED
@@ -46,6 +47,7 @@ if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.session.lane import Lane
     from raftlab.session.live_questions import LiveQuestion
+    from raftlab.trace import Timeline
 
 _LEAST_AHEAD_US: Final = 3_000_000
 _TIMEOUTS_AHEAD: Final = 3
@@ -94,7 +96,7 @@ class ActionEffects(Struct, frozen=True):
 
     def show(self, earlier: Show, questions: list[LiveQuestion]) -> Show:
         """Return the beats of the effects, in the manner of the `earlier` beats, with the `questions` that are due."""
-        show = self._find_beats(is_lecture=earlier.is_lecture)
+        show = self._find_beats(earlier.planned_run, is_lecture=earlier.is_lecture)
         show.stage.keep_columns_of(earlier.stage)
         if show.is_lecture:
             show.simplify_commits()
@@ -107,9 +109,9 @@ class ActionEffects(Struct, frozen=True):
             explain_lost_answers(self.lane.timeline, show.beats, self.position)
         return show
 
-    def _find_beats(self, *, is_lecture: bool) -> Show:
+    def _find_beats(self, planned_run: Timeline, *, is_lecture: bool) -> Show:
         timeline, start = self.lane.timeline, self.position + 1
-        story = tell(timeline, start=start, is_lecture=is_lecture, is_complete=True)
+        story = replace(tell(timeline, start=start, is_lecture=is_lecture, is_complete=True), planned_run=planned_run)
         beats = with_open_election(timeline, story.beats, self.position, self.seen)
         if is_lecture:
             delay_losses(timeline, beats)

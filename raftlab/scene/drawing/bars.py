@@ -70,6 +70,9 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     order = sorted(range(len(bars)), key=lambda place: middles[place])
     for one, other in pairwise(order):
         middles[other] = max(middles[other], middles[one] + 118)
+    if layout.picture.voter_lists:  # The bars must stay above these lists.
+        for rank, place in enumerate(reversed(order)):
+            middles[place] = min(middles[place], layout.places.bottom - 86 - 118 * rank)
     apart = min((abs(a - b) for a in middles for b in middles if a != b), default=400)
     is_tight = bool(layout.picture.client and (layout.picture.cuts or len(bars) > 1))
     height = 84.0 if apart >= 210 and not is_tight else 56.0

@@ -36,6 +36,12 @@ class Question(Struct, frozen=True):
     right: int
     because: str = ""
     is_below: bool = False  # The options go below the picture, because they could cover a message.
+    is_answered_later: bool = False  # A later slide shows the answer, so this beat doesn't reveal it.
+
+    @property
+    def presses(self) -> int:
+        """Return the number of key presses in this beat: one for each option, and perhaps one for the answer."""
+        return len(self.options) + (not self.is_answered_later)
 
 
 class Draft(Struct, frozen=True):

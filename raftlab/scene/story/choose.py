@@ -66,6 +66,7 @@ class Story(Struct, frozen=True):
     commits: Commits
     start: int = 0
     lines: Sequence[StoryLine] = ()  # An author has written these captions.
+    planned_run: Timeline | None = None  # A user's actions have left this run.
 
     def with_beats(self, beats: Sequence[Beat]) -> Story:
         """Return the story with other beats of the same run."""
