@@ -52,8 +52,8 @@ class Table(Struct, frozen=True):
         names = [tr("you") if it == "you" else it for it in self.names]
         if self.kind == "round-trips":  # A name such as "n1 in Paris" has a translation.
             names = [tr(it) for it in self.names]
-        elif self.kind == "sessions" and not heading:  # The table of the clients has a row with the same name.
-            names = [tr("last number ({client})", client=it) for it in names]
+        elif self.kind == "sessions":  # The table of the clients has a row with the client's name.
+            names = [tr("last request of {client}", client=it) for it in names]
         elif self.kind == "remembers" and not heading:
             names = [tr("disk of {node}:", node=it) for it in names]
         elif self.kind == "clocks" and heading:
@@ -321,7 +321,7 @@ KINDS: Final = {
     "commits": (tr("The commit index of {nodes}"), _commits),
     "remembers": (tr("node"), _remembers),
     "keys": (tr("The newest value in the cluster"), _keys),
-    "sessions": (tr("Each node's list: the number of the last request that it has applied"), _sessions),
+    "sessions": (tr("What each node has on its list"), _sessions),
     "voters": (tr("The list of voters on {nodes}"), _voters),
     "hears": (tr("The working links of {nodes}"), _hears),
     "clients": (tr("What the clients know"), _clients),

@@ -43,13 +43,15 @@ def draw_cell(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:
     if layout.shows_only_terms:
         return [box, draw_label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
     found: list[Shape] = [box]
-    has_room_above = not (layout.are_rows_close or layout.places.bars_on_top)
-    if cell.is_skipped and has_room_above:  # Inside the box, a small "✗" looks like the key x.
-        words = tr_as("entry", "skipped")
-        size = size_to_fit(words, 34, width, bold=True)
-        found.append(draw_label(f"{key} skipped", x + width / 2, top - 12, words, size, theme.ink))
-    else:
+    if layout.are_rows_close or layout.places.bars_on_top:
         cell = replace(cell, text=cell.skip_mark + cell.text)
+    else:  # Inside the box, a request number is too small, and a "✗" looks like the key x.
+        words = tr_as("entry", "skipped") if cell.is_skipped else ""
+        if cell.request and not layout.has_tall_entries:
+            number = f"#{cell.request.number} "
+            words, cell = (number + words).strip(), replace(cell, text=cell.text.removeprefix(number))
+        size = size_to_fit(words, 34, width, bold=True)
+        found += [draw_label(f"{key} above", x + width / 2, top - 9, words, size, theme.ink)] if words else []
     notch, inset = 0.0, 0 if cell.state == "committed" else 4
     needs_two_lines = _two_lines(cell.text) and size_to_fit(cell.text, 36, width - 26, mono=True) < 30
     if height >= WITH_STRIPE and not needs_two_lines and layout.picture.names_terms:
