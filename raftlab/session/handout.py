@@ -87,7 +87,8 @@ def _steps(part: Part) -> Iterator[LectureScreen]:
     """Yield the final picture of each beat. A question gets a second picture with its answer."""
     show = part.begin().whole_show()
     for at, beat in enumerate(show.beats):
-        for is_revealed in (False, True) if beat.question and beat.question.options else (None,):
+        has_answer = beat.question and beat.question.options and not beat.question.is_answered_later
+        for is_revealed in (False, True) if has_answer else (None,):
             scene = show.scene(at, show.result_ms(at), is_revealed=is_revealed)
             is_rule = bool(part.rule) and scene.sentence == part.rule
             yield LectureScreen(scene, is_rule=is_rule, is_modified=part.begin().has_modified_label(at))

@@ -235,7 +235,7 @@ class Player:
                 return True
             self.finish()  # Nothing moves in this beat, so its result is already on the screen.
         question = self.current_beat.question
-        if question is not None and self._presses <= len(question.options) and not self.action_follows:
+        if question is not None and self._presses < question.presses and not self.action_follows:
             self._presses += 1  # Each press highlights the next option. The last press reveals the answer.
             return True
         if self._has_no_next_beat:
@@ -260,7 +260,7 @@ class Player:
         """Show the answer to a question at once, without highlighting each option first."""
         if question := self.current_beat.question:
             self.finish()
-            self._presses = len(question.options) + 1
+            self._presses = question.presses
 
     def back_in_question(self) -> bool:
         """Undo the last "next" at a question. Return False if there is none."""

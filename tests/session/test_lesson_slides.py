@@ -8,6 +8,7 @@ from math import dist
 import pytest
 from msgspec.structs import replace
 
+from raftlab.content import data_path
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
@@ -16,10 +17,11 @@ from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
 from raftlab.scene.show import Show
-from raftlab.session.lesson.slide_texts import paragraphs, plain
-from raftlab.session.parts import lesson_parts
+from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
+from raftlab.session.parts import lecture_parts, lesson_parts
 from raftlab.session.presenter import Presenter
 from raftlab.tutor.library import lesson_names, open_lesson
+from raftlab.view.markdown import blocks
 from tests.scene.test_drawing import box, covers
 
 parts_of = cache(lesson_parts)
@@ -53,9 +55,11 @@ def test_each_question_comes_after_its_situation_and_before_its_whole_reason(nam
         asked = words_on(LectureScreen(question_of(show)))
         assert all(paragraphs(it)[0] in asked for it in (own.goal, *own.options.values()))
         at = question_of(show).beat
-        for text, slides in ((own.text, show.slides[:at]), (own.right, show.slides[at + 1 :])):
+        for text, slides in ((own.text, show.slides[: at + 1]), (own.right, show.slides[at + 1 :])):
             told = " ".join(part for it in slides for part in (it.sheet.sentence, it.sheet.reason, *it.text) if part)
-            assert re.sub("[()]", "", " ".join(paragraphs(text))) in re.sub("[()]", "", told)
+            wanted = (it for paragraph in paragraphs(text) for it in sentences_of(re.sub("[()]", "", paragraph)))
+            in_order = ".*".join(map(re.escape, wanted))
+            assert re.search(in_order, re.sub("[()]", "", told))
 
 
 @pytest.mark.parametrize("name", lesson_names())
@@ -100,20 +104,31 @@ def test_a_teacher_can_change_the_cluster_that_is_shown_alone() -> None:
 
 
 def test_a_hall_reads_what_to_do_without_the_keys_of_the_terminal() -> None:
-    text = "Is it **safe**? Press `enter`, and watch. Send an\nentry with `p`.\n\n    a  1\n\n```\nb  2\n```"
+    text = "Is it **safe**? Press `enter`, and watch. Send an\nentry (`p`).\n\n    a  1\n\n```\nb  2\n```"
 
     assert paragraphs(text) == ("Is it safe? Watch. Send an entry.", "    a  1", "    b  2")
 
 
 def test_a_hall_reads_what_to_do_without_the_buttons_of_the_site() -> None:
-    assert paragraphs('Press "Watch" (`enter`), and count the votes.') == ("Watch, and count the votes.",)
+    assert paragraphs('Press "Watch" (`enter`), and count the votes.') == ("Count the votes.",)
     assert paragraphs("先按“切断网络”（`/`）。哪个？按“观看”（`enter`）。") == ("哪个？",)
     assert paragraphs("按“观看”（`enter`），数一数选票。") == ("数一数选票。",)
 
 
 def test_a_hall_reads_no_sentence_that_only_explains_a_key() -> None:
-    assert paragraphs("`x` is 1. `e` starts an election. With `e`, a timer runs out. Win.") == ("`x` is 1. Win.",)
-    assert plain('You can remove a node (`m`). For this, move it to "not in the cluster".') == "You can remove a node."
+    assert plain('`x` is 1. First press "Cut the network" (`/`). Win.') == "`x` is 1. Win."
+    assert plain("You can remove a node. (Open the choices (`m`), and move it.)") == "You can remove a node."
+
+
+def test_only_these_sentences_of_the_lessons_are_left_out_because_of_a_button() -> None:
+    steps = [it for name in lesson_names() for it in open_lesson(name)[1].steps.values()]
+    texts = [it.text for step in steps for it in blocks("\n\n".join((step.text, step.goal, step.right))) if it.text]
+
+    assert {it for text in texts for it in sentences_of(text) if not plain(it) and it[0] != "("} <= {
+        'Press "Watch" (`enter`).',
+        'First press "Cut the network" (`/`).',
+        'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
+    }
 
 
 def test_logs_that_decide_an_election_are_large() -> None:
@@ -135,7 +150,7 @@ def test_a_hall_hears_which_disks_become_slow() -> None:
 
 
 def test_a_chinese_slide_names_no_keys():
-    assert plain("按 `p` 写入 `x=2`（`enter`）。按 `c` 让节点崩溃，按 `r` 重启。") == "写入 `x=2`。"
+    assert plain("按 `p` 写入 `x=2`（`enter`）。然后按 `r`。") == "写入 `x=2`。"
 
 
 def test_a_slide_has_no_marks_for_emphasis() -> None:
@@ -217,8 +232,8 @@ def test_no_slide_names_a_key_of_the_terminal() -> None:
 
 
 def test_a_slide_names_no_arrow_keys() -> None:
-    assert plain("**Compare the files** with ← and →.") == "Compare the files."
-    assert plain("请用 ← 和 → **比较三个文件**。") == "请比较三个文件。"
+    assert plain("**Compare the files** (`←`, `→`).") == "Compare the files."
+    assert plain("请**比较三个文件**（`←`、`→`）。") == "请比较三个文件。"
 
 
 @pytest.mark.parametrize("name", lesson_names())
@@ -461,8 +476,8 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
     ("lesson", "step", "sentence", "words"),
     [
         ("exactly-once", "again", "n2 commits", "n3 hasn't heard of the commit yet"),
-        ("exactly-once", "session", "Entries 2 and 3", "request number `#1`"),
-        ("exactly-once", "session", "Alice repeats request #1", "#1 add x 1"),
+        ("exactly-once", "session", "The answer is B.", "request number `#1`"),
+        ("exactly-once", "session", "Alice repeats request #1", "#1 term 1 add x 1"),
         ("exactly-once", "session", "So the node doesn't run", "the node's list already has `#1`"),
         ("exactly-once", "safe-command", "Goal:", "`if x==2 then x=2`"),
         ("a-real-outage", "the-line", "Goal:", "received a MsgAppResp message with higher term"),
@@ -539,3 +554,47 @@ def test_the_label_of_the_last_bar_keeps_its_distance_from_the_table() -> None:
     found = {text.text: box(text) for text in texts(it.view())}
 
     assert found["The time until each election timer runs out"][1] - found["3 of 5 votes"][3] > 12
+
+
+def test_the_answer_follows_the_run_and_has_its_reason() -> None:
+    it, screens = step_of("elections", "two-candidates"), list[str]()
+    while "The answer" not in words_on(it.view()):
+        screens.append(words_on(it.view()))
+        it.player.next()
+        it.player.finish()
+
+    assert "n1 becomes the leader" in screens[-1]
+    assert "Each node votes only once in a term." in it.view().scene.reason
+    assert it.view().scene.is_revealed
+
+
+def test_a_question_does_not_repeat_the_whole_slide_before_it() -> None:
+    assert step_of("exactly-once", "again").player.show.slides[0].question
+
+
+def test_a_slow_request_to_a_rival_crosses_no_labels() -> None:
+    it = step_of("elections", "two-candidates")
+    it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if "too" in beat.sentence))
+
+    assert [it.flight.target for it in it.view().scene.flying] == ["n3"]
+
+
+def test_the_last_row_can_read_a_request_number_and_the_list_of_a_node() -> None:
+    it = step_of("exactly-once", "session")
+    it.player.go_to_end()
+
+    assert min(it.size for it in texts(it.view()) if it.text == "#1") >= 30
+    assert "last request of Alice n1: down" in words_on(it.view())
+
+
+@pytest.mark.parametrize(("scene", "beat", "keys"), [(11, 3, "w"), (12, 8, "3/")])
+def test_a_what_if_keeps_the_lists_of_voters_free(scene: int, beat: int, keys: str) -> None:
+    it = Presenter(lecture_parts(data_path("lessons") / "lecture" / "lecture.yaml"))
+    it.go(scene - 1)
+    it.player.go(beat)
+    for key in keys:
+        it.press(key)
+    it.player.finish()
+
+    assert "old list: n1 n2 n3" in words_on(it.view())
+    assert not any(covers(*pair) for pair in combinations(texts(it.view()), 2))

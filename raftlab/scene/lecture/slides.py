@@ -35,6 +35,7 @@ class Slide(Struct, frozen=True):
         title: This is the heading of the nodes or of the table.
         moment: The nodes show this timeline at this position. A teacher can continue the run from there.
         clusters: These pictures appear side by side with their titles, instead of the sheet's nodes.
+        answered: The slide shows the options of this question, and highlights the right one.
         items: These texts belong to a question, such as sentences to put in order.
         waiting: These messages are on their way, and don't move.
         lead_in: This sentence replaces the sheet's sentence while messages are on their way.
@@ -50,6 +51,7 @@ class Slide(Struct, frozen=True):
     text: tuple[str, ...] = ()
     items: tuple[str, ...] = ()
     question: Question | None = None
+    answered: Question | None = None
     waiting: tuple[Flying, ...] = ()
     is_still: bool = False
     is_bold: bool = False
@@ -98,5 +100,7 @@ class SlideShow(SheetShow):
             if len(before.rows) == len(slide.sheet.rows):  # The nodes must show the result first, and then the table.
                 slide = replace(slide, sheet=before, values=slide.values and self.slides[number - 1].values)
         scene = super().scene(number, at_ms, by_key=by_key, **answer)
+        if slide.answered:
+            scene = replace(scene, question=slide.answered, is_revealed=True)
         reason = scene.reason or (slide.sheet.reason if slide.question else "")
         return SlideScene(*astuple(replace(scene, reason=reason, flying=scene.flying + slide.waiting)), slide=slide)

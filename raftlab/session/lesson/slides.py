@@ -1,4 +1,4 @@
-"""Turn a step of a lesson into slides: the situation, the question, what happens, and why."""
+"""Turn a step of a lesson into slides: the situation, the question, what happens, the answer, and why."""
 
 from __future__ import annotations
 
@@ -68,30 +68,45 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         choice = tr("Choose from: {commands}", commands=commands) if len(step.offer) > 1 else ""
         slides.append(_with_caption(page, tr("Goal: {text}", text=title), choice))
         slides += [_with_caption(page, it) for it in _chosen_commands(step) if choice]
-    if step.answer:
-        question = _question(play)
+    question = _question(play) if step.answer else None
+    if question:
         if step.options and not slides[-1].text:
             asked = _with_caption(page, title, _reminder(words.text))
         else:
             asked = replace(_with_caption(page, title), text=paragraphs(words.text))
+        if _whole_caption(slides[-1]) in asked.sheet.reason:
+            slides.pop()  # The slide of the question has the same words.
         slides.append(replace(asked, question=question, items=_parts_of_question(play, solved=False)))
-        title = question.because
     slides += _solution(show)
     if task and show.board and (rows := play.boards[-1].choices_on_slide()):
         slides[task.last_slide] = Slide(Sheet(slides[task.last_slide].sheet.sentence, rows=rows), is_still=True)
     page = _page(show)
-    if solved := _parts_of_question(play, solved=True):
-        slides.append(replace(_with_caption(page, title), text=solved))
-        title = play.words.title
-    return slides + _text_slides(page, words.right, title=title), task
+    return slides + (_answer(play, page, question) if question else _text_slides(page, words.right, title=title)), task
 
 
 def _question(play: LessonPlay) -> Question:
     step = play.step
-    if not step.options:
-        return Question((), 0, tr("The answer is {answer}.", answer=step.spoken_answer))
-    options, right = tuple(plain(it.label) for it in play.choices), step.options.index(step.answer)
-    return Question(options, right, tr("The answer is {answer}.", answer=LETTERS[right]))
+    options = tuple(plain(it.label) for it in play.choices) if step.options else ()
+    right = step.options.index(step.answer) if options else 0
+    answer = tr("The answer is {answer}.", answer=LETTERS[right] if options else step.spoken_answer)
+    return Question(options, right, answer, is_answered_later=True)
+
+
+def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:
+    """Return the slides with the answer and its explanation. They follow the run, because they talk about its end."""
+    words = play.words.steps[play.step.id]
+    if solved := _parts_of_question(play, solved=True):
+        answer = replace(_with_caption(page, question.because), text=solved)
+        return [answer, *_text_slides(page, words.right, title=play.words.title)]
+    first, *rest = _text_slides(page, words.right, title=question.because) or [_with_caption(page, "")]
+    if not first.text:
+        answer = _with_caption(page, question.because, _whole_caption(first))
+        first = replace(answer, earlier=plain(words.goal), answered=question if question.options else None)
+    return [first, *rest]
+
+
+def _whole_caption(slide: Slide) -> str:
+    return sentences(slide.sheet.sentence, slide.sheet.reason)
 
 
 def _parts_of_question(play: LessonPlay, *, solved: bool) -> tuple[str, ...]:

@@ -309,7 +309,8 @@ class Presenter:
             next_option = 0 if scene.lit is None else scene.lit + 1
             if not player.playing and next_option < len(question.options):
                 return tr("Hands up for {letter}!", letter=LETTERS[next_option]), ""
-            return tr("The right answer is {letter}.", letter=LETTERS[question.right]), question.because
+            if not question.is_answered_later:
+                return tr("The right answer is {letter}.", letter=LETTERS[question.right]), question.because
         if beat := player.next_beat:
             return beat.caption, beat.reason
         return ("" if player.has_acted else tr("This scene has no more steps.")), ""
