@@ -423,6 +423,16 @@ def test_after_a_crash_the_learner_can_choose_the_next_candidate() -> None:
     assert show.play.session.state().leader() is None
 
 
+def test_the_learner_can_also_choose_the_candidate_if_another_leader_would_lose_the_task() -> None:
+    show = course_step("figure-8", "erase")
+    for command in (Crash("n1"), Restart("n5")):
+        show.do(command)
+        told(show)
+
+    assert show.learners_turn
+    assert {it.current_term for it in show.play.session.state().nodes.values()} == {4}
+
+
 def test_while_a_task_waits_for_the_learner_the_table_shows_the_moment_of_the_picture() -> None:
     show = course_step("partition-recovery", "vanish")
     for command in (Crash("n2"), Restart("n5")):
@@ -796,8 +806,8 @@ CUT_OFF_N1 = Partition((("n1",), ("n2", "n3")))
 @pytest.mark.parametrize(
     ("commands", "last"),
     [
-        ((CUT_OFF_N1, Restart("n3")), "n2 does not vote for n3."),
-        ((Crash("n2"), CUT_OFF_N1, Restart("n3"), SetTimer("n3", 0)), "n3 has only 1 of 3 votes."),
+        ((CUT_OFF_N1, Restart("n3"), SetTimer("n3", 0)), "n2 does not vote for n3."),
+        ((Crash("n2"), CUT_OFF_N1, Restart("n3"), SetTimer("n3", 0), SetTimer("n3", 0)), "n3 has only 1 of 3 votes."),
     ],
 )
 def test_a_failed_try_ends_with_the_beat_that_the_verdict_is_about(commands: tuple, last: str) -> None:
