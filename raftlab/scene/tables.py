@@ -61,9 +61,9 @@ class Table(Struct, frozen=True):
         elif self.kind == "clocks":
             names.append(tr_as("lease", "limit"))
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
-        if self.kind in _IN_ONE_ROW and not heading:
-            times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)
-            return ((Box(_IN_ONE_ROW[self.kind]), Box(times, "strong")),)
+        if self.kind in _IN_ONE_ROW and (not heading or self.kind == "commits"):  # Commit indexes have no bars.
+            numbers = Box("  ".join(f"{name.text.partition(' ')[0]}: {it.text}" for name, it in rows), "strong")
+            rows = [(numbers,) if heading else (Box(_IN_ONE_ROW[self.kind]), numbers)]
         titles = (title.format(nodes=listed(self.names)), *_COLUMNS.get(self.kind, ()))
         return ((), tuple(Box(it, "muted") for it in titles), *rows) if heading else tuple(rows)
 

@@ -44,6 +44,10 @@ def test_the_last_picture_says_what_is_missing(name, step, key, words):
     assert words in on_phone(name, step, is_solved=True)[key][2]
 
 
+def test_all_commit_indexes_share_one_row():
+    assert "n1: 1  n2: 0  n3: 0  n4: 0  n5: 0" in at("commit", "who-tells", width=390, height=844).view.text
+
+
 def test_the_line_under_a_log_keeps_its_label_when_the_log_grows():
     shapes = on_phone("commit", "crash-it-now", is_solved=True)
 
