@@ -59,6 +59,17 @@ def test_the_rules_have_plain_names_and_headings_and_the_scenarios_own_rule_come
     assert not any(name in reader.view.text for name in VARIANT_IDS)
 
 
+def test_a_harmless_run_with_a_broken_rule_gets_a_verdict_at_its_end():
+    reader = Reader("#/watch/leader-crash?off=commit-old-term-by-counting")
+    assert "no safety guarantee" not in reader.view.text
+
+    reader.send({"key": "end"})
+
+    assert "has broken no safety guarantee" in reader.view.text
+    assert (harmful := "#/watch/figure-8?off=commit-old-term-by-counting") in values(reader, "href")
+    assert "no safety guarantee" not in Reader(f"{harmful}&step=99").view.text
+
+
 def test_the_menu_lists_only_the_actions_that_are_possible_now():
     reader = Reader(LED)
     reader.use("More")

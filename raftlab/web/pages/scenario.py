@@ -11,6 +11,7 @@ from raftlab.core.rulebook import RULES_BY_SUBJECT, VARIANTS_BY_ID
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
 from raftlab.scene.scene import LETTERS, Scene
+from raftlab.scene.story.ending import damage_in
 from raftlab.session.experiment import Experiment, Replay, act_within_limits
 from raftlab.session.questions import Choice, Field, Option
 from raftlab.view.modified import modified_label
@@ -153,8 +154,19 @@ class ScenarioPage(Page):
         label = tag("p.modified", off and modified_label((off,)))
         # On a phone, the buttons are below the card. So scroll back to the picture after each action.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
-        parts = (label, caption(scene), picture, self._options(scene), self._controls(scene))
+        parts = (label, caption(scene), picture, self._options(scene), self._verdict(), self._controls(scene))
         return tag("div.card", parts, data_reveal=run, data_opens_in_place=True)
+
+    def _verdict(self) -> Element:
+        """At the end of a run with a broken rule, say if all guarantees have held. Otherwise the caption says more."""
+        timeline, variant = self._player.lane.timeline, VARIANTS_BY_ID.get(self._run.off)
+        if not (variant and self._player.at_end and damage_in(timeline, len(timeline)) is None):
+            return tag("p.outcome", role="status")
+        example = f"#/watch/{variant.scenario}?off={variant.id}"
+        is_example = self._name == variant.scenario and self._run.seed == self._run.scenario.seed
+        link = not is_example and tag("a", tr("Watch a run in which this mistake does harm."), href=example)
+        words = tr("So far, this run has broken no safety guarantee of Raft.")
+        return tag("p.outcome", tag("b", words), " ", link, role="status")
 
     def _options(self, scene: Scene) -> Element:
         found, verdict = [], ""
