@@ -200,7 +200,7 @@ async def test_paxos_has_a_proposer_and_no_candidate() -> None:
 
 
 async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
-    screen = screen_at("final-exam", 23)
+    screen = screen_at("final-exam", 24)
     async with showing(lambda: screen, SMALL) as (_, pilot):
         await pilot.press("3", "enter", "4", "enter", "1", "enter", "3", "enter")
         assert not screen.play.passed

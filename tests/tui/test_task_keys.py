@@ -79,7 +79,7 @@ async def test_after_a_test_of_the_old_leader_the_screen_offers_a_new_test_and_a
 
 
 async def test_the_last_line_offers_backspace_after_the_first_digit() -> None:
-    async with showing(lambda: screen_at("final-exam", 22), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("final-exam", 23), SMALL) as (app, pilot):
         assert "backspace" not in words_on(app)
 
         await pilot.press("1")
@@ -241,7 +241,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
         ("tuning", 7, "s n", "x=6 → n2"),
         ("cost", 1, "1 enter n", "7 of 7 confirmed"),
         ("uses", 9, "s n", "✓file=bob"),
-        ("final-exam", 22, "1 s", "This is the solution."),
+        ("final-exam", 23, "1 s", "This is the solution."),
     ],
 )
 async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, keys: str, words: str) -> None:

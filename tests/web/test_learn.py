@@ -38,7 +38,7 @@ def test_the_exam_ends_with_a_report():
     learner.press("e")
     learner.write("Ada")
     assert "Ada" in learner.now["downloads"]["raftlab-report.html"]
-    assert "20 of 20" in learner.view.text
+    assert "21 of 21" in learner.view.text
 
 
 def test_a_second_click_takes_a_sentence_out_of_the_order():
