@@ -15,7 +15,7 @@ from raftlab.diagnose.additions import (
     with_other_stop,
     with_restart_warning,
 )
-from raftlab.diagnose.advice.commands import filled, without_repeated_notes
+from raftlab.diagnose.advice.commands import filled, with_placeholder_notes
 from raftlab.diagnose.advice.completion import completed
 from raftlab.diagnose.advice.jumps import with_jumps
 from raftlab.diagnose.advice.repeats import without_repeats
@@ -161,7 +161,7 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
     return Diagnosis(
         healthy=False,
         headline=main.headline,
-        findings=tuple(with_jumps(without_repeated_notes(urls.in_finding(it))) for it in findings),
+        findings=tuple(with_jumps(urls.in_finding(with_placeholder_notes(it))) for it in findings),
         remarks=_remarks(known, findings),
         missing=known.surely_missing(),
         ending=sentences(SEEMS_OVER, ending) if seems_over and writes != SEEMS_OVER else ending,
@@ -207,7 +207,7 @@ def _with_time_warning(findings: tuple[Finding, ...], known: Evidence) -> Diagno
         return replace(found, healthy=None, headline=sentences(warning, found.headline))
     effect = tr("Some times in the files can be wrong, so this finding can be wrong, too.")
     advice = tuple(filled(it, {}) for it in system_of("etcd-log").advice["clock-difference"])
-    findings = tuple(replace(it, effect=effect, do_first=advice) for it in findings)
+    findings = tuple(with_placeholder_notes(replace(it, effect=effect, do_first=advice)) for it in findings)
     first, *rest = _with_name_notes(findings, known)
     first = replace(first, headline=sentences(warning, first.headline))
     return Diagnosis(False, first.headline, (first, *rest), file_remarks(known), known.surely_missing())

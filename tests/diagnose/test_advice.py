@@ -32,7 +32,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         action = filled(advice, values | {"data_dir": directory, "tested": "n1"})
 
         for name in set(re.findall(r"\b[A-Z][A-Z_]+\b", action.command)) - NO_PLACEHOLDERS:
-            assert re.search(rf"\b{name}\b", action.reason), action.command
+            assert re.search(rf"\b{name}\b", " ".join([*action.placeholder_notes, action.reason])), action.command
 
 
 @pytest.mark.parametrize(("directory", "words"), [("", "directory to"), ("/data", "directory `/data` to")])

@@ -75,7 +75,7 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
     return Action(
         fill(advice.text, values),
         fill(advice.command, words),
-        sentences(*(fill(it, values) for it in _placeholder_notes(advice.command, words)), fill(advice.reason, values)),
+        fill(advice.reason, values),
         advice.is_fallback,
         risk=fill(advice.risk, values),
         purpose=advice.purpose,
@@ -85,6 +85,7 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
         stops=_nodes_in(values, advice.stops),
         needs_nothing=advice.needs_nothing,
         mentions=shown_values(advice.text, values),
+        placeholder_notes=tuple(fill(it, values) for it in _placeholder_notes(advice.command, words)),
     )
 
 
@@ -101,14 +102,13 @@ def _placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
     return [_PLACEHOLDERS[it] for it in names if it in _PLACEHOLDERS]
 
 
-def without_repeated_notes(finding: Finding) -> Finding:
-    """Explain each simple placeholder only in the first action that has it."""
-    actions = list(finding.do_first)
-    for note in (_PLACEHOLDERS[it] for it in _EXPLAINED_ONCE):
-        places = [at for at, it in enumerate(actions) if note in it.reason]
-        for place in places[1:]:
-            parts = actions[place].reason.split(note)
-            actions[place] = replace(actions[place], reason=sentences(*(it.strip() for it in parts)))
+def with_placeholder_notes(finding: Finding) -> Finding:
+    """Begin each reason with the action's `placeholder_notes`. Explain each simple placeholder only once."""
+    simple, actions, explained = {_PLACEHOLDERS[it] for it in _EXPLAINED_ONCE}, [], set[str]()
+    for action in finding.do_first:
+        notes = [it for it in action.placeholder_notes if it not in explained]
+        explained |= simple.intersection(notes)
+        actions.append(replace(action, reason=sentences(*notes, action.reason), placeholder_notes=()))
     return replace(finding, do_first=tuple(actions))
 
 
@@ -128,8 +128,8 @@ def with_endpoints(known: Evidence, finding: Finding) -> Finding:
             TLS_NOTE if needs_tls_note else "",
             _USER_NOTE if action is first_command and known.history.first("auth-enabled") else "",
         )
-        reason = sentences(RUNNING_NODE if action is first_placeholder else "", action.reason)
-        return replace(action, note=note, reason=reason)
+        running_node = (RUNNING_NODE,) if action is first_placeholder else ()
+        return replace(action, note=note, placeholder_notes=running_node + action.placeholder_notes)
 
     return replace(finding, do_first=tuple(map(explained, actions)))
 

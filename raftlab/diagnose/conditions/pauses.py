@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
+from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, EVER, LOCK_WARNING, MOMENT, REPORT_DELAY, SECOND, SLACK
 
 _SHORTEST_PAUSE: Final = SECOND
@@ -100,21 +101,15 @@ def find_waiting_vote_requests(case: Case) -> bool:
 
 def find_silence_of_follower(case: Case) -> bool:
     """Find a time in which the node doesn't answer and logs nothing, if the same process continues later."""
-    history, node, error = case.history, case.node, case.logged.error
-    # A paused process still accepts connections, so an error while connecting shows other trouble.
-    if not history.is_etcd or (error and "timeout" not in error) or "dial tcp" in error:  # not translated
+    history, node = case.history, case.node
+    before = history.last("line", node, end_us=case.start_us)
+    if not (history.is_etcd and before and _can_come_from_a_pause(case.logged.error)):
         return False
-    wakes = history.first("line", node, case.start_us - ELECTION_TIME)
-    # Without such a line, the node can still wake up for the shutdown at the end of the files.
-    wakes_us = wakes.at_us if wakes else history.last_us.get(node, -EVER)
-    if not (before := history.last("line", node, end_us=case.start_us)):
-        return False
-    if earlier_us := history.line_times_us(node, case.start_us - ELECTION_TIME, wakes_us - MOMENT):
-        wakes, wakes_us = None, earlier_us[0]  # The node's first line has no event, so no step can show it.
+    wakes, wakes_us = _end_of_silence(case)
     lasts_long_enough = wakes_us > max(case.start_us + _SHORTEST_PAUSE, case.last.at_us - REPORT_DELAY)
     # A second process logs "already-running", so this line doesn't show that the node continues.
     is_second_process = history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)
-    if not (lasts_long_enough and _continues(history, node, wakes_us)) or is_second_process:
+    if is_second_process or not lasts_long_enough or not _continues(history, node, wakes_us):
         return False
     case.mark("wakes", wakes)
     case.end_us = min(wakes_us, case.end_us + _ALL_TIMEOUTS)
@@ -122,6 +117,22 @@ def find_silence_of_follower(case: Case) -> bool:
         last_us = history.line_times_us(node, before.at_us, case.start_us)[-1]
         case.mark("before_wakes", replace(before, at_us=last_us))
     return _all_its_connections_time_out(case, wakes_us) or not _writer_can_be_cut_off(case)
+
+
+def _can_come_from_a_pause(error: str) -> bool:
+    """Return whether a connection has no error text or a timeout. A paused process still accepts connections."""
+    return not error or ("timeout" in error and "dial tcp" not in error)  # not translated
+
+
+def _end_of_silence(case: Case) -> tuple[Sign | None, int]:
+    """Return the line with which the silent node continues, and its time. The line is None if it has no event."""
+    history, from_us = case.history, case.start_us - ELECTION_TIME
+    line = history.first("line", case.node, from_us)
+    # Without such a line, the node can still wake up for the shutdown at the end of the files.
+    at_us = line.at_us if line else history.last_us.get(case.node, -EVER)
+    if earlier_us := history.line_times_us(case.node, from_us, at_us - MOMENT):
+        return None, earlier_us[0]
+    return line, at_us
 
 
 def _all_its_connections_time_out(case: Case, wakes_us: int) -> bool:

@@ -100,6 +100,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
         stops: The text tells the user to stop or restart these nodes, one at a time.
         needs_nothing: The text says that there is nothing to do.
         mentions: These values, such as the names of nodes, were filled into the text.
+        placeholder_notes: These sentences explain the placeholders in `command`. They move into `reason` at the end.
     """
 
     text: str
@@ -115,6 +116,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     stops: tuple[str, ...] = ()
     needs_nothing: bool = False
     mentions: frozenset[str] = frozenset()
+    placeholder_notes: tuple[str, ...] = ()
 
 
 class Advice(Action, frozen=True):
