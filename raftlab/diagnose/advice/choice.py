@@ -14,7 +14,7 @@ from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory
-from raftlab.diagnose.outcome import State, is_rebuilt
+from raftlab.diagnose.outcome import State, is_rebuilt, not_back_after
 from raftlab.diagnose.playbook import Action, Advice, System, kinds_with
 from raftlab.language import sentences, tr
 
@@ -22,6 +22,7 @@ _SIGNS_TO_READ: Final = 1000
 """The first signs of a trace are enough to recognize the program that has written the files."""
 _TO_START: Final = ("new_voter", "silent_old_voters", "also_silent")
 """The advice starts or removes the nodes in these placeholders."""
+_ABSENT: Final = ("to_restart", "ended_with_error", "silent")
 
 
 def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
@@ -53,6 +54,10 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
     # If a start can still help, keep this advice: the next step can destroy data.
     cannot_start = without_id & known.history.gone()
     values = values | {key: [it for it in values.get(key) or () if it not in cannot_start] for key in _TO_START}
+    if case.kind in ("majority-lost", "no-majority") and not case.is_back:
+        # A node that lacks confirmed entries must not help to elect a leader. It has its own finding.
+        stale = not_back_after(known.history, ("entries-missing",))
+        values |= {key: [it for it in values.get(key) or () if it not in stale] for key in _ABSENT}
     return tuple(sorted(fitting(known, advice, values), key=lambda it: not it.repair_first))
 
 

@@ -12,11 +12,13 @@ from __future__ import annotations
 from typing import Final
 
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.playbook import kinds, kinds_with
 from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, REPORT_DELAY, START_TIME
 
 _WELL_BEFORE: Final = 2 * REPORT_DELAY
 """Two cases that are further apart than this can't be late reports of the same trouble."""
+_LEADER_PAUSES: Final = ("paused", "paused-leader")
 
 
 def ranked(cases: list[Case]) -> list[Case]:
@@ -25,6 +27,9 @@ def ranked(cases: list[Case]) -> list[Case]:
     slow = (it for it in cases if it.kind in kinds_with("slows-clients"))
     in_order = iter(sorted(slow, key=lambda it: (not it.slowness.failures, it.last_leader != it.node)))
     cases = [next(in_order) if it.kind in kinds_with("slows-clients") else it for it in cases]
+    # Pauses of leaders have two kinds, but they are equally important.
+    pauses = iter(sorted((it for it in cases if it.kind in _LEADER_PAUSES), key=lambda it: it.start_us))
+    cases = [next(pauses) if it.kind in _LEADER_PAUSES else it for it in cases]
     return list(dict.fromkeys(it for case in _urgent_first(cases) for it in (case.later_error, case) if it))
 
 
@@ -68,6 +73,16 @@ def _cannot_end_the_outage(case: Case, outage: Case) -> bool:
     was_earlier = _is_over(case) and case.end_us < outage.start_us
     can_wait = spares_voters or was_earlier or case.kind == "new-database"  # Its repair needs a majority.
     return case.kind in kinds_with("spares-the-cluster") or (_lasts(outage) and can_wait)
+
+
+def _is_before_a_larger_loss(case: Case, outage: Case) -> bool:
+    """Return whether an error stops a node, and later the cluster loses so many others that it has no majority."""
+    if outage.kind not in ("majority-lost", "no-majority") or not (case.has("exits") and _lasts(outage)):
+        return False
+    absent = outage.nodes if outage.kind == "majority-lost" else outage.election.silent
+    lost_later = {*absent} - {*case.nodes, *outage.stops.ended_with_error}
+    is_earlier = case.start_us + REPORT_DELAY < outage.start_us
+    return is_earlier and bool(lost_later) and not is_majority({*outage.voters} - lost_later, outage.voters)
 
 
 def _is_only_a_restart(case: Case, other: Case) -> bool:
@@ -146,6 +161,7 @@ def _is_shorter_than_refusals(case: Case, other: Case) -> bool:
 
 _REASONS_TO_WAIT: Final = (
     _cannot_end_the_outage,
+    _is_before_a_larger_loss,
     _is_only_a_restart,
     _is_a_restart_during,
     _is_part_of_a_mixed_restore,
