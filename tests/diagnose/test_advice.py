@@ -62,13 +62,13 @@ def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> 
 def test_each_alternative_begins_with_its_condition() -> None:
     for advice in system_of("etcd").advice.values():
         for text in (it.text for it in advice if it.is_fallback):
-            assert re.match(r"(\{\?!?\w+\})*(If|Or, if) ", text), text
+            assert re.match(r"(\{\?!?\w+\})*(If|Or, if|From a [\w' ]+: if) ", text), text
 
 
 def test_an_alternative_follows_only_an_action_that_has_a_condition() -> None:
     for advice in system_of("etcd").advice.values():
         for first, second in pairwise(advice):
-            assert not second.is_fallback or re.match(r"(\{\?!?\w+\})*(If|When) ", first.text), first.text
+            assert not second.is_fallback or re.match(r"(\{\?!?\w+\})*(If|When|From a [\w' ]+: if) ", first.text)
 
 
 def test_a_repair_that_is_left_out_takes_its_alternative_with_it() -> None:
@@ -314,7 +314,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
     story = "healthy; 5 b stops; 8 a stops; 9 c stops"
     text = advice_after(tmp_path / "logs", story, a=f"20.000000 {WRONG_CHECKSUM}", b=f"15.000000 {WRONG_CHECKSUM}")
 
-    assert "start the nodes one at a time" in text
+    assert "Do this for all such nodes, one at a time" in text
     assert "The cluster needs a majority" not in text
 
 
@@ -519,8 +519,8 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
     ("name", "numbers"),
     [
         ("forcenew-35", "1 2 3 4 5a 5b 6 7 8"),
-        ("torn-35", "1 2 3a 3b 4 5 6 7 8 9 10 11"),
-        ("addstop-35", "1 2 3 4 5 6 7 8 9 10 11"),
+        ("torn-35", "1 2 3a 3b 4 5a 5b 6 7 8 9 10 11"),
+        ("addstop-35", "1 2 3 4 5 6a 6b 7 8 9 10 11"),
     ],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:

@@ -147,7 +147,7 @@ def test_the_ending_names_the_old_leader_whose_file_just_ends() -> None:
     assert "raftlab can't tell whether n3 still runs after 07:31:04." in diagnosed(OUTAGES / "emptyrepair-35").ending
 
 
-REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status.*--skip-hash-check.*endpoint hashkv"
+REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status.*--skip-hash-check.*endpoint hashkv"
 
 
 @pytest.mark.parametrize(
@@ -185,8 +185,8 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),
         ("two-backups", "most nodes have the wrong values", "Repair n1, n2 and n3"),
         ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
-        ("stale-survivor", "status DB.*gives an error or revision 0.*WAL can still have.*restore DB", "restore FILE"),
-        ("stale-survivor", "two steps once. If there is still no revision", "two steps[.]"),
+        ("stale-survivor", "gives an error or revision 0.*WAL can still have.*status DB.*restore DB", "restore FILE"),
+        ("stale-survivor", "alone for 10 s once more. If there is still no revision", "two steps|nodes together"),
         ("hanging-starts", "n2 and n3 began to start.*n3 begins a new start.*directories are empty", "are down"),
         ("hanging-starts", "first: Check whether n2 and n3 hang", "or earlier. Too few|Start n2|Enough nodes ran"),
         ("rolled-back", "database can lack the last confirmed writes", "one at a time"),
@@ -203,7 +203,11 @@ REBUILD = "copy each node's data.*start the nodes one at a time.*snapshot status
         ("rolled-back", "merge.txt.*writes in the old WALs", "version that you have restored"),
         ("forced-after-crash", "Leader n2 probably crashed", "n3 replaced it"),
         ("both-forced", "remove this flag.*snapshot restore DB", "restore FILE"),
-        ("no-snapshots", "Perhaps a `.snap` file.*If half or more.*only those with a WAL", "can't use its Raft log"),
+        (
+            "no-snapshots",
+            "Perhaps a `.snap` file.*If half or more.*Don't start a node without `.wal` files",
+            "can't use its Raft log",
+        ),
         ("unseen-stop", "from 10:15:26 or earlier.*move n2's data directory", "From about 10:15:26"),
         ("rolled-back", "last keys.*snapshot restore.*raftlab etcd writes.*hashkv.*watch keys", "a key that the"),
     ],

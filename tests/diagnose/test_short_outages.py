@@ -56,6 +56,8 @@ LINES = {
     "sends-pre-vote": RAFT + "[logterm: 2, index: 9] sent MsgPreVote request to {0} at term {1}",
     "hears-old": RAFT + "[term: {1}] ignored a MsgPreVoteResp message with lower term from {0} [term: 2]",
     "refuses": RAFT + "[logterm: 2, index: 9, vote: 0] rejected MsgVote from {0} [logterm: 2, index: 5] at term {1}",
+    "refuses-pre-vote": RAFT + "[logterm: 3, index: 9, vote: b] rejected MsgPreVote from {0} [logterm: 2, index: 5] "
+    "at term {1}",
     "gives-up": RAFT + "stepped down to follower since quorum is not active\n" + RAFT + "became follower at term {0}",
     "sees-term": RAFT + "[term: 2] received a MsgAppResp message with higher term from {0} [term: {1}]\n"
     "I | raft: {node} became follower at term {1}",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
@@ -13,6 +14,7 @@ from raftlab.core.notes import PLACE
 from raftlab.diagnose import as_text
 from raftlab.diagnose.playbook import system_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed, recorded
+from tests.diagnose.test_short_outages import write_logs
 
 REPAIRS = OUTAGES.parent / "during-repairs"
 
@@ -209,3 +211,52 @@ def test_one_step_checks_the_disks_of_all_nodes_that_work_again() -> None:
 
     assert "on the machines of n1, n2 and n3" in text
     assert "The steps above" not in text
+
+
+def test_a_user_with_only_a_backup_goes_straight_to_the_restore() -> None:
+    text = answer("three-crash-together")
+    (number,) = re.findall(r"a\. From a node's data: .*b\. From a backup: .*?Then go to step (\d+)\.", text, re.DOTALL)
+
+    assert f"  {number}. If you have chosen a file, restore each node from it." in text
+
+
+@pytest.mark.parametrize("three_are_lost", ["40 cde stops; 42 a asks 3", "40 a asks 3; 42 a asks 4; 44 a asks 5"])
+def test_a_lost_majority_comes_before_a_node_with_old_data(three_are_lost: str, tmp_path: Path) -> None:
+    nodes = "cde" if "cde" in three_are_lost else ""
+    start = f"0 ab{nodes} voters 10 11 12 13 14; 1 ab follows c 2; 20 b starts 2; 20.1 b lacks-entries 2"
+    write_logs(f"{start}; {three_are_lost}", tmp_path / "logs")
+
+    main, *others = diagnosed(tmp_path / "logs").findings
+
+    assert "majority" in main.headline
+    assert main.do_first[0].mentions == {"c", "d", "e"}
+    assert [it.place_of("prepare-rebuild") is not None for it in (main, *others)] == [True, False]
+
+
+@pytest.mark.parametrize(("seconds", "arrives"), [((22, 24, 26, 28), True), ((28, 28, 28, 28), False)])
+def test_refused_pre_votes_show_that_an_old_leader_can_still_send(
+    seconds: tuple[int, ...], arrives: bool, tmp_path: Path
+) -> None:
+    asks = "; ".join(f"{it} a pre-asks 2" for it in (22, 24, 26, 28, 30))
+    refusals = "; ".join(f"{it}.1 bc refuses-pre-vote a 3" for it in seconds)
+    write_logs(f"healthy; 20 a gives-up 2; 21 b leads 3; 21 c follows b 3; {asks}; {refusals}", tmp_path / "logs")
+
+    headline = diagnosed(tmp_path / "logs").headline
+
+    assert headline.startswith("a could not hear leader b, but its own messages" if arrives else "a was probably cut")
+
+
+@pytest.mark.parametrize(
+    ("errors", "is_moved"),
+    [
+        (["failed to find database snapshot file"], True),
+        (["failed to find database snapshot file", "wal: file not found"], False),
+    ],
+)
+def test_a_node_without_a_database_file_gets_a_new_one_only_if_it_has_its_wal(
+    errors: list[str], is_moved: bool, tmp_path: Path
+) -> None:
+    fails = "; ".join(f"{20 + at} bc fails {it}" for at, it in enumerate(errors))
+    write_logs(f"healthy; {fails}; 25 a gives-up 2; 30 a asks 3", tmp_path / "logs")
+
+    assert ("move `member/snap` away on b and c" in as_text(diagnosed(tmp_path / "logs"), 900)) == is_moved

@@ -308,40 +308,41 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   rebuild:
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
-      reason: If the node's WAL still has all entries, etcd makes a new database from them at the next start. If the cluster was ever restored from a snapshot, the new database lacks that snapshot's keys. So use a new database only if it has your oldest unchanged keys.
-    - text: "{?with_bad_database}{?!was_restored}If somebody has ever restored this cluster, or if you aren't sure, skip this step. Otherwise, try to avoid a restore, as follows. If you have moved `member/snap`, start the nodes together. Then check that a majority runs, that all running nodes have the same hash, and that they have your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+      reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
+    - text: "{?with_bad_database}{?!was_restored}Quick repair: skip this step unless you are sure that nobody has ever restored this cluster. If you have moved `member/snap`, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. Otherwise remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
-      reason: A majority also applies the last entries in the WAL. For a node that is down, the command prints an error. This error doesn't count as a failed check.
-    - text: "If you rebuild the cluster, start the nodes one at a time, but only those with a WAL. Use their old data and usual flags. Stop each node after 10 s, before you start the next one."
-      reason: "Don't start a node without `.wal` files. It can create an empty WAL. Then it looks healthy, but lacks entries. When a node starts, it updates its database from its WAL. But it can leave out the last confirmed writes."
+      reason: "For a node that is down, the command prints an error. This error doesn't count as a failed check."
+    - text: "If you rebuild the cluster, choose its source: a node's data if any node has data left, and otherwise a backup."
+    - text: "From a node's data: if a node has `.wal` files, start it alone, with its old data and usual flags. Stop it after 10 s. Do this for all such nodes, one at a time."
+      wipes: true
+      reason: "This start updates the node's database from its WAL. Don't start a node without `.wal` files: it can look healthy, but lack entries.\nThen run `etcdutl snapshot status member/snap/db` in each data directory. If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database."
       risk: "{?was_restored}Risk: the files show a restore, so a new database from a WAL can lack the restored keys. Don't start the nodes together, because a leader's new database can overwrite these keys."
+    - text: "From a backup: if no node has data left, choose your newest backup."
+      is_fallback: true
+      wipes: true
+      skips_through: choose-file
     - &choose-file  # Every rebuild chooses its file with this rule. The nodes must be down: etcd locks its database.
       - &compare-files
         text: "{?!two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, choose the one with the highest revision."
+        purpose: choose-file
         command: etcdutl snapshot status DB -w table
-        risk: "Risk: if etcd has made a new database from a WAL, this database can lack the keys of an earlier restore. So the revision alone isn't enough."
-        reason: Run this command for each file. To look for your key, run `grep -cF YOUR_KEY DB`. The result 0 means that the file lacks this key. A higher result can also come from other text in the file, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So if a node was in the majority until the last writes, and its database has your key, prefer it. Older backups can lack changes, and so can nodes that left the majority earlier.
+        risk: "Risk: the revision alone isn't enough. A database that etcd has made from a WAL can lack the keys of earlier restores."
+        reason: "Run this command for each file. If a file lacks your key, `grep -cF YOUR_KEY DB` prints 0. Other text can match too, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So if a node was in the majority until the last writes, and its database has your key, prefer it."
       - <<: *compare-files
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Perhaps there are two versions of the data, for example from before and after a restore. If so, compare only the files of the version whose values you want to keep. If you need both versions, a later step adds the missing keys. Think of an old key that no client has changed. If the cluster was ever restored, this key must be older than that restore. Among the files that have this key, the highest revision is usually the best choice."
         risk: "Risk: a file with a higher revision can lack the keys of the other version, or of an earlier restore. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
-    - text: "{?was_restored}If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then repeat the previous two steps once. If there is still no revision, choose one of the other files."
-      wipes: true
-      reason: Use a new database only if it has your oldest unchanged keys.
-    - text: "{?!was_restored}If a node has `.wal` files, but its database gives an error or revision 0, don't restore yet. Its WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then repeat the previous two steps once. If there is still no revision, choose one of the other files."
-      wipes: true
-      reason: If the WAL still has all entries, etcd makes a new database from them. Use a new database only if it has your oldest unchanged keys. If nobody has ever restored this cluster, and a majority still has its WALs, first start these nodes together. Then they also apply the last entries. If the cluster was ever restored, don't start the nodes together, because a leader's new database can overwrite the restored keys.
     - &restore-chosen
-      - text: "If you have chosen a file, restore each node from it. If it is a node's `member/snap/db`, add `--skip-hash-check`."
+      - text: "If you have chosen a file, restore each node from it. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
         wipes: true
         purpose: new-cluster
         command: |-
           etcdutl snapshot restore DB --name NAME --data-dir NEW_DIR \
             --initial-cluster ALL --initial-cluster-token NEW \
             --initial-advertise-peer-urls PEER_URL
-        risk: "Risk: you lose all changes that are not in DB, even confirmed ones. If a node stopped before the others, its file can lack all later changes. Keep the copies."
-        reason: Don't skip the hash check for a saved snapshot. This check finds damage in the file. A node's database can lack the last confirmed writes, even if its WAL has them. Each restored node becomes a voter, even if it was a learner.
+        risk: "Risk: you lose all changes that are not in DB, even confirmed ones. Keep the copies."
+        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner."
       - text: "{?two_versions}Do you also need keys from another file, such as a snapshot that you have saved? Then restore that file as a separate cluster with one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
@@ -368,7 +369,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           `jq -r --arg k SKIPPED_KEY '.kvs[] | select(.key == ($k | @base64)) | .value // ""' keys.json | base64 -d`.
       - &repeat-writes  # These writes can be newer than the copied keys, so they come later.
         - &newer-writes
-          text: "{?!two_versions}If you have restored the cluster, list the writes that the restored file can lack. Read the commands, and run them in their order."
+          text: "{?!two_versions}If you have restored the cluster and still have an old WAL, list the writes that the restored file can lack. Read the commands, and run them in their order."
           wipes: true
           purpose: repeat-writes
           command: raftlab etcd writes OLD_DIR --after DB

@@ -1430,14 +1430,17 @@ cut-off:
   sign: search
   each: sign
   when: [keeps_asking, find_too_few_answers, find_leader_of_the_others]
+  add: [add_arriving_requests]
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
+    - "{?arrival}{node} could not hear leader {leader}, but its own messages reached {others}."
     - "{?log_is_missing}{node} could not hear leader {leader}."
     - "{node} was probably cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
     first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From this time on, {node} asks for votes at least {tries}, and gets no answer from {silent}.", "From this time on, {node} asks for votes at least {tries}."]
     lost_majority: *gives-up
+    arrival: "{arrival} gets a vote request from {node}, and refuses it."
     failed: &connection-fails
       - "{?failed.other_id}A node with another ID answers at {failed.peer}'s address: `{failed.error}`."
       - "{node}'s connection to {failed.peer} fails: `{failed.error}`."
