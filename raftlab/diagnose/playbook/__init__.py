@@ -76,6 +76,7 @@ Purpose = Literal[
     "remove-new-voter",  # The command removes an added voter that has never answered.
     "prepare-rebuild",  # The action says when to rebuild the cluster. The actions of "rebuild" follow it.
     "prepare-restore",  # The action stops all nodes. The restore then uses their databases as they are.
+    "choose-file",  # The user compares the databases and the backups, to find the file for a restore.
     "new-cluster",  # The command makes a new cluster from one node's data, or from a snapshot.
     "repeat-writes",  # After a restore, the user repeats the writes that only the old WALs have.
     "compare-hashes",  # After a restore, the user checks that all nodes have the same data.
@@ -100,6 +101,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
         stops: The text tells the user to stop or restart these nodes, one at a time.
         needs_nothing: The text says that there is nothing to do.
         mentions: These values, such as the names of nodes, were filled into the text.
+        placeholder_notes: These sentences explain the placeholders in `command`. They move into `reason` at the end.
     """
 
     text: str
@@ -115,6 +117,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     stops: tuple[str, ...] = ()
     needs_nothing: bool = False
     mentions: frozenset[str] = frozenset()
+    placeholder_notes: tuple[str, ...] = ()
 
 
 class Advice(Action, frozen=True):
