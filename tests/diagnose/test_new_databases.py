@@ -66,7 +66,7 @@ def test_a_rebuild_keeps_the_last_database_with_the_restored_keys(folder: str, w
     assert [bool(re.search(warning, it)) for it in steps] == [True] * count
     assert re.search("Risk: .*overwrite (the last database with )?these keys", answer(folder))
     assert re.search(
-        "the databases in your copies.*older than that restore.*Among the files that have this key", answer(folder)
+        "the databases in your copies.*from before that restore.*Among the files that have this key", answer(folder)
     )
 
 

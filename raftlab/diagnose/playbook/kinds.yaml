@@ -1433,7 +1433,7 @@ cut-off:
   add: [add_arriving_requests]
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
-    - "{?arrival}{node} could not hear leader {leader}, but its own messages reached {others}."
+    - "{?arrival}{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{?log_is_missing}{node} could not hear leader {leader}."
     - "{node} was probably cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
