@@ -37,7 +37,7 @@ from raftlab.diagnose.ending_words import (
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import PICTURE_NAMES, fill
 from raftlab.diagnose.finding import Diagnosis, Finding, ProofStep
-from raftlab.diagnose.gap_words import time_without_leader, time_without_majority
+from raftlab.diagnose.gap_words import earlier_lost_majority, time_without_leader, time_without_majority
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.inference import infer_history
 from raftlab.diagnose.no_findings import without_findings
@@ -178,6 +178,7 @@ def _remarks(known: Evidence, findings: Sequence[Finding]) -> str:
     return sentences(
         _group_note(known.timeline.header.group, findings),
         unused_voter_warning(known),
+        earlier_lost_majority(known, findings),
         time_without_leader(known, findings) or time_without_majority(known, findings),
         side_facts(known, findings),
         file_remarks(known),

@@ -59,6 +59,15 @@ def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
     return fill(text, {"time": known.time(loss.from_us), "length": known.span(loss.to_us - loss.from_us)})
 
 
+def earlier_lost_majority(known: Evidence, findings: Sequence[Finding]) -> str:
+    """Say that the main trouble began without a majority, if nobody can write at the end of the files."""
+    for it in findings[1:] if known.ending.cannot_commit else ():
+        if it.kind == "majority-lost" and it.from_us + SLACK < findings[0].from_us <= it.to_us:
+            text = tr("At about {time}, the cluster had already lost its majority.")
+            return fill(text, {"time": known.time(it.from_us)})
+    return ""
+
+
 def _gaps_to_report(history: ClusterHistory, main: Finding, all_periods: list[Period]) -> list[Period]:
     """Return the long times without a leader. In a series, short ones count too, unless they are transfers."""
     all_periods = [it for it in all_periods if it.to_us >= main.from_us or not _is_a_first_election(history, it)]

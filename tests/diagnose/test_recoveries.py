@@ -246,7 +246,7 @@ REPLACED = (
 @pytest.mark.parametrize(
     ("story", "expected"),
     [
-        (TWO_LEFT, "with their old data, rebuild the cluster. This is the last resort."),
+        (TWO_LEFT, "with their old data, rebuild the cluster. This is the last resort:"),
         (TWO_LEFT, "a's connection to e fails"),
         (f"{REPLACED}; 10 a gives-up 2; 11 a is-refused d; 12 a asks 3", "3 voters. b is down, and connections"),
     ],

@@ -66,7 +66,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
     [
         ("wrong-directory", "can mix both versions"),
         ("wrong-directory-stuck", "n1 has restarted and found a leader, but its first request still timed out at"),
-        ("downgraded", "3. If all nodes are healthy and have your keys, the repair is done."),
+        ("downgraded", "don't rebuild if all nodes are healthy and have your keys."),
         ("four-down", "Without n1, n2, n3 and n4, too few nodes are running."),
         ("new-addresses", "Then n1, n2 and n3 restarted with new peer URLs."),
         ("new-addresses", "first: If the cluster has no leader, restart n1, n2 and n3 with the addresses that"),

@@ -298,7 +298,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   disks-lost:
     - &before-rebuild
-      text: "If all nodes are healthy and have your keys, the repair is done. If you can't get a majority of the voters running with their old data, rebuild the cluster. This is the last resort. For a rebuild, first stop all nodes and clients, and copy each node's data directory."
+      text: "If you can't get a majority of the voters running with their old data, rebuild the cluster. This is the last resort: don't rebuild if all nodes are healthy and have your keys. For a rebuild, first stop all nodes and clients, and copy each node's data directory."
       wipes: true
       purpose: prepare-rebuild
       command: cp -a DATA_DIR BACKUP_DIR
@@ -309,7 +309,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?with_bad_database}{?!was_restored}Quick repair: skip this step unless you are sure that nobody has ever restored this cluster. If you have moved `member/snap`, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. Otherwise remove each node that is still down, add it again, and start the clients."
+    - text: "{?with_bad_database}{?!was_restored}A quick way to rebuild: skip this step unless you are sure that nobody has ever restored this cluster. If you have moved `member/snap`, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. Otherwise remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
@@ -317,7 +317,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, choose its source: a node's data if any node has data left, and otherwise a backup."
     - text: "From a node's data: if a node has `.wal` files, start it alone, with its old data and usual flags. Stop it after 10 s. Do this for all such nodes, one at a time."
       wipes: true
-      reason: "This start updates the node's database from its WAL. Don't start a node without `.wal` files: it can look healthy, but lack entries.\nThen run `etcdutl snapshot status member/snap/db` in each data directory. If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database."
+      reason: "This start updates the node's database from its WAL. Don't start a node without `.wal` files: it can look healthy, but lack entries.\nThen run `etcdutl snapshot status member/snap/db -w table` in each data directory. If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database."
       risk: "{?was_restored}Risk: the files show a restore, so a new database from a WAL can lack the restored keys. Don't start the nodes together, because a leader's new database can overwrite these keys."
     - text: "From a backup: if no node has data left, choose your newest backup."
       is_fallback: true
@@ -334,7 +334,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Perhaps there are two versions of the data, for example from before and after a restore. If so, compare only the files of the version whose values you want to keep. If you need both versions, a later step adds the missing keys. A file can lack old keys. To test the files, choose an old key that no client has changed. If the cluster was ever restored, choose a key from before that restore. Among the files that have this key, the highest revision is usually the best choice."
         risk: "Risk: a file with a higher revision can lack the keys of the other version, or of an earlier restore. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
     - &restore-chosen
-      - text: "If you have chosen a file, restore each node from it. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
+      - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
         wipes: true
         purpose: new-cluster
         command: |-
@@ -374,7 +374,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           purpose: repeat-writes
           command: raftlab etcd writes OLD_DIR --after DB
           risk: "Risk: perhaps etcd has refused some of these writes, or never confirmed them. And a write can overwrite or delete a value that you need."
-          reason: "If the old cluster was restored after you saved DB, use `--last 100000` instead of `--after`. In that case, leave out the writes that the cluster already has.\nSave the commands in `writes.sh`, and read raftlab's notes. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Leave out the keys that clients have changed since the restore, and any mistake that you wanted to undo. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`."
+          reason: "If the old cluster was restored after you saved DB, use `--last 100000` instead of `--after`. In that case, leave out the writes that the cluster already has.\nSave the commands in `writes.sh`, and read raftlab's notes. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Leave out the keys that clients have changed since the restore, and any mistake that you wanted to undo. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -e writes.sh`. This method doesn't suit Kubernetes, because raftlab prints its transactions only as comments."
         - &last-writes
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
