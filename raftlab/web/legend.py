@@ -78,6 +78,11 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
     if lesson is None or any(it.parameters.pre_vote for it in lesson.clusters.values()):
         asking = tr("A node with a **question mark** asks the others whether they would vote for it (PreVote).")
         symbols[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
+    if lesson is not None and any(it.kind == "commits" for step in lesson.steps for it in step.tables):
+        bracket = tr(
+            "A **bracket** under a log shows the node's commit index. The node knows that these entries are committed."
+        )
+        symbols[bracket] = (Row("n1", log=(_FIRST, _SECOND), commit_index=1),)
     if lesson is None or any(it.histories for it in lesson.clusters.values()):
         old = tr(
             "In some clusters, the nodes already have entries at the start. "
@@ -137,7 +142,9 @@ def _drawn(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: boo
     shapes = []
     for place, part in enumerate(parts):
         places = _PLACES
-        if isinstance(part, Row):
+        if isinstance(part, Row) and part.log:
+            shown = Picture((part,), columns=(1, 2))
+        elif isinstance(part, Row):
             x = places.width * (place + 0.5) / len(parts)
             shown, places = Picture((part,)), replace(places, leader_x=x, follower_x=x)
         elif isinstance(part, Cell):

@@ -549,6 +549,13 @@ def test_the_legend_of_an_early_lesson_leaves_out_the_signs_of_later_lessons(nam
     assert [it for it in ("small clock", "question mark", "dashed circle", "empty entry") if it in legend.text] == signs
 
 
+@pytest.mark.parametrize("name", ["commit", "elections"])
+def test_the_legend_explains_the_bracket_in_a_lesson_with_commit_indexes(name):
+    legend = next(it for it in Learner(name).view.walk() if it.attributes.get("id") == "legend")
+
+    assert ("A bracket under a log" in legend.text) == (name == "commit")
+
+
 def test_the_page_explains_why_it_opens_before_your_finished_steps():
     steps = open_lesson("odd-node-sizing")[0].steps
     record = LessonRecord({it.id: StepRecord(1, 0, False, 3) for it in (steps[0], steps[2])}, at=steps[3].id)
