@@ -205,12 +205,14 @@ def _higher_term(beat: StepDown, sender: str, *, back: bool) -> tuple[Flight, ..
 
 
 def show_transfer(director: Director, beat: Exchange) -> Act:
-    """Show how a leader asks another node to become the leader."""
+    """Show how a leader begins a transfer. "lead!" flies only if the leader doesn't have to wait for the other node."""
     node, target = beat.node, beat.other
     position = director.after(beat.position)
     picture = director.show(position, about=(node, target))
-    term = director.state(position).nodes[node].current_term
-    return Act(picture, picture, (Flight("entry", node, target, tr_as("flight", "lead!"), term),))
+    leader = director.state(position).nodes[node]
+    if director.timeline.header.is_simulation and target not in confirmed_by(leader, leader.log.last_index):
+        return Act(picture, picture)
+    return Act(picture, picture, (Flight("entry", node, target, tr_as("flight", "lead!"), leader.current_term),))
 
 
 def _asked(picture: Picture, requests: Collection[Flight]) -> Picture:

@@ -180,7 +180,11 @@ def _row(layout: Layout, row: Row) -> list[Shape]:
     found += draw_group(layout, row, y) + draw_role(layout, row, y) + draw_remark(layout, row, y)
     found += draw_beside(layout, row, "fault", row.fault, layout.theme.bad) + draw_node(layout, row)
     if row.is_dim:  # Pale texts get the main text colour, so that they stay readable.
-        found = [faded(replace(it, colour=layout.theme.ink) if isinstance(it, Text) else it, DIM) for it in found]
+        pale = [faded(replace(it, colour=layout.theme.ink) if isinstance(it, Text) else it, DIM) for it in found]
+        # The dark "?" of a pre-candidate is readable only on a bright badge.
+        found = [
+            old if row.is_pre_candidate and "badge" in old.key else it for old, it in zip(found, pale, strict=True)
+        ]
     return _log(layout, row, y) + draw_memory(layout, row, y) + found + draw_time_left(layout, row, y)
 
 
