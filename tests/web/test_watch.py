@@ -281,6 +281,7 @@ def test_the_teachers_window_shows_the_notes_and_what_comes_next():
         assert f"NextHands up for {letter}!" in teacher()
         press(hall, "pagedown")
     assert "NextThe right answer is A." in teacher()
+    assert teacher().count("The right answer is A.") == 2  # The second one comes with the text of the option.
     press(hall, "o")
     assert "Reading is easy" in teacher()
 

@@ -167,7 +167,8 @@ class Lecture(Page):
         notes = prose(part.notes.replace("\n", "\n\n") if part.lecture else part.notes)
         answer = None
         if view.scene and (question := view.scene.question):
-            answer = tag("p", marked(tr("The right answer: {option}", option=question.options[question.right])))
+            letter = tr("The right answer is {letter}.", letter=LETTERS[question.right])
+            answer = tag("p", marked(sentences(letter, question.options[question.right])))
         return tag(
             "aside", tag("div", tag("h1", presenter.part.title), tag("small", plan)),
             tag("div.clock", tag("button.button", tr("Restart the clock")), tag("time")),
