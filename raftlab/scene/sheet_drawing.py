@@ -23,7 +23,7 @@ _LETTERS: Final = 80
 """A longer text is cut. Otherwise the whole table would have to shrink too much."""
 
 
-def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[Shape]:
+def draw_table(sheet: Sheet, theme: Theme, width: float, height: float, most_scale: float) -> list[Shape]:
     """Return the shapes of a table at (0, 0), scaled to fit. A long table shows only the rows near the cursor."""
     count = len(sheet.rows) if sheet.cursor is None else max(3, int(height / ROW / 0.85))
     first = max(0, min((sheet.cursor or 0) - count // 2, len(sheet.rows) - count))
@@ -41,7 +41,7 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
             widths[column] = max(widths[column], length)
     lefts = list(accumulate((it + 8 for it in widths), initial=0.0))
     needed = max(lefts[at] + length + (_LEAST_BAR if box.look == "bar" else 0) for _, at, box, length in fields)
-    scale = min(1.2, width / needed, height / ROW / len(rows))
+    scale = min(most_scale, width / needed, height / ROW / len(rows))
     step = min(84.0, height / scale / len(rows))
     bar_end = width / scale - max((length for *_, box, length in fields if box.look == "bar"), default=0)
     found: list[Shape] = []
@@ -65,6 +65,8 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
             x += box.start * (bar_end - x)
             found.append(Box(key, 1, x, top, bar, step * 0.84, 4, fill))
             x += bar + 16
+        elif box.look == "muted" and len(rows[line]) == 1 and 0 < line < len(rows) - 1:  # A second table begins here.
+            found.append(Box(key, 1, 0, line * step + 2, needed, 3, 0, theme.slot))
         on_fill = text_on_term(box.colour)
         ink = {"muted": theme.muted, "bad": theme.bad, "filled": on_fill, "node": on_fill}.get(box.look, theme.ink)
         if box.text:

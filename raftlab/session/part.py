@@ -23,7 +23,7 @@ class Task(Struct, frozen=True):
 
     Attributes:
         allowed: The task allows these commands.
-        needed: The lesson's solution gives these commands. "other" means that it begins with a move or a wait.
+        needed: The lesson's solution gives these commands. "other" is a move, a wait at the start, or a choice.
         entries: The key `w` writes these entries first, because the lesson's texts can name them.
         last_slide: The solution begins after this slide.
         is_solved: This function returns whether a run has reached the goal up to a position.

@@ -15,10 +15,10 @@ from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene
-from raftlab.scene.shapes import Text
+from raftlab.scene.shapes import Box, Text
 from raftlab.scene.show import Show
 from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
-from raftlab.session.parts import lecture_parts, lesson_parts
+from raftlab.session.parts import lecture_parts, lesson_parts, scenario_part
 from raftlab.session.presenter import Presenter
 from raftlab.tutor.library import lesson_names, open_lesson
 from raftlab.view.markdown import blocks
@@ -526,6 +526,56 @@ def test_the_table_of_two_clusters_has_a_heading_and_only_their_own_nodes() -> N
 
     assert heading[0].text == "The time from the leader to each node and back"
     assert [it[1].text for it in rows] == ["n2", "n3", "n2", "n3", "n4"]
+
+
+def test_no_offered_key_gives_away_which_command_to_choose() -> None:
+    assert step_of("exactly-once", "safe-command").view().keys == (("PageDown", "go on"),)
+
+
+def test_a_rule_gets_its_own_slide_before_the_question_about_it() -> None:
+    show = step_of("elections", "is-a-rule-broken").player.show
+
+    assert "Election Safety" in show.sheets[question_of(show).beat - 1].sentence
+
+
+def test_the_options_of_an_answer_do_not_cover_a_deleted_entry() -> None:
+    assert "deleted on n1" in words_at("elections", "cable-repaired", "The answer is")
+
+
+def test_a_line_separates_two_tables() -> None:
+    frame = LectureDrawing(DARK).frame(LectureScreen(first_scene("exactly-once", "session")))
+
+    assert "field 2 0" in [it.key for it in frame.still]
+
+
+def test_a_table_without_nodes_is_large() -> None:
+    shown = texts(LectureScreen(first_scene("exactly-once", "exam-clocks")))
+
+    assert next(it.size for it in shown if it.text == "61 minutes") > 54
+
+
+def test_the_heartbeats_to_low_rows_do_not_touch() -> None:
+    show = step_of("elections", "heartbeats").player.show
+    at = next(at for at, it in enumerate(show.beats) if "sends a heartbeat" in it.sentence)
+    frame = LectureDrawing(DARK).frame(LectureScreen(show.scene(at, 60_000)))
+    names = [it.name for it in show.act(at).flights]
+
+    one, other, *_ = (it for it in frame.moving if isinstance(it, Box) and it.key in names)
+    assert abs(one.y - other.y) > one.height + 10
+
+
+def test_a_transfer_shows_the_missing_entry_before_the_hand_over() -> None:
+    show = scenario_part("leadership-transfer").open().show
+    flights = [it for at in range(len(show.beats)) for it in show.act(at).flights if it.target == "n3"]
+
+    assert [(it.text, it.stays) for it in flights if it.text in ("x=21", "lead!")] == [("x=21", False), ("lead!", True)]
+
+
+def test_a_pale_pre_candidate_keeps_a_readable_badge() -> None:
+    picture = Picture(rows=(Row("n1", "candidate", term=1, is_pre_candidate=True, is_dim=True),))
+
+    mark = next(it for it in Painting(DARK, picture, picture, WIDE).shapes() if it.key == "n1 badge mark")
+    assert mark.opacity == 1
 
 
 def test_a_solution_names_its_command_and_then_each_result() -> None:

@@ -93,7 +93,8 @@ def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]
     box, *words = draw_message(flight, layout.theme)
     assert isinstance(box, Box)
     x, y = _place(layout, flying, way, box.width / 2)
-    box = replace(box, x=box.x + x, y=box.y + y)
+    height = min(box.height, layout.row_height - 18) if flight.kind == "value" else box.height  # Keep a gap.
+    box = replace(box, x=box.x + x, y=box.y + y + (box.height - height) / 2, height=height)
     return box, [*trail, box, *moved(words, x, y)]
 
 

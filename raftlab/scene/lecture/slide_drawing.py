@@ -143,7 +143,8 @@ class SlideDrawing(Drawing):
         if self._still[0] != (slide, frame.still):
             still += moved([*frame.still, *self._values(scene)], left, 0, scale) + self._clusters(slide)
             y = table_top + gap * scale
-            still += moved(draw_table(slide.sheet, self.theme, TEXT_WIDTH, bottom - y), MARGIN, y)
+            most_scale = 1.2 if nodes_height else 1.7  # A table without nodes has the whole screen.
+            still += moved(draw_table(slide.sheet, self.theme, TEXT_WIDTH, bottom - y, most_scale), MARGIN, y)
             self._still = (slide, frame.still), still
         words = self._caption(scene)
         if question and column:

@@ -74,8 +74,8 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
             asked = _with_caption(page, title, _reminder(words.text))
         else:
             asked = replace(_with_caption(page, title), text=paragraphs(words.text))
-        if _whole_caption(slides[-1]) in asked.sheet.reason:
-            slides.pop()  # The slide of the question has the same words.
+        if _whole_caption(slides[-1]) in asked.sheet.reason and not slides[-1].is_bold:
+            slides.pop()  # The slide of the question has the same words. But a rule must come before its question.
         slides.append(replace(asked, question=question, items=_parts_of_question(play, solved=False)))
     slides += _solution(show)
     if task and show.board and (rows := play.boards[-1].choices_on_slide()):
@@ -101,6 +101,10 @@ def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:
     first, *rest = _text_slides(page, words.right, title=question.because) or [_with_caption(page, "")]
     if not first.text:
         answer = _with_caption(page, question.because, _whole_caption(first))
+        if question.options and (act := answer.sheet.act):  # No label can use the room of the options.
+            answer = replace(
+                answer, sheet=replace(answer.sheet, act=act.changed(lambda it: replace(it, is_asked=True)))
+            )
         first = replace(answer, earlier=plain(words.goal), answered=question if question.options else None)
     return [first, *rest]
 
@@ -150,6 +154,8 @@ def _chosen_commands(step: LessonStep) -> list[str]:
 def _task(play: LessonPlay, last_slide: int) -> Task:
     given = [it.command for it in play.step.solution if isinstance(it, Give)]
     needed = frozenset(map(word_of, given)) | {"other" for it in play.step.solution[:1] if not isinstance(it, Give)}
+    if len(play.step.offer) > 1:  # No key chooses a command, and `w` would give the answer away.
+        needed |= {"other"}
     first = play.session.lanes[0].position if play.session.lanes else 0
     return Task(play.step.allow, needed, _proposed(play.step), last_slide, partial(_reaches_goal, play.step, first))
 
