@@ -295,7 +295,7 @@ class _Diagram:
         if note := incomplete_note(self.timeline):
             self.write(20, 14, note, "bad")
         if self.warning:
-            self.write(self.width - 20, 15, self.warning, classes="title bad", style=_AT_END)
+            self.write(20, 71, self.warning, "bad", style="font-weight:700")
         for name, x in self.x.items():
             for y in (_HEAD - 10, self.foot + 20):
                 self.write(x, y, name, "name")

@@ -220,6 +220,15 @@ def test_an_alarm_that_began_before_the_wal_can_refuse_writes(kind: int, command
     assert [it for it in _commands(wal, tmp_path) if "-- k" in it] == ["# etcdctl put -- k v", command]
 
 
+def test_a_second_alarm_can_refuse_a_delete_but_not_an_earlier_write(tmp_path: Path) -> None:
+    wal = Writer()
+    full, corrupt, off = (octets(10, number(1, action) + number(3, kind)) for action, kind in ((1, 1), (1, 2), (2, 1)))
+    for index, data in enumerate((octets(4, PUT), full, corrupt, octets(5, octets(1, b"k")), off), 1):
+        wal.entry(index, 1, data)
+
+    assert [it for it in _commands(wal, tmp_path) if "-- k" in it] == ["etcdctl put -- k v", "# etcdctl del -- k"]
+
+
 def test_a_question_about_alarms_gets_no_note(tmp_path: Path) -> None:
     wal = Writer()
     for index, data in enumerate((octets(10, b""), octets(4, PUT)), 1):

@@ -68,6 +68,8 @@ def test_a_harmless_run_with_a_broken_rule_gets_a_verdict_at_its_end():
     assert "has broken no safety guarantee" in reader.view.text
     assert (harmful := "#/watch/figure-8?off=commit-old-term-by-counting") in values(reader, "href")
     assert "no safety guarantee" not in Reader(f"{harmful}&step=99").view.text
+    assert "can delay commits" not in reader.view.text
+    assert "can delay commits" in Reader("#/watch/flapping-link?off=no-pre-vote&step=999").view.text
 
 
 def test_the_menu_lists_only_the_actions_that_are_possible_now():

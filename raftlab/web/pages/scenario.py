@@ -8,7 +8,7 @@ from html import escape
 from urllib.parse import urlencode
 
 from raftlab.core.rulebook import RULES_BY_SUBJECT, VARIANTS_BY_ID
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.scene.colours import term_colour
 from raftlab.scene.scene import LETTERS, Scene
 from raftlab.scene.story.ending import damage_in
@@ -164,7 +164,8 @@ class ScenarioPage(Page):
         example = f"#/watch/{variant.scenario}?off={variant.id}"
         is_example = self._name == variant.scenario and self._run.seed == self._run.scenario.seed
         link = not is_example and tag("a", tr("Watch a run in which this mistake does harm."), href=example)
-        words = tr("So far, this run has broken no safety guarantee of Raft.")
+        delays = tr("This mistake can delay commits, or stop them.") if "Liveness" in variant.breaks else ""
+        words = sentences(delays, tr("So far, this run has broken no safety guarantee of Raft."))
         return tag("p.outcome", tag("b", words), " ", link, role="status")
 
     def _options(self, scene: Scene) -> Element:
