@@ -1,7 +1,7 @@
 """Make the tables below a lesson's cluster, such as the values on each node or the answers that clients got.
 
-A table has one row for each name that the lesson lists. So its height never changes, and the picture doesn't jump. Each
-row must be clear without the heading, because a small screen has no room for headings.
+A table's rows depend only on the names that the lesson lists. So its height never changes, and the picture doesn't
+jump. Each row must be clear without the heading, because a small screen has no room for headings.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _COLUMNS: Final = {"remembers": (tr("term on disk"), tr("vote on disk"), tr("log
 
 
 class Table(Struct, frozen=True):
-    """A table of one of the `KINDS`, with a row for each key, node or client in `names`.
+    """A table of one of the `KINDS`, about the keys, nodes or clients in `names`.
 
     If a client gets no answer within `timeout_us`, its row shows a timeout.
     A full timer bar shows the time `full_us`. If `full_us` is 0, a full bar shows the longest election timeout.

@@ -96,7 +96,7 @@ class ActionEffects(Struct, frozen=True):
 
     def show(self, earlier: Show, questions: list[LiveQuestion]) -> Show:
         """Return the beats of the effects, in the manner of the `earlier` beats, with the `questions` that are due."""
-        show = self._find_beats(earlier.planned_run, is_lecture=earlier.is_lecture)
+        show = self._find_beats(earlier.original_run, is_lecture=earlier.is_lecture)
         show.stage.keep_columns_of(earlier.stage)
         if show.is_lecture:
             show.simplify_commits()
@@ -109,9 +109,9 @@ class ActionEffects(Struct, frozen=True):
             explain_lost_answers(self.lane.timeline, show.beats, self.position)
         return show
 
-    def _find_beats(self, planned_run: Timeline, *, is_lecture: bool) -> Show:
+    def _find_beats(self, original_run: Timeline, *, is_lecture: bool) -> Show:
         timeline, start = self.lane.timeline, self.position + 1
-        story = replace(tell(timeline, start=start, is_lecture=is_lecture, is_complete=True), planned_run=planned_run)
+        story = replace(tell(timeline, start=start, is_lecture=is_lecture, is_complete=True), original_run=original_run)
         beats = with_open_election(timeline, story.beats, self.position, self.seen)
         if is_lecture:
             delay_losses(timeline, beats)

@@ -23,14 +23,14 @@ class Task(Struct, frozen=True):
 
     Attributes:
         allowed: The task allows these commands.
-        needed: The lesson's solution gives these commands. "other" is a move, a wait at the start, or a choice.
+        needed: The lesson's solution gives these commands. It is None if the solution needs more than commands.
         entries: The key `w` writes these entries first, because the lesson's texts can name them.
         last_slide: The solution begins after this slide.
         is_solved: This function returns whether a run has reached the goal up to a position.
     """
 
     allowed: tuple[str, ...]
-    needed: frozenset[str]
+    needed: frozenset[str] | None
     entries: tuple[str, ...]
     last_slide: int
     is_solved: Callable[[Timeline, int], bool]

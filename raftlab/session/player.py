@@ -236,7 +236,7 @@ class Player:
             self.finish()  # Nothing moves in this beat, so its result is already on the screen.
         question = self.current_beat.question
         if question is not None and self._presses < question.presses and not self.action_follows:
-            self._presses += 1  # Each press highlights the next option. The last press reveals the answer.
+            self._presses += 1  # Each press highlights the next option. One more press can reveal the answer.
             return True
         if self._has_no_next_beat:
             return False

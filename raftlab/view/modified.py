@@ -1,6 +1,6 @@
 """Make the label for a run with a broken rule, such as "modified Raft: the rule “Vote only once” is off".
 
-Such a run doesn't show real Raft. So each screen and each picture of the run always has this label.
+Such a run doesn't show real Raft. So screens and exports show this label. Slides have their own labels.
 An export of an incomplete trace has a similar warning.
 """
 

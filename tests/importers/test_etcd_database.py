@@ -80,7 +80,7 @@ def test_the_database_shows_an_alarm_that_began_in_a_deleted_wal_file(alarm: boo
 
     (write,), _ = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA, alarm=alarm)))
 
-    assert write.is_during_alarm == alarm
+    assert write.alarm_can_refuse == alarm
 
 
 @pytest.mark.parametrize(("last_entry", "has_note"), [(20, False), (21, True)])
@@ -238,7 +238,7 @@ def test_each_node_has_its_own_alarm(node: int, is_still_on: bool, tmp_path: Pat
 
     (write,), _ = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA, alarm=True)))
 
-    assert write.is_during_alarm == is_still_on
+    assert write.alarm_can_refuse == is_still_on
 
 
 @pytest.mark.parametrize(
@@ -264,4 +264,4 @@ def test_a_write_stays_a_comment_while_an_alarm_can_be_on(logs, has_alarm, is_ma
 
     writes, _ = read_writes([tmp_path / str(it) for it in range(len(logs))], file)
 
-    assert writes[-1].is_during_alarm == is_marked
+    assert writes[-1].alarm_can_refuse == is_marked

@@ -58,10 +58,10 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     stops = [history.final_stop(it) for it in ending.down]
     is_experiment = stops and all(it and it.position in history.commanded for it in stops)
     has_disks = is_experiment or main.kind == "spare-file-gone" or (ending.shutdown and not is_about_majority)
+    if is_about_majority:  # Then the user must find the rebuild in the main finding.
+        others = [it for it in others if it.place_of("prepare-rebuild") is None]
     # These two kinds restore a snapshot of a running node. So their advice can't help if the nodes are lost.
     offers = (it for it in (main, *others) if it.kind not in ("corrupt-alarm", "new-database"))
-    # If the main finding is the lost majority, the user must find the rebuild there.
-    offers = (it for it in offers if it is main or not is_about_majority or it.place_of("prepare-rebuild") is None)
     is_offered = any(it.place_of("new-cluster") is not None for it in offers)
     has_other_cause = not is_about_majority and not ending.down  # For example, a rebuild repairs no slow network.
     have_untouched_data = {it.node for it in known.outcomes if it.fails_before_reading_data and not it.later_error}

@@ -54,9 +54,9 @@ def _without_second_rebuild(actions: list[Action], main: Finding) -> list[Action
     place = next((at for at, it in enumerate(actions) if it.purpose in _REBUILD), None)
     if place is None:
         return actions
-    is_for_lost_disks = main.kind in ("majority-lost", "no-majority") and main.place_of("prepare-rebuild") is not None
+    main_offers_rebuild = main.kind in ("majority-lost", "no-majority") and main.place_of("prepare-rebuild") is not None
     if actions[place].purpose == "prepare-rebuild" and (
-        is_for_lost_disks or main.place_of("prepare-restore") is not None
+        main_offers_rebuild or main.place_of("prepare-restore") is not None
     ):
         # This rebuild is only for a cluster without a majority, and the main advice ends with a majority.
         last = next((at for at in range(place, len(actions)) if actions[at].purpose == "restart-watchers"), place)

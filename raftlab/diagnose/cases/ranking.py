@@ -1,14 +1,16 @@
 """Decide which case comes first. The first case becomes the main finding.
 
-The cases arrive in the order of kinds.yaml, so causes come before their effects. We change this order in three ways:
+The cases arrive in the order of kinds.yaml, so causes come before their effects. We change this order in these ways:
 
-1. Minor trouble comes last. There, requests that wait long come before heartbeats that are a little late.
-2. A case moves behind a more urgent case. The functions in `_REASONS_TO_WAIT` say when.
-3. If a node has had different errors, its last error comes first, because the user must repair this one now.
+1. Among slow requests, failures come first, and then the leader. Pauses of leaders are in the order of time.
+2. Minor trouble comes last. There, requests that wait long come before heartbeats that are a little late.
+3. A case moves behind a more urgent case. The functions in `_REASONS_TO_WAIT` say when.
+4. If a node has had different errors, its last error comes first, because the user must repair this one now.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection
 from typing import Final
 
 from raftlab.diagnose.case import Case
@@ -23,14 +25,17 @@ _LEADER_PAUSES: Final = ("paused", "paused-leader")
 
 def ranked(cases: list[Case]) -> list[Case]:
     """Return the cases, the most important one first."""
-    # Among the nodes with slow requests, failures come first. Then comes the leader, because all nodes wait for it.
-    slow = (it for it in cases if it.kind in kinds_with("slows-clients"))
-    in_order = iter(sorted(slow, key=lambda it: (not it.slowness.failures, it.last_leader != it.node)))
-    cases = [next(in_order) if it.kind in kinds_with("slows-clients") else it for it in cases]
-    # Pauses of leaders have two kinds, but they are equally important.
-    pauses = iter(sorted((it for it in cases if it.kind in _LEADER_PAUSES), key=lambda it: it.start_us))
-    cases = [next(pauses) if it.kind in _LEADER_PAUSES else it for it in cases]
+    # The leader's slow requests matter more, because all nodes wait for it.
+    slow_kinds = kinds_with("slows-clients")
+    cases = _sorted_among(cases, slow_kinds, lambda it: (not it.slowness.failures, it.last_leader != it.node))
+    cases = _sorted_among(cases, _LEADER_PAUSES, lambda it: (it.start_us,))
     return list(dict.fromkeys(it for case in _urgent_first(cases) for it in (case.later_error, case) if it))
+
+
+def _sorted_among(cases: list[Case], chosen: Collection[str], key: Callable[[Case], tuple[int, ...]]) -> list[Case]:
+    """Sort only the cases of the chosen kinds. All other cases keep their places."""
+    in_order = iter(sorted((it for it in cases if it.kind in chosen), key=key))
+    return [next(in_order) if it.kind in chosen else it for it in cases]
 
 
 def _urgent_first(cases: list[Case]) -> list[Case]:

@@ -39,7 +39,7 @@ def find_ignored_requests(case: Case) -> bool:
 
 
 def add_arriving_requests(case: Case) -> None:
-    """Add the silent nodes that keep refusing the node's vote requests. So its messages still reach them."""
+    """Set `others` to the silent nodes that keep refusing the node's vote requests. Its messages still reach them."""
     signs = case.history.about("refused-log", case.node, case.start_us, case.end_us - SLACK)
     case.others = [name for name in case.election.silent if _arrive_one_by_one([it for it in signs if it.node == name])]
     case.mark("arrival", next((it for it in signs if it.node in case.others), None))

@@ -94,8 +94,8 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
         reason: This says why, and explains the placeholders in `command`.
         is_fallback: This action is an alternative to the previous one, so its text must begin with its condition.
         purpose: The code recognizes a few actions by this word.
-        skips_through: If this action repairs the cluster, the user skips all actions up to and including the next
-            one with this purpose. The diagnosis adds the number of the following step to the text.
+        skips_through: After this action, the user can skip all actions up to and including the next one with this
+            purpose. `advice.jumps` adds a sentence that says when, and where to go on.
         repair_first: The text sends the user to the advice for these nodes first.
         starts: The text tells the user to start these nodes.
         stops: The text tells the user to stop or restart these nodes, one at a time.

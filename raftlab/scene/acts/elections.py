@@ -205,7 +205,7 @@ def _higher_term(beat: StepDown, sender: str, *, back: bool) -> tuple[Flight, ..
 
 
 def show_transfer(director: Director, beat: Exchange) -> Act:
-    """Show how a leader begins a transfer. "lead!" flies only if the leader doesn't have to wait for the other node."""
+    """Show how a leader begins a transfer. In a simulation, "lead!" flies only if the leader doesn't have to wait."""
     node, target = beat.node, beat.other
     position = director.after(beat.position)
     picture = director.show(position, about=(node, target))

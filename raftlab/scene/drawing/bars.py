@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 from math import inf
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
@@ -19,6 +19,11 @@ from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Bar, Client
+
+_BAR_STEP: Final = 118
+"""The middles of two bars at the left are at least this far apart."""
+_ABOVE_LISTS: Final = 86
+"""If lists of voters are at the bottom, the middle of the lowest bar is at least this far above the bottom."""
 
 
 def draw_bars(layout: Layout) -> list[Shape]:
@@ -69,10 +74,10 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
             middles = [top, max(middles[1], top + 170)]
     order = sorted(range(len(bars)), key=lambda place: middles[place])
     for one, other in pairwise(order):
-        middles[other] = max(middles[other], middles[one] + 118)
+        middles[other] = max(middles[other], middles[one] + _BAR_STEP)
     if layout.picture.voter_lists:  # The bars must stay above these lists.
         for rank, place in enumerate(reversed(order)):
-            middles[place] = min(middles[place], layout.places.bottom - 86 - 118 * rank)
+            middles[place] = min(middles[place], layout.places.bottom - _ABOVE_LISTS - _BAR_STEP * rank)
     apart = min((abs(a - b) for a in middles for b in middles if a != b), default=400)
     is_tight = bool(layout.picture.client and (layout.picture.cuts or len(bars) > 1))
     height = 84.0 if apart >= 210 and not is_tight else 56.0

@@ -54,7 +54,7 @@ class LectureActs:
         self._sales = sales_in(story.timeline)
         last_step = range(story.timeline.step_start(story.start - 1), story.start) if self.follows_action else ()
         self._just_served = {it.client for it in self._sales if it.position in last_step}
-        self._voter_lists = voter_lists(story.planned_run or story.timeline) if shows_groups else None
+        self._voter_lists = voter_lists(story.original_run or story.timeline) if shows_groups else None
 
     def detailed(self, act: Act, number: int) -> Act:
         """Return the act of a simulated beat with the details that its states provide."""

@@ -66,7 +66,7 @@ class Story(Struct, frozen=True):
     commits: Commits
     start: int = 0
     lines: Sequence[StoryLine] = ()  # An author has written these captions.
-    planned_run: Timeline | None = None  # A user's actions have left this run.
+    original_run: Timeline | None = None  # the run before the user's first action, if there is such an action
 
     def with_beats(self, beats: Sequence[Beat]) -> Story:
         """Return the story with other beats of the same run."""

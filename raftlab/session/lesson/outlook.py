@@ -71,21 +71,21 @@ def look_ahead(play: LessonPlay, firsts: Sequence[int], last_command: str) -> Ou
         return Outlook(shows, stop_us=arrival_us)
     if play.allowed <= _REQUESTS:
         return Outlook(shows)
-    can_choose = "timer" in play.allowed and last_command in ("crash", "restart")
-    if result.is_solved or (result.fails_at_us is not None and not can_choose):
+    picks_candidate = "timer" in play.allowed and last_command in ("crash", "restart")
+    if result.is_solved or (result.fails_at_us is not None and not picks_candidate):
         return Outlook(shows, result.is_solved, result.fails_at_us)
-    stops_us = (result.fails_at_us, _first_unwanted_election(play, shows, can_choose=can_choose))
+    stops_us = (result.fails_at_us, _first_unwanted_election(play, shows, picks_candidate=picks_candidate))
     return Outlook(shows, stop_us=min((it for it in stops_us if it is not None), default=None))
 
 
-def _first_unwanted_election(play: LessonPlay, shows: Sequence[Show], *, can_choose: bool) -> int | None:
+def _first_unwanted_election(play: LessonPlay, shows: Sequence[Show], *, picks_candidate: bool) -> int | None:
     """Return the time of the next election, if the learner must get a turn before it. Otherwise return None.
 
     Without a majority, elections only raise the terms. And after a crash, a learner who can start elections
     wants to choose the candidate.
     """
     is_hopeless = not any(has_majority(it.state()) for it in play.session.lanes)
-    if play.lesson.skips_lost_elections or not (is_hopeless or can_choose):
+    if play.lesson.skips_lost_elections or not (is_hopeless or picks_candidate):
         return None
     return min((beat.at_us for it in shows for beat in it.beats if beat.is_about("elect.", "pre.")), default=None)
 

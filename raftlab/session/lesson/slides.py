@@ -101,12 +101,17 @@ def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:
     first, *rest = _text_slides(page, words.right, title=question.because) or [_with_caption(page, "")]
     if not first.text:
         answer = _with_caption(page, question.because, _whole_caption(first))
-        if question.options and (act := answer.sheet.act):  # No label can use the room of the options.
-            answer = replace(
-                answer, sheet=replace(answer.sheet, act=act.changed(lambda it: replace(it, is_asked=True)))
-            )
+        answer = _with_room_for_options(answer) if question.options else answer
         first = replace(answer, earlier=plain(words.goal), answered=question if question.options else None)
     return [first, *rest]
+
+
+def _with_room_for_options(slide: Slide) -> Slide:
+    """Return the slide without labels in the place of a question's options."""
+    if not slide.sheet.act:
+        return slide
+    act = slide.sheet.act.changed(lambda it: replace(it, is_asked=True))
+    return replace(slide, sheet=replace(slide.sheet, act=act))
 
 
 def _whole_caption(slide: Slide) -> str:
@@ -153,9 +158,9 @@ def _chosen_commands(step: LessonStep) -> list[str]:
 
 def _task(play: LessonPlay, last_slide: int) -> Task:
     given = [it.command for it in play.step.solution if isinstance(it, Give)]
-    needed = frozenset(map(word_of, given)) | {"other" for it in play.step.solution[:1] if not isinstance(it, Give)}
-    if len(play.step.offer) > 1:  # No key chooses a command, and `w` would give the answer away.
-        needed |= {"other"}
+    begins_with_command = all(isinstance(it, Give) for it in play.step.solution[:1])
+    # No key chooses from a list of commands, and `w` would give the answer away.
+    needed = frozenset(map(word_of, given)) if begins_with_command and len(play.step.offer) <= 1 else None
     first = play.session.lanes[0].position if play.session.lanes else 0
     return Task(play.step.allow, needed, _proposed(play.step), last_slide, partial(_reaches_goal, play.step, first))
 

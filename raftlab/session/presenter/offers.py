@@ -43,7 +43,7 @@ def has_dashed_entry(scene: Scene) -> bool:
 
 def has_keys_for(task: Task) -> bool:
     """Return whether a teacher can give each command of the task's solution."""
-    return task.needed <= COMMAND_HINTS.keys()
+    return task.needed is not None and task.needed <= COMMAND_HINTS.keys()
 
 
 class Offers:

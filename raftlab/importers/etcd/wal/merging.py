@@ -175,7 +175,9 @@ def _with_alarms(
     if database:  # Its alarms can have begun in a deleted WAL file, or inside a snapshot.
         changes += (AlarmChange(at, True, it) for it in database.alarms for at in (0, database.last_entry - 1))
     # If the WALs have only the end of an alarm, it has begun before them. For example, a restore keeps the alarms.
-    first_changes = {it.alarm: it for it in sorted((it for wal in wals for it in wal.alarm_changes), reverse=True)}
+    first_changes: dict[tuple[int, int], AlarmChange] = {}
+    for change in sorted(it for wal in wals for it in wal.alarm_changes):
+        first_changes.setdefault(change.alarm, change)
     changes += (AlarmChange(0, True, it.alarm) for it in first_changes.values() if not it.is_on)
     changes.sort()
     alarms: dict[tuple[int, int], bool] = {}

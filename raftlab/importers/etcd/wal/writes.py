@@ -50,6 +50,7 @@ class Write(NamedTuple):
     With `is_dropped`, a start with `--force-new-cluster` has replaced the entry.
     With `is_above_commit`, the WAL's commit index is lower than the entry's index. A crash can hide the last commit.
     With `is_assumed`, no WAL shows the commit, but a majority of the voters can have the entry.
+    With `alarm_can_refuse`, an alarm that refuses such writes has perhaps been on.
     """
 
     entry: int
@@ -60,7 +61,7 @@ class Write(NamedTuple):
     is_dropped: bool = False
     is_above_commit: bool = False
     is_assumed: bool = False
-    is_during_alarm: bool = False
+    alarm_can_refuse: bool = False
     term: int = 0
 
     def lines(self) -> list[str]:
@@ -77,7 +78,7 @@ class Write(NamedTuple):
         """Return this write, with a mark if these kinds of alarm can refuse it. A full database still deletes keys."""
         if not kinds or (kinds == {_NO_SPACE} and _DELETE in message(self.data)):
             return self
-        return self._replace(is_during_alarm=True)
+        return self._replace(alarm_can_refuse=True)
 
     def certain_put(self) -> tuple[bytes, bytes] | None:
         """Return the key and the value if this write is a put that raftlab has no doubts about."""
@@ -103,7 +104,7 @@ class Write(NamedTuple):
             yield tr("A snapshot has replaced this entry. So perhaps etcd has never applied this write.")
         elif self.is_above_commit and not self.has_damaged_wal:
             yield _NO_COMMIT
-        if self.is_during_alarm:
+        if self.alarm_can_refuse:
             yield tr("Perhaps an alarm was on, and etcd refused this write.")
         if self.needs_rights and (user := _user(request)):
             yield tr(
