@@ -26,7 +26,9 @@ def leaf(items: dict[bytes, bytes]) -> bytes:
     return struct.pack("<8xHHI", 2, len(items), more_pages) + elements + data
 
 
-def buckets(last_entry: int, *, node: int = 1, alarm: bool = False, members_page: int = 0, gap: int = 0) -> bytes:
+def buckets(
+    last_entry: int, *, node: int = 1, alarm: bool = False, members_page: int = 0, gap: int = 0, auth: bytes = b""
+) -> bytes:
     def inline(items: dict[bytes, bytes]) -> bytes:
         return bytes(16) + leaf(items)
 
@@ -36,7 +38,8 @@ def buckets(last_entry: int, *, node: int = 1, alarm: bool = False, members_page
         {struct.pack(">Q", at): octets(1, key) + octets(5, b"v") for at, key in enumerate([b"a", b"b", b"c"])}
     )
     alarms = inline({number(1, 7) + number(2, 1): b""} if alarm else {})
-    return leaf({b"alarm": alarms, b"key": keys + bytes(gap), b"members": members, b"meta": meta})
+    users = inline({b"authEnabled": auth})
+    return leaf({b"alarm": alarms, b"auth": users, b"key": keys + bytes(gap), b"members": members, b"meta": meta})
 
 
 def meta(transaction: int, root: int) -> bytes:
@@ -188,6 +191,17 @@ def test_a_full_last_file_shows_that_a_later_file_can_be_missing(size: int, tmp_
     (write,), notes = read_writes([tmp_path], file)
 
     assert write.is_above_commit == ("is probably missing" in notes[-1]) == (size > 64_000_000)
+
+
+@pytest.mark.parametrize("flag", [b"\0", b"\1"])
+def test_the_database_shows_that_a_write_needs_a_user(flag: bytes, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(21, 1, b"k")
+    wal.write(tmp_path / "wal")
+
+    (write,), _ = read_writes([tmp_path], written(tmp_path, meta(1, 2), b"?", buckets(20, node=0xA, auth=flag)))
+
+    assert write.needs_rights == (flag == b"\1")
 
 
 def test_an_uncommitted_write_does_not_overwrite_the_last_entry_of_the_database(tmp_path: Path) -> None:

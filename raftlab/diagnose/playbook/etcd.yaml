@@ -314,7 +314,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       reason: "For a node that is down, the command prints an error. This error doesn't count as a failed check."
-    - text: "If you rebuild the cluster, choose its source: a node's data if any node has data left, and otherwise a backup."
+    - text: "If you rebuild the cluster, check whether any node has data left. Then choose way a or way b."
     - text: "From a node's data: if a node has `.wal` files, start it alone, with its old data and usual flags. Stop it after 10 s. Do this for all such nodes, one at a time."
       wipes: true
       reason: "This start updates the node's database from its WAL. Don't start a node without `.wal` files: it can look healthy, but lack entries.\nThen run `etcdutl snapshot status member/snap/db -w table` in each data directory. If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database."
@@ -953,8 +953,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &key-usage
       text: "{?!refusals_have_stopped}{?!owners}Replace this certificate with one that allows client authentication."
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
-      reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`.
-    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that lacks the usage `clientAuth`.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If the new file has the same path, etcd needs no restart."}
+      reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`. If it has both, check the certificate of the CA that signed it.
+    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that lacks the usage `clientAuth`.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If it has both, check the certificate of the CA that signed it. If the new file has the same path, etcd needs no restart."}
     - text: "{?refusals_have_stopped}Check whether the nodes still log this error. The files don't show it after {last.time}. If it returns, replace each certificate that lacks the usage `clientAuth`."
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."

@@ -42,6 +42,7 @@ class Database(NamedTuple):
         voters: The IDs of the nodes that the database doesn't mark as learners.
         alarms: The node and the kind of each alarm that was on at the last entry.
         newest: The key and the value of the last change. Both are empty if there is no change.
+        checks_rights: Whether authentication was on at the last entry.
     """
 
     last_entry: int
@@ -49,6 +50,7 @@ class Database(NamedTuple):
     voters: set[int]
     alarms: set[tuple[int, int]]
     newest: tuple[bytes, bytes]
+    checks_rights: bool = False
 
 
 def read_database(path: Path) -> Database:
@@ -68,7 +70,8 @@ def read_database(path: Path) -> Database:
             alarms = {(integer(it, 1), integer(it, 2)) for it in alarm_keys}
             change = message(next((data for _, data in pages.bucket(buckets[b"key"])), b""))
             newest = octets(change, 1), octets(change, 5)
-            return Database(struct.unpack(">Q", index)[0], set(nodes), voters, alarms, newest)
+            checks_rights = b"auth" in buckets and (b"authEnabled", b"\1") in pages.bucket(buckets[b"auth"])
+            return Database(struct.unpack(">Q", index)[0], set(nodes), voters, alarms, newest, checks_rights)
         except (KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error):
             text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None

@@ -185,7 +185,7 @@ class Wal:
         can_lack_last_file: Whether the last file is full, so that etcd has probably begun another one.
     """
 
-    def __init__(self, segments: Sequence[Path]) -> None:
+    def __init__(self, segments: Sequence[Path], *, has_users: bool = False) -> None:
         self.writes: list[Write] = []
         self.notes: list[str] = []
         self.checksums: dict[int, int] = {}
@@ -195,7 +195,7 @@ class Wal:
         self.alarm_changes: list[AlarmChange] = []
         self.damaged = 0
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
-        self._has_users = False
+        self._has_users = has_users  # After a restore, only the database can show that authentication is on.
         self._terms: dict[int, int] = {}
         for record in Frames(segments, skips_damage=True).records():
             self._read(record)
