@@ -70,6 +70,21 @@ def test_a_certificate_and_its_key_are_undone_together(tmp_path: Path) -> None:
     assert "good.key" in first.reason
 
 
+def test_a_nodes_own_ca_file_is_no_suspect_if_others_refuse_its_certificate(tmp_path: Path) -> None:
+    write_logs("healthy; 14 ab gets-error c x509: certificate signed by unknown authority", tmp_path / "logs")
+    rows: list[dict[str, object]] = []
+    for second, file in (("00", "old.crt"), ("12", "both.crt")):
+        line = {"level": "info", "ts": f"2026-03-09T02:00:{second}Z"}
+        rows.append({**line, "msg": "Running: ", "args": ["etcd", "--peer-trusted-ca-file", file]})
+        rows.append({**line, "msg": "c became follower at term 2", "logger": "raft"})
+    (tmp_path / "logs/c.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in rows))
+
+    text = as_text(diagnosed(tmp_path / "logs"), 900)
+
+    assert "both.crt" in text
+    assert "undo the change" not in text
+
+
 def test_a_restarted_node_has_no_open_connections() -> None:
     assert "new connections" not in diagnosed(OUTAGES / "exp-35").findings[0].effect
 

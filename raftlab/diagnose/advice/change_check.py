@@ -82,6 +82,8 @@ def _suspects(history: ClusterHistory, finding: Finding, changes: list[Change], 
     own = [it for it in changes if it.is_new_flag and it.node in nodes]
     own = [it for it in own if not (it.flag == "data-dir" and _is_restore(history, it.sign))]
     recent = [it for it in own if _has_just_started(history, it.sign, main_us)]
+    if "bad-certificate" in kind.traits and len(nodes) == 1 and all("ca-file" in it.flag for it in recent):
+        return []  # A node's own CA file doesn't decide whether other nodes accept its certificate.
     if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in kinds_with("explained"):
         return recent
     if _membership_change_has_worked(history, finding, [it for it in changes if it.is_membership]):
