@@ -91,6 +91,7 @@ class Logged(Struct, frozen=True):
     refused: str = ""  # The other end refuses the node's certificate.
     plain_client: str = ""  # The other end doesn't use TLS.
     no_certificate: str = ""  # The other end sends no certificate.
+    unlisted: str = ""  # The certificate doesn't list the address from which the connection comes.
     user: str = ""  # The user of a failed login or of a new password.
     role: str = ""  # The role that loses a permission.
     no_login: str = ""  # The client sends no user name.

@@ -121,8 +121,8 @@ signs:
   own-certificate: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: [\w ]+)']
   plain-http: ['(-id:|for peer|of member|to dial) {peer}…(HTTP response to HTTPS|not look like a TLS)']
   key-usage: ['rejected connection…(addr: |from "){address}:\d+…incompatible key usage']
-  client-expired: ['rejected connection…(addr: |from ")(?=(?P<local>127\.|\[::1\])?){address}:\d+…certificate has expired…is after (?P<date>[\d-]+)']
-  connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<refused>remote error: (?=tls: (bad|expired|unknown) cert))?(?P<error>(x509|tls): ((?P<plain_client>first record)|(?P<no_certificate>client didn))?[^"()\\]+)']
+  client-expired: ['rejected connection…(addr: |from ")(?=(?P<local>127\.0\.0\.1:|\[::1\])?){address}:\d+…certificate has expired…is after (?P<date>[\d-]+)']
+  connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<refused>remote error: (?=tls: (bad|expired|unknown) cert))?(?P<error>(x509|tls): ((?P<plain_client>first record)|(?P<no_certificate>client didn)|(?P<unlisted>certificate is valid for))?[^"()\\]+)']
   removed-still-running: ['data-dir used by this member must be removed']
   member-change-refused: ['rejecting (member(?P<add> add)?|remove member)|unhealthy cluster|not enough started members']
   learner-not-ready: ['(member-id: {peer}…)?(?P<error>can only promote a learner.*)', 'learner is not ready|not supported for learner|too many learner']
@@ -315,7 +315,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       reason: "For a node that is down, the command prints an error. This error doesn't count as a failed check."
     - text: "If you rebuild the cluster, check whether any node has data left. Then choose way a or way b."
-    - text: "From a node's data: if a node has `.wal` files, start it alone, with its old data and usual flags. Stop it after 10 s. Do this for all such nodes, one at a time."
+    - text: "From a node's data: if a node has `.wal` files, start it alone, with its old data and usual flags. Don't force a new cluster. Stop the node after 10 s. Do this for all such nodes, one at a time."
       wipes: true
       reason: "This start updates the node's database from its WAL. Don't start a node without `.wal` files: it can look healthy, but lack entries.\nThen run `etcdutl snapshot status member/snap/db -w table` in each data directory. If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database."
       risk: "{?was_restored}Risk: the files show a restore, so a new database from a WAL can lack the restored keys. Don't start the nodes together, because a leader's new database can overwrite these keys."
@@ -970,6 +970,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?refused}A program connects to {first}, but refuses {first}'s certificate. Check the certificate's dates, addresses and CA."
     - text: "{?plain_client}The program that connects doesn't use TLS. If this program is your client, change its endpoints to `https://`."
     - text: "{?no_certificate}If your own client makes these connections, give it a certificate and a key. With `etcdctl`, use `--cert` and `--key`."
+    - text: "{?unlisted}Add {address} to the peer certificate of each node that connects from this address. Or let each node connect from an address that its certificate lists."
+      reason: etcd compares the source address of a connection with the sender's certificate. A proxy, NAT or a second network interface can change this address.
     - text: "Find the client or node at {address}. Check its certificate and its CA file. Also check that it uses `https`."
   connections-rejected: *find-client
   several-clusters:
