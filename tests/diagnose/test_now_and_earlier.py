@@ -54,3 +54,54 @@ def test_one_removed_voter_is_replaced_only_once(tmp_path: Path) -> None:
     answer = found(tmp_path, removal, "50 c starts 2; 52 a leads 3; 52 c follows a 3; 52 c voters 10 12")
 
     assert [it.text.split(".")[0] for it in answer.findings[0].do_first] == ["Add a new node as the third voter"]
+
+
+def each_second(times: range, step: str) -> str:
+    return "; ".join(f"{it} {step.format(it)}" for it in times)
+
+
+def test_a_lost_majority_comes_before_an_earlier_pause_of_the_last_node(tmp_path: Path) -> None:
+    pause = "healthy; 15 ab times-out c; 27 c times-out a; 27 c times-out b"
+    answer = found(tmp_path, pause, each_second(range(29, 50), "c asks {}"), "34 c is-refused a; 34 c is-refused b")
+
+    assert [it.kind for it in answer.findings] == ["no-majority", "paused-follower"]
+    assert answer.findings[0].place_of("prepare-rebuild") is not None
+
+
+def test_a_lost_majority_comes_before_an_earlier_fault_of_a_link(tmp_path: Path) -> None:
+    link = each_second(range(10, 20), "c pre-asks 2"), each_second(range(10, 20), "b ignores c")
+    answer = found(tmp_path, "healthy", *link, each_second(range(21, 50), "b asks {}"))
+
+    assert [it.kind for it in answer.findings] == ["no-majority", "one-way-network"]
+
+
+def test_refused_certificates_that_block_a_restored_cluster_come_first(tmp_path: Path) -> None:
+    line = REJECTS("x509: certificate is valid for y, not x")
+    errors, elections = each_second(range(21, 50), f"abc {line}"), each_second(range(22, 50), "abc asks {}")
+    main, restore = found(tmp_path, "healthy; 20 abc restores", errors, elections).findings
+
+    assert (main.kind, restore.kind) == ("connections-rejected", "restored")
+    assert main.do_first[0].text.startswith("Add x to the peer certificate")
+
+
+@pytest.mark.parametrize(("address", "is_own"), [("127.0.0.1", True), ("127.0.0.11", False)])
+def test_only_a_connection_from_localhost_can_be_the_nodes_own(address: str, is_own: bool, tmp_path: Path) -> None:
+    line = REJECTS("x509: certificate has expired: now is after 2026-03-09").replace("x:1", f"{address}:1")
+    answer = found(tmp_path, f"healthy; 20 a {line}; 21 a hears-bad-certificate")
+
+    assert ("own `--cert-file`" in answer.headline) == is_own
+
+
+def test_a_node_with_one_broken_link_is_not_cut_off_from_the_majority(tmp_path: Path) -> None:
+    elections = each_second(range(10, 40), "b asks {}"), each_second(range(10, 40), "c ignores b")
+    answer = found(tmp_path, "healthy; 14 a times-out b; 15 b times-out a; 39 a times-out b", *elections)
+
+    assert [it.kind for it in answer.findings] == ["broken-link"]
+
+
+def test_a_search_from_before_the_stops_does_not_prove_a_lost_majority(tmp_path: Path) -> None:
+    cut = "healthy; 10 a gives-up 2; 10 b leads 3; 10 c follows b 3; 25 c reads-eof b; 32 a is-refused c"
+    answer = found(tmp_path, cut, each_second(range(11, 50), "a asks {}"), "60 bc starts 3")
+
+    (loss,) = (it for it in answer.findings if it.kind == "majority-lost")
+    assert "a finds no majority." not in [it.text for it in loss.steps]

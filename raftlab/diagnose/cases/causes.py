@@ -51,11 +51,11 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
         return False
     if effect.is_stop and not (is_named or "stop" in kinds()[cause.kind].steps):
         return False  # The finding of the cause wouldn't mention this stop.
-    outlasts_a_restart = cause.kind in kinds_with("restart") and sign.end_us > cause.end_us + JUST_BEFORE
-    if outlasts_a_restart and "misses-answers" in kind.traits:
-        return False  # The node runs again, so its stop doesn't explain why it still gets no answers.
+    runs_again = cause.kind in kinds_with("restart") | kinds_with("pause")
+    if runs_again and sign.end_us > cause.end_us + JUST_BEFORE and "misses-answers" in kind.traits:
+        return False  # An earlier stop or pause doesn't explain why the node still gets no answers.
     is_its_election = sign is cause.marks.get("new_leader") and cause.kind in kinds_with("explains-earlier-election")
-    if is_its_election or sign is cause.marks.get("stop"):
+    if is_its_election or sign is cause.marks.get("stop") or sign is cause.marks.get("vote_request"):
         return True
     from_us, to_us = cause.start_us - effect.before_s * SECOND, cause.end_us + effect.after_s * SECOND
     return from_us <= sign.at_us and sign.start_us <= to_us

@@ -66,6 +66,11 @@ def _is_over(case: Case) -> bool:
     return not (_lasts(case) or kinds()[case.kind].until) and (case.is_back or case.has("new_leader"))
 
 
+def _is_pause(case: Case) -> bool:
+    """Return whether the case is a pause in log files. Only its end shows such a pause, so it is always over."""
+    return case.kind in kinds_with("pause") | kinds_with("unseen-pause")
+
+
 def _cannot_end_the_outage(case: Case, outage: Case) -> bool:
     """Return whether clients can't write because of `outage`, and the advice for `case` wouldn't change this."""
     if outage.kind == "many-elections" and outage.history.never_has_a_leader():
@@ -75,7 +80,8 @@ def _cannot_end_the_outage(case: Case, outage: Case) -> bool:
     if outage.kind not in kinds_with("stops-writes"):
         return False
     spares_voters = outage.kind == "majority-lost" and bool(case.nodes) and {*case.nodes}.isdisjoint(outage.voters)
-    was_earlier = _is_over(case) and case.end_us < outage.start_us
+    names_no_cause = kinds()[case.kind].symptom and not (_lasts(case) or kinds()[case.kind].until)
+    was_earlier = (_is_over(case) or _is_pause(case) or names_no_cause) and case.end_us < outage.start_us
     can_wait = spares_voters or was_earlier or case.kind == "new-database"  # Its repair needs a majority.
     return case.kind in kinds_with("spares-the-cluster") or (_lasts(outage) and can_wait)
 
@@ -132,9 +138,8 @@ def _has_ended_before(case: Case, other: Case) -> bool:
 
 def _is_over_while_a_node_hangs(case: Case, other: Case) -> bool:
     """Return whether `case` is over, and a node still doesn't answer at the end of the files."""
-    is_pause = case.kind in kinds_with("pause") | kinds_with("unseen-pause")  # Only its end shows such a pause.
     # A cluster that has lost its majority can still lack it while this node is silent.
-    has_ended = is_pause or (case.is_back and _is_over(case) and case.kind not in kinds_with("stops-writes"))
+    has_ended = _is_pause(case) or (case.is_back and _is_over(case) and case.kind not in kinds_with("stops-writes"))
     still_fails = other.kind == "unreachable" and other.end_us > other.history.end_us - _WELL_BEFORE
     hangs = other.kind == "silent-leader" or (still_fails and not other.is_back)
     is_separate = other.node not in case.nodes or case.end_us + REPORT_DELAY < other.start_us
@@ -157,11 +162,30 @@ def _is_a_short_silence(case: Case, other: Case) -> bool:
 def _is_shorter_than_refusals(case: Case, other: Case) -> bool:
     """Return whether `case` is over, and nodes then refuse clients for a longer time, until the files end."""
     # A port scan or a probe can also be rejected all the time, but it causes no certificate error.
-    is_certificate = other.first.name == "connection-rejected" and "x509" in other.logged.error
-    if not (is_certificate or other.kind in kinds_with("refuses-clients")) or not (case.is_back and _is_over(case)):
+    refuses = _refuses_certificates(other) or other.kind in kinds_with("refuses-clients")
+    if not (refuses and case.is_back and _is_over(case)):
         return False
     is_longer = other.end_us - other.start_us > case.end_us - case.start_us
-    return is_longer and other.start_us > case.start_us and other.end_us > other.history.end_us - JUST_BEFORE
+    return is_longer and other.start_us > case.start_us and _reaches_the_end(other)
+
+
+def _matters_less_than_a_blockade(case: Case, other: Case) -> bool:
+    """Return whether `case` is over or only shows silence, and refused certificates can explain a lasting outage."""
+    if not (_refuses_certificates(other) and _reaches_the_end(other)):
+        return False
+    history = other.history
+    searches = (history.period("search", it, history.end_us, JUST_BEFORE) for it in history.voters())
+    is_blocked = is_majority((it.node for it in searches if it and not it.is_back), history.voters())
+    has_ended = not (_reaches_the_end(case) or kinds()[case.kind].until)
+    return is_blocked and (has_ended or case.kind in kinds_with("no-answer"))
+
+
+def _refuses_certificates(case: Case) -> bool:
+    return case.first.name == "connection-rejected" and "x509" in case.logged.error
+
+
+def _reaches_the_end(case: Case) -> bool:
+    return case.end_us > case.history.end_us - JUST_BEFORE
 
 
 _REASONS_TO_WAIT: Final = (
@@ -175,5 +199,6 @@ _REASONS_TO_WAIT: Final = (
     _has_ended_with_a_new_database,
     _is_a_short_silence,
     _is_shorter_than_refusals,
+    _matters_less_than_a_blockade,
 )
 """If any of these functions returns True, its first case comes after its second case."""

@@ -195,7 +195,8 @@ def add_the_remaining_nodes(case: Case) -> None:
     case.mark("removed", _recent_removal(case))
     searches = history.all("search", ANY_NODE, case.start_us, case.end_us)
     if case.first.unseen:  # The node can have ended long before, so an earlier search counts too.
-        searches = [it for name in case.voters if (it := history.period("search", name, case.start_us))] + searches
+        earlier = filter(None, (history.period("search", it, case.start_us) for it in case.voters))
+        searches = [it for it in earlier if not _is_after(history, case.first, it.at_us + SLACK)] + searches
     # A leader can still vote while it shuts down. So we ignore an election that succeeds in this time.
     case.mark("alone", next((it for it in searches if not it.is_back or it.end_us >= case.end_us), None))
     if (alone := case.marks.get("alone")) and alone.node in case.nodes:

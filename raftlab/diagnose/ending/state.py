@@ -13,7 +13,7 @@ from raftlab.diagnose.ending.support import Support, support_of, unreached_voter
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import comeback, reconnections
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
+from raftlab.diagnose.windows import ELECTION_TIME, REPORT_DELAY, SECOND, SLACK
 
 _AT_THE_END: Final = 3 * SECOND
 """An error that nodes repeat all the time still goes on if they log it this shortly before the end of the files."""
@@ -101,8 +101,8 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         searching = sorted({*searching, *(it for it in running if _has_just_lost_its_leader(history, it, leader))})
     able_to_confirm = voters.difference(down, searching)
 
-    # If the leader has no log file, searching nodes are the only news about it.
-    name = leader.node if leader and (leader.node in history.files or not searching) else ""
+    # If the leader's own log file can't tell, searching nodes are the only news about it.
+    name = leader.node if leader and (_can_trust_its_file(history, leader.node) or not searching) else ""
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
     restored = {it.node for it in history.all("started") if it.restored and _keeps_its_data(history, it)}
     all_lost = nodes if not (down or is_split) and _all_have_lost_their_leader(history, nodes) else []
@@ -126,6 +126,14 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         all_restored=bool(voters) and voters <= restored,
         support=support_of(history, leader, voters, able_to_confirm) if leader and not is_split else Support(),
     )
+
+
+def _can_trust_its_file(history: ClusterHistory, node: str) -> bool:
+    """Return whether the node has a log file, and doesn't refuse connections long after the end of this file."""
+    if node not in history.files:
+        return False
+    errors = history.about("unreachable", node, history.last_us[node] + REPORT_DELAY)
+    return not (errors and "refused" in errors[-1].logged.error)
 
 
 def _keeps_its_data(history: ClusterHistory, start: Sign) -> bool:
