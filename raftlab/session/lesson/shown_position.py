@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.events import ClientAnswered, LogTruncated, ReadAnswered, TimerFired
+from raftlab.scene.beat_acts import COMMIT_KINDS
 from raftlab.scene.show import Show
 from raftlab.session.player import Player
 
@@ -22,8 +23,8 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     # An author's beat shows its result at once, and so does the picture of a client that has its answer.
     has_result = beat.kind in ("custom", "read.answer", "client.told") or shows_new_end
     if (is_new_picture and has_result) or player.at_ms >= show.result_ms(number):
-        return _result_position(show, number)
-    before = _result_position(show, number - 1) if number else first
+        return result_position(show, number)
+    before = result_position(show, number - 1) if number else first
     if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
         # The sentence says that a timer has run out, so the tables must show this moment.
         return max(before, _first_timeout(show.timeline, beat.position))
@@ -35,17 +36,18 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
         # While the request is on its way, the tables must show a client that waits, and not its answer.
         is_answer = isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
         start = beat.position - 1 if is_answer else beat.position
-    return max(before, min(start, _result_position(show, number)))
+    return max(before, min(start, result_position(show, number)))
 
 
-def _result_position(show: Show, number: int) -> int:
+def result_position(show: Show, number: int) -> int:
     """Return the position of the state in a beat's last picture.
 
     One step of a node can make two beats, such as a confirmation and the commit. The second beat is not included.
+    But a commit includes the applied entries, because its caption can name the new values.
     """
-    if number + 1 == len(show.beats):
-        return show.last_of(number)
     beat = show.beats[number]
+    if number + 1 == len(show.beats) or (beat.is_about(*COMMIT_KINDS) and not show.is_inside_step(number)):
+        return show.last_of(number)
     last = min(show.last_of(number), max(beat.position, show.beats[number + 1].position - 1))
     if beat.is_about("down.term"):  # This picture keeps the old logs, even if the same message deletes entries.
         cuts = (at for at in range(beat.position, last) if isinstance(show.timeline.event(at + 1), LogTruncated))

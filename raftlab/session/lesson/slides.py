@@ -28,6 +28,7 @@ from raftlab.scene.story.beat_families import Deletion
 from raftlab.scene.tables import of_each_node
 from raftlab.session.lesson.outlook import outcome
 from raftlab.session.lesson.show import LessonShow
+from raftlab.session.lesson.shown_position import result_position
 from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
 from raftlab.session.lesson.tables import tables_for
 from raftlab.session.part import Task
@@ -226,15 +227,16 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     """Return the slide for one beat of a cluster, with the step's tables."""
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
+    pictured = min(result_position(story, number), lane.position)  # A later beat can show the rest of a node's step.
     act, values = story.act(number), None
     tables = [it for it in tables_for(play, cluster) if it.kind != "commits"]  # The picture shows the commit indices.
     has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
     if has_room and (table := next((it for it in tables if it.kind == "values" and len(it.names) == 1), None)):
         tables.remove(table)
-        state, key = story.timeline.state(moment[1]), table.names[0]
+        state, key = story.timeline.state(pictured), table.names[0]
         found = of_each_node(state, key).items()  # Below "x is", the word "down" would look like a value.
         values = Values(key, {name: text for name, text in found if state.nodes[name].status is not CRASHED})
-    rows = tuple(row for table in tables for row in table.rows(*moment, heading=True) if row)
+    rows = tuple(row for table in tables for row in table.rows(story.timeline, pictured, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else ""
     if isinstance(beat, Deletion) and act.end.check:  # The students must look at the conflict, and not at the check.
         act = replace(act, end=replace(act.end, check=None, lit=beat.index))
