@@ -198,6 +198,10 @@ def test_the_copied_code_embeds_a_page_that_has_no_menu_and_takes_no_focus():
     assert (values(frame, "href"), values(frame, "data-focus")) == ([link], [])
 
 
+def test_the_number_of_a_lesson_is_enough_to_present_it() -> None:
+    assert Reader("#/present/4").view.text == Reader("#/present/lesson/elections").view.text
+
+
 def test_the_name_of_a_scenario_is_enough_to_present_it() -> None:
     assert Reader("#/present/figure-8?step=3").view.text == Reader("#/present/scenario/figure-8?step=3").view.text
 

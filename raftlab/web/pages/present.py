@@ -51,9 +51,10 @@ def open_page(browser: Browser, address: Address) -> Page:
     if address.name in ("lecture", "short-lecture"):
         parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=kind != "lecture")
         return Lecture(browser, address, parts, lambda: "#/watch")
+    from raftlab.tutor.course import lesson_name
     from raftlab.tutor.library import lesson_names
 
-    name = address.name.removeprefix("lesson/")
+    name = lesson_name(address.name.removeprefix("lesson/"))
     if name in lesson_names():  # A link must not open a folder on the disk.
         return Lecture(browser, address, lesson_parts(name), lambda: f"#/learn/{name}")
     return Problem(tr("raftlab has no lecture or lesson with this name."))
