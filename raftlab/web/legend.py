@@ -80,7 +80,7 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
         symbols[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
     if lesson is not None and any(it.kind == "commits" for step in lesson.steps for it in step.tables):
         bracket = tr(
-            "A **bracket** under a log shows the node's commit index. The node knows that these entries are committed."
+            "A **bracket** under a log shows the node's commit index. The node treats these entries as committed."
         )
         symbols[bracket] = (Row("n1", log=(_FIRST, _SECOND), commit_index=1),)
     if lesson is None or any(it.histories for it in lesson.clusters.values()):

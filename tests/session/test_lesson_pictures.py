@@ -369,7 +369,7 @@ def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
 
 @pytest.mark.parametrize(
     ("message", "label"),
-    [(m.Heartbeat(1), "heartbeat"), (m.TimeoutNow(1), "lead!"), (m.ReadIndex(1), "?"), (m.Proposal(1), "·")],
+    [(m.Heartbeat(1), "heartbeat"), (m.TimeoutNow(1), "election!"), (m.ReadIndex(1), "?"), (m.Proposal(1), "·")],
 )
 def test_only_a_heartbeat_has_the_label_heartbeat(message: m.Message, label: str) -> None:
     assert look_of(message, "n1", "n2").flight.text == label
@@ -1255,7 +1255,7 @@ def captions_of(name: str, step: int) -> list[str]:
 def test_the_commit_index_stays_if_the_deleted_entry_is_beside_the_node() -> None:
     texts = texts_in(last_scenes("commit", 7)[0])[0]
 
-    assert {"deleted", "n1 knows: committed up to 2"} <= texts
+    assert {"deleted", "commit index 2"} <= texts
 
 
 def test_a_question_about_commit_indices_shows_them_only_after_the_answer() -> None:

@@ -9,6 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.content import data_path
+from raftlab.core.commands import Crash
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
@@ -120,7 +121,7 @@ def test_a_hall_reads_no_sentence_that_only_explains_a_key() -> None:
     assert plain("You can remove a node. (Open the choices (`m`), and move it.)") == "You can remove a node."
 
 
-def test_only_these_sentences_of_the_lessons_are_left_out_because_of_a_button() -> None:
+def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
     steps = [it for name in lesson_names() for it in open_lesson(name)[1].steps.values()]
     texts = [it.text for step in steps for it in blocks("\n\n".join((step.text, step.goal, step.right))) if it.text]
 
@@ -128,6 +129,7 @@ def test_only_these_sentences_of_the_lessons_are_left_out_because_of_a_button() 
         'Press "Watch" (`enter`).',
         'First press "Cut the network" (`/`).',
         'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
+        'On a small screen, "term 1" becomes `t1`.',
     }
 
 
@@ -568,7 +570,8 @@ def test_a_transfer_shows_the_missing_entry_before_the_hand_over() -> None:
     show = scenario_part("leadership-transfer").open().show
     flights = [it for at in range(len(show.beats)) for it in show.act(at).flights if it.target == "n3"]
 
-    assert [(it.text, it.stays) for it in flights if it.text in ("x=21", "lead!")] == [("x=21", False), ("lead!", True)]
+    wanted = [("x=21", False), ("election!", True)]
+    assert [(it.text, it.stays) for it in flights if it.text in dict(wanted)] == wanted
 
 
 def test_a_pale_pre_candidate_keeps_a_readable_badge() -> None:
@@ -648,3 +651,41 @@ def test_a_what_if_keeps_the_lists_of_voters_free(scene: int, beat: int, keys: s
 
     assert "old list: n1 n2 n3" in words_on(it.view())
     assert not any(covers(*pair) for pair in combinations(texts(it.view()), 2))
+
+
+@pytest.mark.parametrize(
+    ("lesson", "sentence", "words"),
+    [
+        ("commit", "n1 gets confirmations of `x=2`", "has waited 110 ms"),
+        ("commit", "n1 commits `x=2`", "done (110 ms)"),
+        ("elections", "n2 and n3 vote for n1", "219 ms"),
+        ("uses", "n1 commits entry 2.", "= 2"),
+        ("commit", "n2 commits `x=3`", "commit index 3"),
+    ],
+)
+def test_the_tables_and_labels_of_a_slide_agree_with_its_caption(lesson: str, sentence: str, words: str) -> None:
+    shows = [it.open().show for it in parts_of(lesson)]
+    show, at = next((it, at) for it in shows for at, beat in enumerate(it.beats) if beat.sentence.startswith(sentence))
+
+    assert words in words_on(LectureScreen(show.scene(at, show.duration_ms(at))))
+
+
+@pytest.mark.parametrize(
+    "text", ['It has a term. On a small screen, "term 1" is `t1`.', "它有任期。在小屏幕上，写作 `t1`。"]
+)
+def test_a_slide_leaves_out_a_sentence_about_small_screens(text: str) -> None:
+    assert plain(text) == sentences_of(text)[0]
+
+
+@pytest.mark.parametrize(
+    ("beat", "words"), [(2, "skips its leadership transfer"), (3, "n1 cancels the leadership transfer")]
+)
+def test_a_caption_says_what_a_crash_does_to_the_transfer(beat: int, words: str) -> None:
+    player = scenario_part("leadership-transfer").open()
+    player.go(beat)
+
+    player.act(Crash("n3"))
+
+    told = " ".join(it.sentence + it.reason for it in player.show.beats)
+    assert words in told
+    assert told.count("leadership transfer") == 1

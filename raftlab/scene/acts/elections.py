@@ -205,14 +205,15 @@ def _higher_term(beat: StepDown, sender: str, *, back: bool) -> tuple[Flight, ..
 
 
 def show_transfer(director: Director, beat: Exchange) -> Act:
-    """Show how a leader begins a transfer. In a simulation, "lead!" flies only if the leader doesn't have to wait."""
+    """Show how a leader begins a transfer. In a simulation, a message flies only if the leader needn't wait."""
     node, target = beat.node, beat.other
     position = director.after(beat.position)
     picture = director.show(position, about=(node, target))
     leader = director.state(position).nodes[node]
     if director.timeline.header.is_simulation and target not in confirmed_by(leader, leader.log.last_index):
         return Act(picture, picture)
-    return Act(picture, picture, (Flight("entry", node, target, tr_as("flight", "lead!"), leader.current_term),))
+    flight = Flight("entry", node, target, tr_as("flight", "election!"), leader.current_term)
+    return Act(picture, picture, (flight,))
 
 
 def _asked(picture: Picture, requests: Collection[Flight]) -> Picture:

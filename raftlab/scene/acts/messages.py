@@ -56,7 +56,7 @@ def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
         case m.InstallSnapshot():
             kind, text = "snapshot", tr_as("flight", "piece") if message.offset else snapshot_text(message.last_index)
         case m.TimeoutNow():
-            text = tr_as("flight", "lead!")
+            text = tr_as("flight", "election!")
         case m.ReadIndex():
             kind, text = "ask", "?"
         case m.ReadIndexReply():

@@ -207,21 +207,20 @@ def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
     end = layout.entry_x(min(row.commit_index, layout.columns[-1]) + 1) - ENTRY_GAP
     key, ink, y = f"{row.name} commit", layout.theme.ink, y + layout.cell_height / 2 + 12  # not translated
     line = Path(key, 1, (layout.places.log_x, y, end, y, end, y - 8), ink, 5)
-    words = tr("{node} knows: committed up to {index}", node=row.name, index=row.commit_index)
+    words = tr("commit index {index}", index=row.commit_index)
     size = size_to_fit(words, min(32, layout.gap - 18), layout.places.right - layout.places.log_x)
     start = max(layout.places.log_x, end - width_of(words, size))
     below = Text(f"{key} text", 1, start, y + size + 2, words, size, ink)
     if size >= 32:
         return [line, below]
-    # The rows leave little room below, so we try a short label after the log.
-    short, middle = tr("commit index {index}", index=row.commit_index), layout.y[row.name]
-    x = 16 + (layout.entry_x(row.log[-1].index + 1) if row.log else end)
+    # The rows leave little room below, so we try the label after the log.
+    x, middle = 16 + (layout.entry_x(row.log[-1].index + 1) if row.log else end), layout.y[row.name]
     room = 0 if row.remark else layout.places.right - x
-    if width_of(short, 36) <= room:
-        return [line, Text(below.key, 1, x, middle + 13, short, 36, ink)]
-    if size >= 28:
+    if width_of(words, 36) <= room:
+        return [line, Text(below.key, 1, x, middle + 13, words, 36, ink)]
+    if size >= 24:
         return [line, below]
     beside = [
-        Text(below.key + " end" * at, 1, x, middle - 6 + 32 * at, it, 30, ink) for at, it in enumerate(two_lines(short))
+        Text(below.key + " end" * at, 1, x, middle - 6 + 32 * at, it, 30, ink) for at, it in enumerate(two_lines(words))
     ]
     return [line, *beside] if all(width_of(it.text, 30) <= room for it in beside) else [line]

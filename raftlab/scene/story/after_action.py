@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.commands import Propose, TransferLeadership
 from raftlab.core.configuration import config_at
 from raftlab.core.events import ClientAnswered, ClientAsked, CommandGiven
 from raftlab.core.quorum import is_quorum
@@ -16,7 +17,6 @@ from raftlab.scene.words import NAMED_VOTERS, is_person, list_or_count, off_scre
 from raftlab.trace.looking_back import Past
 
 if TYPE_CHECKING:
-    from raftlab.core.commands import Propose
     from raftlab.core.model import Cluster, Config, Node
     from raftlab.scene.picture import Picture
     from raftlab.scene.story.walk import Commits
@@ -65,6 +65,14 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
     if set(new.voters) == set(old.outgoing or old.voters):
         return tr("The voters haven't changed: they are still {voters}.", voters=voters)
     return tr("The voters have changed: they are now {voters}.", voters=voters)
+
+
+def skipped_transfer(earlier: Timeline, action: int) -> str:
+    """If the script of the `earlier` run has a leadership transfer after the user's `action`, say that it won't run."""
+    later = (earlier.event(at) for at in earlier.postings("CommandGiven") if at > action)
+    if any(isinstance(it, CommandGiven) and it.scripted and isinstance(it.command, TransferLeadership) for it in later):
+        return tr("After your action, the scenario skips its leadership transfer.")
+    return ""
 
 
 def _voters_state(timeline: Timeline, commits: Commits, position: int) -> tuple[Config, bool]:

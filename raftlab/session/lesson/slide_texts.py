@@ -1,7 +1,7 @@
 """Prepare a lesson's text for slides: split it into paragraphs and sentences, and remove the words about keys.
 
 Students in a lecture hall have no keyboard. The patterns here know only the forms in which a lesson names a key
-(see docs/writing-lessons.md), and no sentence of a lesson.
+or a small screen (see docs/writing-lessons.md), and no sentence of a lesson.
 """
 
 from __future__ import annotations
@@ -25,6 +25,8 @@ _WITH_BUTTON: Final = re.compile(rf" with {_BUTTON}|按{_BUTTON}(?!。)，?")
 _PRESS_BUTTON: Final = re.compile(rf"(?:Then press|Press) {_BUTTON},? (?:and|to) (\w)")
 _REMARK: Final = re.compile(rf"[(（][^()（）]*{_KEY}(?:[^()（）]|{_KEY})*[)）]")
 """This matches a remark in brackets that names a key."""
+_NOT_FOR_SLIDES: Final = re.compile(f"{_BUTTON}|^ ?On a small screen|^在小屏幕上")  # not translated
+"""This matches a sentence that makes no sense without a button, or on a projector."""
 
 
 def sentences_of(paragraph: str) -> list[str]:
@@ -46,6 +48,5 @@ def plain(text: str) -> str:
     line = "".join(f"`{words}`" if style == "code" else words for style, words in parts)
     line = _WITH_BUTTON.sub("", _REMARK.sub("", line))
     line = _PRESS_BUTTON.sub(lambda it: it[1].upper(), line)
-    # A sentence that still names a button makes no sense without this button.
-    line = _SENTENCE.sub(lambda it: "" if re.search(_BUTTON, it[0]) else it[0], line)
+    line = _SENTENCE.sub(lambda it: "" if _NOT_FOR_SLIDES.search(it[0]) else it[0], line)
     return " ".join(re.sub(f" ?{_KEY}", "", line).split())

@@ -99,10 +99,10 @@ class StepDowns:
             draft = Draft(text, because.format(node=name, target=target))
             walk.note(Exchange("transfer", *walk.now, node=name, other=target, draft=draft))
             return
-        because = tr("{node} has stopped the leadership transfer.", node=name)
+        because = tr("{node} accepts new commands again.", node=name)
         if event.cause is not None and isinstance(walk.timeline.event(event.cause), e.TimerFired):
-            because = tr("{node} has waited too long for a new leader.", node=name)
-        draft = Draft(tr("{node} accepts new commands again.", node=name), because)
+            because = tr("{node} has waited too long for a new leader. Now it accepts new commands again.", node=name)
+        draft = Draft(tr("{node} cancels the leadership transfer.", node=name), because)
         walk.note(Beat("transfer.end", *walk.now, node=name, draft=draft))
 
 
