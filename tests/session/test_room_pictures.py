@@ -216,3 +216,14 @@ def test_the_question_stays_while_the_player_predicts_and_reads_a_hint() -> None
 
     assert room.panel().text == content().experiments[1].question  # So the buttons stay in their place.
     assert "Predict" in room.panel().note
+
+
+def test_a_node_with_a_later_entry_keeps_its_label_about_an_unknown_commit() -> None:
+    room = Room("append-without-comparing")
+    press(room, "1")
+    while room.is_moving():
+        room.tick(100)
+    press(room, "enter")
+    show = room.panel().player.show
+
+    assert show.act(len(show.beats) - 1).end.row("n3").remark == "doesn't know of entry 1's commit"

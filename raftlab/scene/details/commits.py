@@ -45,7 +45,7 @@ def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Label each node whose last entry is committed, if the node doesn't know of this commit.
+    """Label each node that has a committed entry, but doesn't know of this commit.
 
     If two leaders have committed different entries at one index, this label would be unclear, so no node gets it.
     """
@@ -57,12 +57,11 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
         last = max((it.index for log in logs for it in log), default=0)
         for row, log in zip(picture.rows, logs, strict=True):
             remark = ""
-            if not (has_conflict or row.fault) and log and log[-1].state == "untold":
+            untold = [it.index for it in log if it.state == "untold"]
+            if untold and not (has_conflict or row.fault):
                 remark = tr("doesn't know of the commit")
-                if (
-                    log[-1].index < last
-                ):  # The label is in the column of a later entry, and could seem to mean that one.
-                    remark = tr("doesn't know of entry {index}'s commit", index=log[-1].index)
+                if untold[-1] < last:  # The label is in the column of a later entry, and could seem to mean that one.
+                    remark = tr("doesn't know of entry {index}'s commit", index=untold[-1])
             rows.append(replace(row, remark=row.remark or remark))
         return replace(picture, rows=tuple(rows))
 
