@@ -555,3 +555,10 @@ async def test_a_term_in_a_low_entry_does_not_look_like_an_index() -> None:
     async with showing(lambda: screen_at("exactly-once", 7), SMALL) as (app, pilot):
         await pilot.press("s", "n")
         assert "t2 x=6" in " ".join(words_on(app).split())
+
+
+async def test_the_label_of_the_terms_can_use_the_last_line_of_the_picture() -> None:
+    screen = screen_at("figure-7", 1)
+    screen.controls.message = "This long note needs two lines, so the picture gets as few lines as possible. " * 2
+    async with showing(lambda: screen, SMALL) as (app, _):
+        assert "↑ term" in picture_on(app)

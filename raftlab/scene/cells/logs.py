@@ -113,7 +113,7 @@ def _hidden_end(painting: Painting, last: Cell | LogEnd, y: int) -> None:
 def _label_nodes(painting: Painting, y: int) -> None:
     """Label the followers from below, if there is room. Under the heading "entry", a term looks like an entry."""
     picture, places = painting.picture, painting.places
-    if y < painting.canvas.height - 1 and not (picture.without_terms or picture.has_ballots):
+    if y <= places.bottom and not (picture.without_terms or picture.has_ballots):
         term_x = places.follower_x + places.follower_width - 2
         name_x = places.follower_x + (places.follower_width - 3) // 2
         painting.canvas.text(name_x - 1 - cells(tr("node")), y, f"{tr('node')} ↑", painting.palette.muted)
