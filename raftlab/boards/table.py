@@ -65,7 +65,11 @@ def _box(reader: Reader) -> Box:
     fields = reader.fields((), (*_LOOKS, "term", "colour", "bar", "from", "to"))
     if "term" in fields:
         term = fields["term"].integer(1, 99)
-        return Box(tr("term {term}", term=term), "dashed", term)
+        name = tr("term {term}", term=term)
+        look: Look = "filled" if "filled" in fields else "dashed"
+        if look in fields:
+            return Box(f"{name}: {fields[look].text()}", look, term, starts_with_term=True)
+        return Box(name, look, term)
     colour = fields["colour"].integer(1, 6) if "colour" in fields else 1
     if "bar" in fields:
         start = fields["from"].integer(0, 99) if "from" in fields else 0

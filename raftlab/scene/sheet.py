@@ -30,6 +30,7 @@ class Box(Struct, frozen=True):
     With the look "node", the cell is round, like a node.
     With the look "bar", it shows a bar and then its text. `part` is the bar's length, from 0 to 1.
     `start` is the length of the gap before the bar.
+    With `starts_with_term`, the text has the form "term 2: y=5". The site shows the term above the command.
     """
 
     text: str = ""
@@ -37,6 +38,7 @@ class Box(Struct, frozen=True):
     colour: int = 0
     part: float = 0.0
     start: float = 0.0
+    starts_with_term: bool = False
 
 
 Rows = tuple[tuple[Box, ...], ...]

@@ -76,7 +76,7 @@ def state_word(state: Look | Role | Status) -> str:
 def to_the_leader(cluster: Cluster) -> str:
     """Return the label for a request to the leader. The label names this leader, or says that none runs."""
     leaders = cluster.leaders()
-    return tr("to the leader {name}", name=leaders[0].name) if leaders else tr("to nobody (there is no leader)")
+    return tr("to the leader {name}", name=leaders[0].name) if leaders else tr("to the leader (there is none now)")
 
 
 def word_for(cluster: Cluster, node: Node) -> str:

@@ -254,7 +254,8 @@ def _options(choice: Choice) -> Child:
         "input", on_enter=lambda text: choice.then(typed(text).strip()), placeholder=other, aria_label=other,
         autocapitalize="off", spellcheck="false", maxlength=_LONGEST_TEXT,
     )  # fmt: skip
-    return bool(choice.hint) and tag("p.muted", choice.hint), tag("div.menu", options), field and tag("div.row", field)
+    menu = tag("div.menu", options, data_nodes=are_nodes)
+    return bool(choice.hint) and tag("p.muted", choice.hint), menu, field and tag("div.row", field)
 
 
 def _field(field: Field) -> Child:
@@ -275,7 +276,8 @@ def _writing(writing: Writing, cluster: Cluster) -> Child:
     targets = {None: to_the_leader(cluster)} | others
     nodes = (switch(label, it == writing.node, partial(setattr, writing, "node", it)) for it, label in targets.items())
     field = _input(writing, tr("Your command"), tr("Send"), lambda text: writing.then(Propose(text, writing.node)))
-    return field, tag("div.row", nodes)
+    warning = not cluster.leaders() and tag("p", tr("There is no leader now, so no node can store your entry."))
+    return warning, field, tag("div.row", nodes)
 
 
 def _input(question: Field | Writing, label: str, verb: str, then: Callable[[str], None]) -> Element:

@@ -39,10 +39,11 @@ def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Ele
         is_shape, is_bar = box.look in SHAPE_LOOKS, box.look == "bar"
         bar_style = f"--part:{min(1, box.part):.3f};--start:{box.start:.3f}"
         name, sign, value = box.text.partition("=")  # A long setting must break here, and not inside a number.
+        text = box.text.replace(": ", "\n", 1) if box.starts_with_term else box.text
         yield tag(
             f"td.is-{box.look}",
             is_bar and box.part > 0 and tag("i.later" if box.start else "i", style=bar_style),
-            tag("span", (name + sign, tag("wbr"), value) if value and len(row) == 1 else box.text),
+            tag("span", (name + sign, tag("wbr"), value) if value and len(row) == 1 else text),
             role=column == 1 < len(row) and not is_shape and "rowheader",
             colspan=column == len(row) and not is_shape and columns - column + 1,
             style=(is_shape or is_bar) and term_style(box.colour, browser),

@@ -1722,7 +1722,7 @@ def test_a_request_to_the_leader_says_so_if_there_is_no_leader() -> None:
     show = at("why-logs", 5)
     show.play.do(Crash("n1"))
 
-    assert to_the_leader(show.play.session.state()) == "to nobody (there is no leader)"
+    assert to_the_leader(show.play.session.state()) == "to the leader (there is none now)"
 
 
 def test_the_lost_log_ends_with_the_two_entries_and_without_a_bar() -> None:

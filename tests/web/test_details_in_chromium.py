@@ -544,3 +544,41 @@ def test_a_phone_shows_the_scenarios_before_the_box_for_teachers(visit):
     page = visit("#/watch", width=390, height=844)
 
     assert page.locator("li a").first.bounding_box()["y"] < page.get_by_text("Do you teach").bounding_box()["y"]
+
+
+def test_on_a_phone_the_game_shows_its_main_button_and_cannot_go_back_from_picture_1(visit):
+    page = visit("#/break/game", 390, 844, reduced_motion="reduce")
+    page.get_by_text("Two candidates").click()
+    button = page.get_by_text("Cut off only n3")
+    assert button.bounding_box()["y"] < 800
+
+    button.click()
+    page.get_by_text("Previous picture").click()
+    page.get_by_text("No node is the leader yet.").wait_for()
+
+    assert page.get_by_text("Previous picture").is_disabled()
+
+
+def test_on_a_phone_a_strip_says_that_more_answers_follow(visit):
+    page = at_step(visit, "figure-8", "empty-entry")
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.wait_for_selector(".keyless")
+    strip = "getComputedStyle(document.querySelector('.answers'), '::after')"
+    assert "More answers below" in page.evaluate(f"{strip}.content")
+
+    page.locator(".option").last.scroll_into_view_if_needed()
+
+    page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+    assert page.evaluate(f"{strip}.visibility") == "hidden"
+
+
+def test_on_a_phone_the_list_of_nodes_does_not_cover_the_logs(visit):
+    page = at_step(visit, "figure-8", "erase")
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.wait_for_selector(".keyless")
+
+    page.get_by_role("button", name="Start an election", exact=True).click()
+
+    top = page.locator(".dialog").bounding_box()["y"]
+    picture = page.locator(".room").bounding_box()
+    assert 0 <= picture["y"] <= top - picture["height"]

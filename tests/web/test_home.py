@@ -192,3 +192,12 @@ def test_the_arrow_leaves_when_the_note_about_hidden_entries_needs_its_place():
 
     assert {(True, False), (False, True)} <= seen
     assert (True, True) not in seen
+
+
+def test_a_visitor_hears_nothing_about_older_entries_after_the_leader_crashes():
+    reader = Reader("")
+    reader.use("Crash n4")
+
+    for _ in range(40):
+        reader.send({"tick": 1000})
+        assert "older entries" not in reader.view.text

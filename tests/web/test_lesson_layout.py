@@ -52,3 +52,35 @@ def test_the_line_under_a_log_keeps_its_label_when_the_log_grows():
     shapes = on_phone("commit", "crash-it-now", is_solved=True)
 
     assert [it[2] for key, it in shapes.items() if key.startswith("n2 commit text")] == ["commit", "index 1"]
+
+
+def test_the_proof_has_indexes_above_its_entries_and_terms_inside_them():
+    text = at("vote-rule", "exam-later-terms").view.text
+
+    assert "entry 3" in text
+    assert "term 3\nz=7" in text
+
+
+def test_a_page_that_waits_for_the_reader_has_no_button_play():
+    learner = at("vote-rule", "proof")
+
+    learner.use("watch")
+
+    assert "Next picture" in learner.view.text
+    assert "Play" not in learner.view.text
+
+
+def test_the_question_of_a_check_does_not_cover_the_indexes():
+    shapes = on_phone("commit", "too-far")
+
+    assert shapes["check"][1] > shapes["n1 disc"][1]
+    assert "n1 commit text" not in shapes
+
+
+def test_the_dialog_for_a_value_warns_if_there_is_no_leader():
+    learner = at("figure-8", "erase")
+    learner.use("Crash n1")
+
+    learner.use("Write a value")
+
+    assert "no node can store your entry" in learner.view.text

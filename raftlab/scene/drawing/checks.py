@@ -47,7 +47,7 @@ def _bubble(layout: Layout, check: Check, colour: str) -> list[Shape]:
     end, y = layout.x(row) - layout.half_width(row) - 26, layout.y[row.name]
     is_left_free = row.role == "follower" and not (layout.picture.bars or layout.picture.deleted)
     has_deleted = has_deleted_below(layout, row)
-    is_free_below = not (layout.are_rows_close or has_deleted or row.commit_index)
+    is_free_below = not (layout.are_rows_close or has_deleted)
     would_cover_indices = row is layout.picture.rows[0] and is_free_below
     would_cover_entries = row is layout.picture.rows[-1] and layout.are_rows_close
     if would_cover_indices or would_cover_entries:  # So the question goes below the entry.

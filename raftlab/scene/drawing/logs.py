@@ -207,6 +207,8 @@ def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
     end = layout.entry_x(min(row.commit_index, layout.columns[-1]) + 1) - ENTRY_GAP
     key, ink, y = f"{row.name} commit", layout.theme.ink, y + layout.cell_height / 2 + 12  # not translated
     line = Path(key, 1, (layout.places.log_x, y, end, y, end, y - 8), ink, 5)
+    if (check := layout.picture.check) and check.node == row.name and not check.is_in_message:
+        return [line]  # The question of the check can need the label's place.
     words = tr("{node} knows: committed up to {index}", node=row.name, index=row.commit_index)
     size = size_to_fit(words, min(32, layout.gap - 18), layout.places.right - layout.places.log_x)
     start = max(layout.places.log_x, end - width_of(words, size))

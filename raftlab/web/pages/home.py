@@ -17,7 +17,6 @@ from raftlab.scene.picture import COLUMNS, Picture, Row
 from raftlab.scene.scene import Scene
 from raftlab.scene.show import AFTER_A_KEY_MS, Show
 from raftlab.scene.story import tell
-from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.web.elements import Element, button, header, lecture_links, menu, tag
@@ -77,15 +76,13 @@ class Home(Page):
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
             scene = replace(scene, reason=text.format(node=beat.node))
-        elif beat.kind == "stays" and waits_for_new_entry(self._player.state()):
-            scene = replace(scene, reason=tr("A new leader commits older entries only together with a new entry."))
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._since_click else "off"
         down = sum(row.status != "up" for row in scene.after.rows)
-        hint = tr("Click a crashed node to restart it.") if down else tr("Click a node to crash it.")
+        hint = tr("Click or tap a crashed node to restart it.") if down else tr("Click or tap a node to crash it.")
         if 2 * down >= len(scene.after.rows):  # A caption says this, too, but the next caption replaces it.
-            hint = tr("Too few nodes run. Click a crashed node to restart it.")
+            hint = tr("Too few nodes run. Restart a crashed node.")
         points = not down and self._commands <= COLUMNS  # Later, a note about hidden entries is in the arrow's place.
         pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
         top = tag("div.row", tag("b.arrow" if points else "b", hint), pause)

@@ -106,12 +106,13 @@ class LessonPage(Page):
         reply = tag("div.reply", self._reply(), tabindex=-1)
         if reply.text and play.kind != "read" and not self._show.is_playing:
             reply.attributes["data-focus"] = reply.text
+        more = tr("More answers below")
         hint = bool(controls.hints) and tag("div.muted.hint", self._prose(controls.hints[-1]))
         task = tag(
             "div.task",
             self._acting.view(self._picture_buttons(), hint=hint),
             bool(play.step.answer) and goal,
-            tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
+            tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal", data_more=more),
             reply,
             play.index == 0 and play.is_repeated and tag("p.muted", tr("You have finished this lesson before.")),
             storage_warning(self._browser),
@@ -210,8 +211,9 @@ class LessonPage(Page):
         offers, is_task = controls.offers, play.step.is_task
         # The site shows fewer actions than the terminal, especially during an animation.
         shows_reset = offers["reset"] and not controls.has_failed and (is_task or not is_playing)
+        can_pause = is_playing and not self._show.board_waits
         others = (
-            ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, is_playing),
+            ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, can_pause),
             ("h", tr("Hint"), controls.hint, offers["hint"] and not is_playing),
             ("s", tr("Solution"), controls.solve, offers["solve"]),
             ("n", tr("next step") if play.passed else tr("Skip this step"), controls.next, offers["next"]),
@@ -276,7 +278,8 @@ class LessonPage(Page):
             self._reserve_room(stage, number)
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_animated = show.is_playing and not show.board_is_playing and number == show.front
-            room = tag("div.room", view(scene, is_narrow=self._lacks_room))
+            is_choosing = self._browser.is_phone and len(scenes) == 1 and isinstance(self._acting.question, Choice)
+            room = tag("div.room", view(scene, is_narrow=self._lacks_room), data_reveal=is_choosing)
             words = caption(scene())
             if len(step.show) > 1 and words.text == caption(scenes[1 - number]).text:
                 # One caption tells about both clusters.

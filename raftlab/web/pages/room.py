@@ -137,7 +137,11 @@ class RoomPage(Page):
         scene = player.scene()
         picture = self._acting.picture(self._stage, player.scene) if panel.can_act else self._stage.view(player.scene)
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
-        previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")
+        previous = (
+            self._element("button", it, it.label, data_look=it.look, disabled=scene.beat == 0)
+            for it in panel.buttons
+            if it.look == "previous"
+        )
         bar = tag("div.beat-bar", previous, _progress(player, scene, panel.pictures_to_come))
         return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
 
