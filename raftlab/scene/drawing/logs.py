@@ -220,8 +220,9 @@ def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
     room = 0 if row.remark else layout.places.right - x
     if width_of(words, 36) <= room:
         return [line, Text(below.key, 1, x, middle + 13, words, 36, ink)]
-    if size >= 24:
-        return [line, below]
+    if size >= 24:  # Below the line, the label would touch the next row. So we prefer the line's end.
+        fits = end + 10 + width_of(words, size) <= layout.places.right
+        return [line, Text(below.key, 1, end + 10, y + size / 2, words, size, ink) if fits else below]
     beside = [
         Text(below.key + " end" * at, 1, x, middle - 6 + 32 * at, it, 30, ink) for at, it in enumerate(two_lines(words))
     ]

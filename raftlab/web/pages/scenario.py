@@ -229,7 +229,7 @@ class ScenarioPage(Page):
         debug = tag("a.button", tr("Open the debugger"), href=f"#/debug/{self._name}?{urlencode(moment)}")
         seed = button(tr("Change the seed"), self._ask_seed)
         share = button(tr("Share or embed"), self._closing(self._share))
-        how = tr("Click or tap a node or a link in the picture.")
+        how = tr("Click or tap a node in the picture, or use these buttons.")
         return tag(
             "div.levers",
             _section(tr("Change what happens"), how, self._acting.view(self._undo())),
