@@ -128,6 +128,7 @@ class Connection(Struct):
     no_answer: bool = False  # The connection was open and brought no data, or the line names no error.
     tls: bool = False  # The error comes from TLS.
     interval_us: int = 0  # The average time between two breaks of a connection.
+    parts: list[str] = []  # The groups of voters that hear each other, such as "n1+n5", unless each voter is alone.
     near: str = ""  # One side of a simulated partition, such as "n1".
     far: str = ""  # The other side, such as "n2+n3".
     links: str = ""  # The cut links, if they don't form two sides.

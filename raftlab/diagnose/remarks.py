@@ -20,7 +20,7 @@ from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import JUST_BEFORE, LAST_MOMENT, SLACK
+from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, LAST_MOMENT, MOMENT, SLACK
 from raftlab.language import sentences, tr, tr_as
 from raftlab.view.clock_words import clock_sentences
 
@@ -57,7 +57,34 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
     loss = lost_connections(known, broke)[0] if broke and broke.peer not in named else ""
     same_term = fill(SAME_TERM, asdict(shared)) if (shared := shared_term(history)) else ""
     stop = last_stop(known) if known.surely_missing() else ""  # Voters without log files can still be running.
-    return sentences(same_term, transfer_remark(known, findings[0].from_us), stop, loss, removal)
+    transfer = transfer_remark(known, findings[0].from_us)
+    return sentences(_missed_writes_warning(known), same_term, transfer, stop, loss, removal)
+
+
+def _missed_writes_warning(known: Evidence) -> str:
+    """Return a warning if the last leader stays down, and has still led while running voters had no leader."""
+    history = known.history
+    win = history.last("new-leader")
+    down = history.first("down", win.node, win.at_us) if win else None
+    if history.simulated or not (win and down and history.final_stop(win.node)):
+        return ""
+    # Sometimes only a new start shows the stop. The lines of this start don't come from a leader.
+    end = history.first("flags", win.node, win.at_us, down.at_us) or down
+    led = history.last("line", win.node, win.at_us, end.at_us - MOMENT)
+    if not led or history.has_stepped_down(led.node, led.at_us + 1):
+        return ""
+    # A leader without a majority steps down within ELECTION_TIMEOUT, so a shorter time proves nothing.
+    running = history.not_down_at_the_end(sorted(known.voters))
+    searches = (history.last("search", it, end_us=led.at_us - ELECTION_TIMEOUT) for it in running)
+    behind = {it.node: it.at_us for it in searches if it and not it.is_back}
+    if not behind:
+        return ""
+    text = tr(
+        "From {time} on, {nodes} had no leader, but {leader} still led at {led}. "
+        "So {nodes} can lack confirmed writes: keep the disks of {others}."
+    )
+    nodes = {"nodes": list(behind), "leader": led.node, "others": sorted(known.voters.difference(behind))}
+    return fill(text, nodes | {"time": known.time(max(behind.values())), "led": known.time(led.at_us)})
 
 
 def lost_connections(known: Evidence, last: Sign) -> tuple[str, dict[str, int]]:

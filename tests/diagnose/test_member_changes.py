@@ -26,7 +26,7 @@ FOLDER = OUTAGES.parent / "member-changes"
         ("clone-readded", "The cluster no longer has n4's old ID", "member remove"),
         ("clone/n[234]*", "Then remove n4 from the cluster", "old ID"),
         ("clone-readded", "`unstarted`, start n4 with an empty data directory", "start it with its old data"),
-        ("clone-repaired/n[123]*", "is connected to 7b7a99 again", "The last logged attempt"),
+        ("clone-repaired/n[123]*", "reports a new connection to 7b7a99", "The last logged attempt"),
         ("clone-readded/n[134]*", "The cluster no longer has n4's old ID", "member remove"),
         ("readded/n[12]*", "If one more node fails", "seems to be over"),
         ("clone-readded/n[123]*", "If one more node fails", "majority. If one more node fails"),

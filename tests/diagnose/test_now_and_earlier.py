@@ -105,3 +105,52 @@ def test_a_search_from_before_the_stops_does_not_prove_a_lost_majority(tmp_path:
 
     (loss,) = (it for it in answer.findings if it.kind == "majority-lost")
     assert "a finds no majority." not in [it.text for it in loss.steps]
+
+
+def elections(node: str, voter: str = "") -> str:
+    """Return the node's failed elections from second 30 on. Only `voter` answers."""
+    steps = [f"{it} {node} asks {it}" for it in range(30, 50, 2)]
+    if voter:
+        steps += [f"{it}.1 {voter} is-asked {node} {it}" for it in range(30, 50, 2)]
+        steps += [f"{it}.2 {node} hears-yes {voter} {it}" for it in range(30, 50, 2)]
+    return "; ".join(steps)
+
+
+def test_a_lasting_partition_names_its_groups(tmp_path: Path) -> None:
+    start = "healthy; 2 abcde voters 10 11 12 13 14; 2 de follows a 2; 29 a gives-up 2"
+    answer = found(tmp_path, start, elections("a", "b"), elections("c", "d"), elections("e"))
+
+    assert "a partition into the groups a+b, c+d and e." in answer.findings[0].headline
+
+
+def test_a_lasting_outage_comes_before_trouble_that_is_over(tmp_path: Path) -> None:
+    earlier = "healthy; 14 c pre-asks 2; 16 c pre-asks 2; 18 c pre-asks 2; 20 c follows a 2; 29 a gives-up 2"
+
+    assert found(tmp_path, earlier, *map(elections, "abc")).findings[0].kind == "all-cut-off"
+
+
+def test_an_earlier_timeout_does_not_hide_a_start_with_tls(tmp_path: Path) -> None:
+    start = "healthy; 5 a times-out c; 20 c stops; 21 c starts 2"
+    errors = (f"{it} a gets-error c EOF; {it} c rejects x; {it} c rejects x; {it} c rejects x" for it in (30, 35, 40))
+
+    assert found(tmp_path, start, *errors).findings[0].kind == "expects-tls"
+
+
+def test_missing_certificates_explain_why_nobody_answers(tmp_path: Path) -> None:
+    errors = (f"{it} bc {REJECTS('tls: private key does not match public key')}" for it in range(28, 52, 4))
+    answer = found(tmp_path, "healthy; 29 a gives-up 2", *errors, *map(elections, "abc"))
+
+    assert [it.kind for it in answer.findings] == ["certificate-reload"]
+
+
+@pytest.mark.parametrize(("second", "warns"), [(36, True), (25, False)])
+def test_a_node_that_lost_a_working_leader_can_lack_writes(second: int, warns: bool, tmp_path: Path) -> None:
+    answer = found(tmp_path, f"healthy; {second} a times-out b; {second + 2} ac stops", elections("b"))
+
+    assert ("b can lack confirmed writes: keep the disks of a and c" in as_text(answer, 900)) == warns
+
+
+def test_two_streams_that_break_together_count_as_one_break(tmp_path: Path) -> None:
+    breaks = (f"{it} a reads-eof b; {it + 0.01} a connects b" for it in (20, 24, 24.02, 28, 32))
+
+    assert "about every 4 s" in found(tmp_path, "healthy", *breaks).findings[0].effect

@@ -92,7 +92,7 @@ def test_the_patterns_fill_exactly_the_fields_of_logged() -> None:
 
 
 def test_the_keys_each_and_the_effects_name_things_that_exist() -> None:
-    assert {it.each for it in kinds().values()} - OF_A_SIGN == {"", "sign", "win", "at_us"}
+    assert {it.each for it in kinds().values()} - OF_A_SIGN == {"", "sign", "win", "restart", "at_us"}
     assert effects().keys() <= {*get_args(SignName)}
     assert max(seconds for it in effects().values() for seconds in (it.before_s, it.after_s)) <= 60
 

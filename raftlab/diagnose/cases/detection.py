@@ -65,6 +65,8 @@ def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]], history: ClusterHisto
         key = node, sign.position if kind.each == "sign" else separating_value(kind, sign)
         if kind.each == "win":
             key = node, history.last("new-leader", node, end_us=sign.at_us)
+        if kind.each == "restart":
+            key = node, history.last("started", node, end_us=sign.at_us)
         if key not in current or sign.start_us > current[key][-1].end_us + SAME_TROUBLE:
             current[key] = []
             groups.append((node, current[key]))

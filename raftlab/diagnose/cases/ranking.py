@@ -14,7 +14,7 @@ from collections.abc import Callable, Collection
 from typing import Final
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import is_majority
+from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.playbook import kinds, kinds_with
 from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, REPORT_DELAY, START_TIME
 
@@ -77,7 +77,7 @@ def _cannot_end_the_outage(case: Case, outage: Case) -> bool:
         # The elections also fail without the crashed node, or long after the other trouble has ended.
         middle_us = (outage.start_us + outage.end_us) / 2
         return case.kind == "crashed" or (case.is_back and case.end_us < middle_us)
-    if outage.kind not in kinds_with("stops-writes"):
+    if outage.kind not in kinds_with("stops-writes") and not (_lasts(outage) and _is_blocked(outage.history)):
         return False
     spares_voters = outage.kind == "majority-lost" and bool(case.nodes) and {*case.nodes}.isdisjoint(outage.voters)
     names_no_cause = kinds()[case.kind].symptom and not (_lasts(case) or kinds()[case.kind].until)
@@ -173,11 +173,14 @@ def _matters_less_than_a_blockade(case: Case, other: Case) -> bool:
     """Return whether `case` is over or only shows silence, and refused certificates can explain a lasting outage."""
     if not (_refuses_certificates(other) and _reaches_the_end(other)):
         return False
-    history = other.history
-    searches = (history.period("search", it, history.end_us, JUST_BEFORE) for it in history.voters())
-    is_blocked = is_majority((it.node for it in searches if it and not it.is_back), history.voters())
     has_ended = not (_reaches_the_end(case) or kinds()[case.kind].until)
-    return is_blocked and (has_ended or case.kind in kinds_with("no-answer"))
+    return _is_blocked(other.history) and (has_ended or case.kind in kinds_with("no-answer"))
+
+
+def _is_blocked(history: ClusterHistory) -> bool:
+    """Return whether a majority of the voters still looks for a leader at the end of the files."""
+    searches = (history.period("search", it, history.end_us, JUST_BEFORE) for it in history.voters())
+    return is_majority((it.node for it in searches if it and not it.is_back), history.voters())
 
 
 def _refuses_certificates(case: Case) -> bool:

@@ -55,8 +55,11 @@ def _waits_because_of(mains: list[Case], case: Case) -> bool:
     """
     if case.kind not in kinds_with("misses-answers"):
         return False
-    if not any(case.is_during(it, JUST_BEFORE) for it in mains):
+    troubled = {it.node for it in mains if case.is_during(it, JUST_BEFORE)}
+    if not troubled:
         return False
+    if mains[0].kind == "certificate-reload" and case.election.silent and troubled.issuperset(case.election.silent):
+        return True  # Without its certificate, a node can neither open nor accept a connection.
     # Look at the middle of the case: a real partition also has contacts at its start and at its end.
     history, from_us = case.history, (case.start_us + case.end_us - REPORT_DELAY) // 2
     signs = (it for name in _contacts(mains[0]) for it in history.all(name, ANY_NODE, from_us, from_us + REPORT_DELAY))

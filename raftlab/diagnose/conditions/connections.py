@@ -184,7 +184,8 @@ def find_repeated_breaks(case: Case) -> bool:
         back = case.history.first_about("connected", sign.peer, sign.at_us, sign.at_us + _AT_ONCE, by=sign.node)
         if back and "failed to read" in sign.logged.text:  # not translated
             breaks = links.setdefault((sign.node, sign.peer), [])
-            if not breaks or sign.at_us > breaks[-1].back.at_us:
+            # A connection has two streams, and the second one can break after the first one is back.
+            if not breaks or sign.at_us > breaks[-1].back.at_us + MOMENT:
                 breaks.append(_Break(sign, back))
     case.nodes = sorted({node for link, breaks in links.items() if len(breaks) >= OFTEN for node in link})
     if not case.nodes:

@@ -144,14 +144,23 @@ def some_hear_nothing(case: Case) -> bool:
     return not (case.voters and hearing.issuperset(case.voters))
 
 
-def all_are_alone(case: Case) -> bool:
-    """Check that each voter asks for votes again and again, and that no voter hears another voter."""
+def find_parts_without_majority(case: Case) -> bool:
+    """Find the groups of voters that hear each other. The case fits if each group is too small, and keeps voting."""
     history, period = case.history, (case.start_us + SLACK, case.end_us - ELECTION_TIMEOUT)
     if not history.is_etcd or len(case.voters) < 2:  # Only etcd logs each answer to a vote request.
         return False
-    if any(history.first(name, ANY_NODE, *period) for name in ("yes", "no", "higher-term", "down", "started")):
+    if any(history.first(name, ANY_NODE, *period) for name in ("down", "started")):
         return False
-    return all(len(history.all("election", it, *period)) >= OFTEN for it in case.voters)
+    part_of = {it: {it} for it in case.voters}
+    for sign in (it for name in ("yes", "no", "higher-term") for it in history.all(name, ANY_NODE, *period)):
+        if sign.node not in part_of or sign.peer not in part_of:
+            return False
+        joined = part_of[sign.node] | part_of[sign.peer]
+        part_of |= dict.fromkeys(joined, joined)
+    if any(len(it) > 1 for it in part_of.values()):
+        case.connection.parts = sorted({"+".join(sorted(it)) for it in part_of.values()})
+    terms = (history.all("election", it, *period) + history.all("higher-term", it, *period) for it in case.voters)
+    return all(len(it) < case.majority for it in part_of.values()) and all(len(it) >= OFTEN for it in terms)
 
 
 def find_leader_of_the_others(case: Case) -> bool:

@@ -6,7 +6,7 @@
 #           `odd-one` is the node that logs if it names a majority of the nodes, and otherwise the peer.
 #           `peer-or-node` is the peer if the line names one, and otherwise the node that logs.
 # each:     With `sign`, each sign is a separate case. With the name of a value, each different value is a separate case.
-#           With `win`, a new case begins whenever the node becomes the leader.
+#           With `win`, a new case begins whenever the node becomes the leader. With `restart`, whenever it starts.
 # least:    A case needs at least this many signs.
 # when:     These functions from the package `conditions` must all return True. A function `find_…` also stores its
 #           evidence in the case, so the order matters. The other functions only ask.
@@ -581,6 +581,7 @@ expects-tls:
   until: works-again
   sign: unreachable
   about: peer
+  each: restart
   when: [find_failed_connection, find_plain_http]
   unless: [node]
   headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
@@ -1248,7 +1249,7 @@ broken-link:
   effect:
     - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time. From {vote_request.time} on, {vote_request} had no leader for at least {leaderless}."
     - "The files show this at {time}. A third node, {observer}, logs no failed connection at that time."
-  steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} is connected to {node} again."}
+  steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} reports a new connection to {node}."}
 paused-follower:
   traits: [pause, unseen-pause, reads-old-requests]
   merges_into: paused-together
@@ -1477,10 +1478,12 @@ all-cut-off:
   symptom: true
   sign: search
   each: sign
-  when: [find_too_few_answers, all_are_alone]
+  when: [find_too_few_answers, find_parts_without_majority]
   add: [add_other_candidates, add_time_without_any_leader]
   unless: [node, all-cut-off, majority-lost, all-ended, cut, pause, no-shared-cipher]
-  headline: "The {size} nodes got no answers from each other, although their processes were running."
+  headline:
+    - "The network probably had a partition into the groups {parts}. No group was a majority."
+    - "The {size} nodes got no answers from each other, although their processes were running."
   effect: *no-leader
   steps: *search-steps
 no-majority:
@@ -1618,7 +1621,7 @@ unreachable:
     - "{?tls}The files show a connection problem at {time}. The error comes from TLS."
     - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
-  steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], link_lost: "{link_lost} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
+  steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], link_lost: "{link_lost} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} reports a new connection to {node}.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
   headline: "etcd refused a membership change, to protect the cluster's majority."
