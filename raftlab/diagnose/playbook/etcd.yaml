@@ -309,12 +309,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?with_bad_database}{?!was_restored}A quick way to rebuild: skip this step unless you are sure that nobody has ever restored this cluster. If you have moved `member/snap`, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. Otherwise remove each node that is still down, add it again, and start the clients."
+    - text: "{?with_bad_database}{?!was_restored}Are you sure that nobody has ever restored this cluster? Then try this quick way to rebuild. Otherwise skip this step. If you have moved `member/snap`, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. Otherwise remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       reason: "For a node that is down, the command prints an error. This error doesn't count as a failed check."
-    - text: "If you rebuild the cluster, check whether any node has data left. Then choose way a or way b."
+    - text: "If you rebuild the cluster, check whether any node has data left. The next step has two versions, a and b. Follow only one of them."
     - text: "From a node's data: if a node has `.wal` files, start it alone, with its old data and usual flags. Don't force a new cluster. Stop the node after 10 s. Do this for all such nodes, one at a time."
       wipes: true
       reason: "This start updates the node's database from its WAL. Don't start a node without `.wal` files: it can look healthy, but lack entries.\nThen run `etcdutl snapshot status member/snap/db -w table` in each data directory. If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database."
@@ -953,9 +953,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &key-usage
       text: "{?!refusals_have_stopped}{?!owners}Replace this certificate with one that allows client authentication."
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
-      reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`. If it has both, check the certificate of the CA that signed it.
-    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that lacks the usage `clientAuth`.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If it has both, check the certificate of the CA that signed it. If the new file has the same path, etcd needs no restart."}
-    - text: "{?refusals_have_stopped}Check whether the nodes still log this error. The files don't show it after {last.time}. If it returns, replace each certificate that lacks the usage `clientAuth`."
+      reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`. If it has both, check the certificate of the CA that signed it. A certificate without a list of usages allows both.
+    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that doesn't allow the usage `clientAuth`.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. If it has both, check the certificate of the CA that signed it. A certificate without a list of usages allows both. If the new file has the same path, etcd needs no restart."}
+    - text: "{?refusals_have_stopped}Check whether the nodes still log this error. The files don't show it after {last.time}. If it returns, replace each certificate that doesn't allow the usage `clientAuth`."
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
       reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.

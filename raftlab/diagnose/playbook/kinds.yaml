@@ -533,7 +533,7 @@ key-usage:
   about: cluster
   each: address
   add: [add_certificate_owner, add_all_owners]
-  headline: ["The certificates of {owners} or their CAs lacked the usage `clientAuth`.", "{owner}'s certificate or its CA lacked the usage `clientAuth`.", "The certificate from {sender} or its CA lacked the usage `clientAuth`."]
+  headline: ["The certificates of {owners} or their CAs didn't allow the usage `clientAuth`.", "{owner}'s certificate or its CA didn't allow the usage `clientAuth`.", "The certificate from {sender} or its CA didn't allow the usage `clientAuth`."]
   effect: *refuse
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."

@@ -163,7 +163,7 @@ class ScenarioPage(Page):
             return tag("p.outcome", role="status")
         example = f"#/watch/{variant.scenario}?off={variant.id}"
         is_example = self._name == variant.scenario and self._run.seed == self._run.scenario.seed
-        link = not is_example and tag("a", tr("Watch a run in which this mistake does harm."), href=example)
+        link = not is_example and tag("a", tr("Watch the usual example of this mistake."), href=example)
         delays = tr("This mistake can delay commits, or stop them.") if "Liveness" in variant.breaks else ""
         words = sentences(delays, tr("So far, this run has broken no safety guarantee of Raft."))
         return tag("p.outcome", tag("b", words), " ", link, role="status")

@@ -154,7 +154,7 @@ tls-35:
 - n3 used plain HTTP, but n1 expected TLS.
 - 'n1 and n2 refused n3''s certificate: `certificate signed by unknown authority`.'
 - 'n1 and n2 refused n3''s certificate: `certificate is valid for 10.99.0.77, not 10.99.0.3`.'
-- The certificate from n3's address 10.99.0.3 or its CA lacked the usage `clientAuth`.
+- The certificate from n3's address 10.99.0.3 or its CA didn't allow the usage `clientAuth`.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
 - raftlab found no trouble in these files. n2 leads term 2. At 07:25:10, n2 and n3 lose their connections to n1. If you didn't stop n1, check whether it still runs. The last log line that raftlab uses is from 07:25:10. raftlab can't tell what happened later. A node doesn't log every pause or every failed request. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
@@ -212,7 +212,7 @@ porttwo-35:
 oldclient-35:
 - The client certificate from 127.0.0.1 expired on 2026-12-25.
 serveronly-35:
-- c's certificate or its CA lacked the usage `clientAuth`.
+- c's certificate or its CA didn't allow the usage `clientAuth`.
 - c was stopped with a signal, and then restarted.
 restoreone-35:
 - 'c could not start: somebody restored it from a snapshot while the cluster was running.'
