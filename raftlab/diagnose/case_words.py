@@ -64,7 +64,7 @@ def _earlier_restarts(cases: list[Case]) -> str:
     """
     ran = (it for it in cases if not it.has("exits") or "start" in kinds()[it.kind].steps)
     nodes = sorted(it.node for it in ran if it.has("start"))
-    return fill(tr("The files show this trouble soon after a restart of {nodes}."), {"nodes": nodes})
+    return fill(tr("This trouble appears soon after a restart of {nodes}."), {"nodes": nodes})
 
 
 def _headline(choices: Sentences, values: dict[str, Any]) -> str:

@@ -133,7 +133,8 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
         return tr("The trouble seems to have ended before the shutdown.")
     if ending.cannot_commit or ending.shutdown or ending.unreplaced:
         return ""
-    has_news = ending.leader or ending.doubtful_leader or _nodes_down(known, findings)
+    others_can_lead = findings[0].kind == "no-majority" and ending.searching and not ending.voters_lost
+    has_news = ending.leader or ending.doubtful_leader or others_can_lead or _nodes_down(known, findings)
     can_run = known.missing or not {*known.history.files} <= {*ending.down}
     return WRITES_UNKNOWN if has_news and can_run else ""
 

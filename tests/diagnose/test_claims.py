@@ -235,6 +235,11 @@ TWO_PAUSED = (
     "21 a asks 6; 22 bc ignores a; 22.01 bc ignores a; 22.02 bc ignores a; 23 a asks 7; 23 bc ignores a; "
     "24 a asks 8; 24 c ignores a; 24.1 a hears-no b 8; 25 a asks 9; 26 c leads 10; 26 ab follows c 10"
 )
+A_ASKS = "21 a asks 3; 23 a asks 4; 25 a asks 5; 27 a asks 6; 29 a asks 7; 31 a asks 8"
+REPLACED = f"healthy; 19.5 b leads 3; 19.5 c follows b 3; 20 a gives-up 2; {A_ASKS}"
+C_RETURNS = "5 c asks 3; 7 c asks 4; 9 c asks 5; 10 a sees-term c 5; 12 a leads 6; 12 bc follows a 6"
+THEN_REPLACED = "19.5 b leads 7; 19.5 c follows b 7; 20 a gives-up 6; 21 a asks 7; 23 a asks 8; 25 a asks 9"
+C_ASKS = "; ".join(f"{10 + 2 * it} c asks {3 + it}" for it in range(11))
 COPY = "healthy; 20 c stops; 21 b is-taken-for c; 22 b lacks-entries 3"
 
 
@@ -242,6 +247,11 @@ COPY = "healthy; 20 c stops; 21 b is-taken-for c; 22 b lacks-entries 3"
     ("outage", "files", "true", "false"),
     [
         (TWO_PAUSED, "abc", "(?s)^b and c were probably paused.*Leader a lost its majority.* 12 s", "Also found"),
+        (REPLACED, "abc", "^a was probably cut off", "running and not paused"),
+        (f"healthy; {C_RETURNS}; {THEN_REPLACED}", "abc", "(?s)^a was probably cut off.*Also found: c", "not paused"),
+        (f"{REPLACED}; 30 a is-refused b", "abc", "^Leader a lost its majority", "continued"),
+        (f"healthy; 20 a gives-up 2; {A_ASKS}", "a", "can't tell whether writes succeed", "nobody can write"),
+        (f"healthy; {C_ASKS}; 20 a gives-up 2; {A_ASKS}", "abc", "(?s)Check that b is running.*from c to a", "b are"),
         (TWO_PAUSED, "c", "^c was probably paused", "could not hear|heard nothing"),
         (TWO_PAUSED, "a", "(?s)^Leader a lost its majority: b and c didn't.*at least 5 times", "Also found"),
         (

@@ -47,7 +47,7 @@ def test_a_shared_finding_names_the_restarts_before_the_trouble(starts: str, nam
     found = diagnosed(f"{restart}; {errors}", tmp_path)
 
     assert found.findings[0].nodes == ("b", "c")
-    assert f". The files show this trouble soon after a restart of {named}." in found.findings[0].effect
+    assert f". This trouble appears soon after a restart of {named}." in found.findings[0].effect
 
 
 def test_a_shared_finding_names_no_restart_if_the_files_show_none(tmp_path: Path) -> None:

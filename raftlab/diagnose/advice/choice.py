@@ -58,6 +58,8 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         # A node that lacks confirmed entries must not help to elect a leader. It has its own finding.
         stale = not_back_after(known.history, ("entries-missing",))
         values |= {key: [it for it in values.get(key) or () if it not in stale] for key in _ABSENT}
+        # A node that asks for votes at the end of the files is running.
+        values["silent"] = [it for it in values["silent"] if it not in known.ending.searching] or values["silent"]
     return tuple(sorted(fitting(known, advice, values), key=lambda it: not it.repair_first))
 
 

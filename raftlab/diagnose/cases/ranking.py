@@ -136,6 +136,11 @@ def _has_ended_before(case: Case, other: Case) -> bool:
     return _lasts(other) and (case.is_back or was_only_slow) and (is_earlier or are_fatal)
 
 
+def _is_over_before_a_partition(case: Case, other: Case) -> bool:
+    """Return whether `case` is over, and then a node is cut off until the end of the files."""
+    return other.kind == "cut-off" and _lasts(other) and _is_over(case) and case.end_us < other.start_us
+
+
 def _is_over_while_a_node_hangs(case: Case, other: Case) -> bool:
     """Return whether `case` is over, and a node still doesn't answer at the end of the files."""
     # A cluster that has lost its majority can still lack it while this node is silent.
@@ -198,6 +203,7 @@ _REASONS_TO_WAIT: Final = (
     _is_a_restart_during,
     _is_part_of_a_mixed_restore,
     _has_ended_before,
+    _is_over_before_a_partition,
     _is_over_while_a_node_hangs,
     _has_ended_with_a_new_database,
     _is_a_short_silence,

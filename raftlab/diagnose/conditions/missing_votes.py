@@ -183,7 +183,17 @@ def find_leader_of_the_others(case: Case) -> bool:
         case.general.log_is_missing = True
     # A working leader can log only its failed connections, and these lines are several seconds apart.
     alive_us = min(last.at_us - SLACK, max(last.at_us - REPORT_DELAY, case.start_us + ELECTION_TIME))
-    return history.last_us.get(leader, -EVER) >= alive_us and not _was_paused_or_down(case, leader, last)
+    is_alive = history.last_us.get(leader, -EVER) >= alive_us or _wins_without_the_node(case, win)
+    return is_alive and not _was_paused_or_down(case, leader, last)
+
+
+def _wins_without_the_node(case: Case, win: Sign | None) -> bool:
+    """Return whether the other nodes elect a leader as the case begins, and this leader doesn't seem to stop."""
+    if not win or win.node not in case.history.files or win.at_us <= case.start_us - ELECTION_TIME or case.is_back:
+        return False
+    has_followed = any(it.peer == win.node for it in case.history.all("follows", case.node, win.at_us - SLACK))
+    errors = case.history.all("unreachable", ANY_NODE, win.at_us)
+    return not (has_followed or any("refused" in it.logged.error for it in errors))
 
 
 def _leader_before_the_search(case: Case, last_try: Sign) -> str | None:
@@ -238,7 +248,9 @@ def add_silent_voter(case: Case) -> None:
     """Add a silent voter for the advice, a log file that stops before the case, and whether the others can lead."""
     history = case.history
     case.election.others_can_lead = not history.too_few_follow(case.first)
-    case.election.silent_node = next(iter(case.membership.silent_old_voters or case.election.silent), "")
+    # If a silent voter asks for votes itself, it is running. So its connection is the best one to test.
+    asking = [it for it in case.election.silent if history.period("search", it, case.end_us, ELECTION_TIME)]
+    case.election.silent_node = next(iter(case.membership.silent_old_voters or asking or case.election.silent), "")
     running = (it for it in case.election.silent if not history.period("down", it, history.end_us))
     quiet = [line for it in running if (line := history.last("line", it)) and line.at_us < case.start_us]
     if len(quiet) == 1 and not case.is_back:  # If several files stop, they were probably copied earlier.
