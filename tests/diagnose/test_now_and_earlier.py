@@ -120,7 +120,7 @@ def test_a_lasting_partition_names_its_groups(tmp_path: Path) -> None:
     start = "healthy; 2 abcde voters 10 11 12 13 14; 2 de follows a 2; 29 a gives-up 2"
     answer = found(tmp_path, start, elections("a", "b"), elections("c", "d"), elections("e"))
 
-    assert "a partition into the groups a+b, c+d and e." in answer.findings[0].headline
+    assert "The groups were a+b, c+d and e." in answer.findings[0].headline
 
 
 def test_a_lasting_outage_comes_before_trouble_that_is_over(tmp_path: Path) -> None:

@@ -183,8 +183,10 @@ def find_leader_of_the_others(case: Case) -> bool:
         case.general.log_is_missing = True
     # A working leader can log only its failed connections, and these lines are several seconds apart.
     alive_us = min(last.at_us - SLACK, max(last.at_us - REPORT_DELAY, case.start_us + ELECTION_TIME))
-    is_alive = history.last_us.get(leader, -EVER) >= alive_us or _wins_without_the_node(case, win)
-    return is_alive and not _was_paused_or_down(case, leader, last)
+    is_alive = history.last_us.get(leader, -EVER) >= alive_us
+    if not is_alive and _wins_without_the_node(case, win):
+        case.mark("quiet_winner", win)
+    return (is_alive or case.has("quiet_winner")) and not _was_paused_or_down(case, leader, last)
 
 
 def _wins_without_the_node(case: Case, win: Sign | None) -> bool:

@@ -1436,6 +1436,7 @@ cut-off:
   headline:
     - "{?arrival}{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{?log_is_missing}{node} could not hear leader {leader}."
+    - "{?quiet_winner}{node} was probably cut off from the majority. The other nodes elected {leader}."
     - "{node} was probably cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
@@ -1482,7 +1483,7 @@ all-cut-off:
   add: [add_other_candidates, add_time_without_any_leader]
   unless: [node, all-cut-off, majority-lost, all-ended, cut, pause, no-shared-cipher]
   headline:
-    - "The network probably had a partition into the groups {parts}. No group was a majority."
+    - "The network probably had a partition, and no group was a majority. The groups were {parts}."
     - "The {size} nodes got no answers from each other, although their processes were running."
   effect: *no-leader
   steps: *search-steps
