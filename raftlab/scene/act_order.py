@@ -224,7 +224,7 @@ def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
 
     If several candidates have many slow requests, their boxes would cover each other. So these requests don't stay.
     A slow request also doesn't stay if it would cover the label of a request that has arrived.
-    Neither does a request to a rival, because its curve would cross these labels.
+    A request to a rival doesn't stay either, because its curve would cross these labels.
     """
     sent = messages_on_their_way(cluster)
     slow = {(it.node, it.to) for it in sent if isinstance(it.message, RequestVote) and runs(cluster, it.to)}

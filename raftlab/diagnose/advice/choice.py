@@ -15,7 +15,7 @@ from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.outcome import State, is_rebuilt, not_back_after
-from raftlab.diagnose.playbook import Action, Advice, System, kinds_with
+from raftlab.diagnose.playbook import WITHOUT_MAJORITY, Action, Advice, System, kinds_with
 from raftlab.language import sentences, tr
 
 _SIGNS_TO_READ: Final = 1000
@@ -54,7 +54,7 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
     # If a start can still help, keep this advice: the next step can destroy data.
     cannot_start = without_id & known.history.gone()
     values = values | {key: [it for it in values.get(key) or () if it not in cannot_start] for key in _TO_START}
-    if case.kind in ("majority-lost", "no-majority") and not case.is_back:
+    if case.kind in WITHOUT_MAJORITY and not case.is_back:
         # A node that lacks confirmed entries must not help to elect a leader. It has its own finding.
         stale = not_back_after(known.history, ("entries-missing",))
         values |= {key: [it for it in values.get(key) or () if it not in stale] for key in _ABSENT}

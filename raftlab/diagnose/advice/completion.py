@@ -17,7 +17,7 @@ from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_a_c
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.playbook import kinds_with
+from raftlab.diagnose.playbook import WITHOUT_MAJORITY, kinds_with
 from raftlab.language import sentences, tr
 
 
@@ -53,7 +53,7 @@ def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -
 def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Finding:
     """If the files end without a majority, add the advice for lost disks. A stopped node can be lost, too."""
     ending, history = known.ending, known.history
-    is_about_majority = main.kind in ("majority-lost", "no-majority", "needed-voter-removed")
+    is_about_majority = main.kind in (*WITHOUT_MAJORITY, "needed-voter-removed")
     is_lost = ending.cannot_commit or ending.voters_lost or (is_about_majority and ending.no_leader)
     stops = [history.final_stop(it) for it in ending.down]
     is_experiment = stops and all(it and it.position in history.commanded for it in stops)

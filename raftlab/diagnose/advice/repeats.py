@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from raftlab.diagnose.advice.commands import filled
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED
-from raftlab.diagnose.playbook import Action, Advice, kinds, kinds_with
+from raftlab.diagnose.playbook import WITHOUT_MAJORITY, Action, Advice, kinds, kinds_with
 from raftlab.language import tr
 
 _REBUILD: Final = ("prepare-rebuild", "prepare-restore", "new-cluster")
@@ -54,10 +54,9 @@ def _without_second_rebuild(actions: list[Action], main: Finding) -> list[Action
     place = next((at for at, it in enumerate(actions) if it.purpose in _REBUILD), None)
     if place is None:
         return actions
-    main_offers_rebuild = main.kind in ("majority-lost", "no-majority") and main.place_of("prepare-rebuild") is not None
-    if actions[place].purpose == "prepare-rebuild" and (
-        main_offers_rebuild or main.place_of("prepare-restore") is not None
-    ):
+    main_offers_rebuild = main.kind in WITHOUT_MAJORITY and main.place_of("prepare-rebuild") is not None
+    main_offers_restore = main.place_of("prepare-restore") is not None
+    if actions[place].purpose == "prepare-rebuild" and (main_offers_rebuild or main_offers_restore):
         # This rebuild is only for a cluster without a majority, and the main advice ends with a majority.
         last = next((at for at in range(place, len(actions)) if actions[at].purpose == "restart-watchers"), place)
         return [*actions[:place], *(it for it in actions[last + 1 :] if not _is_in(main, it))]

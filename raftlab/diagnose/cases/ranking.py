@@ -15,7 +15,7 @@ from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.history import ClusterHistory, is_majority
-from raftlab.diagnose.playbook import kinds, kinds_with
+from raftlab.diagnose.playbook import WITHOUT_MAJORITY, kinds, kinds_with
 from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, REPORT_DELAY, START_TIME
 
 _WELL_BEFORE: Final = 2 * REPORT_DELAY
@@ -88,7 +88,7 @@ def _cannot_end_the_outage(case: Case, outage: Case) -> bool:
 
 def _is_before_a_larger_loss(case: Case, outage: Case) -> bool:
     """Return whether an error stops a node, and later the cluster loses so many others that it has no majority."""
-    if outage.kind not in ("majority-lost", "no-majority") or not (case.has("exits") and _lasts(outage)):
+    if outage.kind not in WITHOUT_MAJORITY or not (case.has("exits") and _lasts(outage)):
         return False
     absent = outage.nodes if outage.kind == "majority-lost" else outage.election.silent
     lost_later = {*absent} - {*case.nodes, *outage.stops.ended_with_error}

@@ -86,6 +86,9 @@ Purpose = Literal[
     "before-restarts",  # The user must do this before any restart.
 ]
 
+WITHOUT_MAJORITY: Final = ("majority-lost", "no-majority")
+"""These kinds of trouble say that the cluster has no majority."""
+
 
 class Action(Struct, frozen=True, forbid_unknown_fields=True):
     """An action is one thing that the user should do. The user must read `note` and `risk` before the command.

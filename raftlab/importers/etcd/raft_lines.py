@@ -156,10 +156,13 @@ _ABSURD: Final = re.compile(r"[0-9][0-9]{20}")
 """Matches a number that is too long for 64 bits. Such a number can't be a term, an index or an id."""
 
 LINE_STARTS: Final = (
-    rf"[0-9a-f]++ (?:{'|'.join(re.escape(word) for word in _BY_WORD_AFTER_ID)})[ .]?|"
+    rf"{_ME}+ (?:{'|'.join(re.escape(word) for word in _BY_WORD_AFTER_ID)})[ .]?|"
     + "|".join(re.escape(word) for word in _BY_FIRST_WORD)
 ).encode()
-"""Matches the start of each known message. With it, we can skip other lines without decoding them."""
+"""Matches the start of each known message. With it, we can skip other lines without decoding them.
+
+The second `+` behind the id saves time: the pattern doesn't try shorter ids.
+"""
 
 _NAMED_IN_TEXT: Final = frozenset({"new_raft", "leader_learned", "leader_lost"})
 _UNKNOWN: Final = ("unknown", "", ())

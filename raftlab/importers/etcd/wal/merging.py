@@ -34,7 +34,7 @@ def read_writes(directories: Sequence[Path], after: Path | None) -> tuple[list[W
                 raise RaftlabError("\n".join([text.format(directory=directory), *file_notes]))
             notes.append(tr("raftlab skips {directory}, because it has no WAL", directory=directory))
             continue
-        wals.append(Wal(segments, has_users=bool(database and database.checks_rights)))
+        wals.append(Wal(segments, checks_rights=bool(database and database.checks_rights)))
         notes += (f"{directory}: {it}" if len(directories) > 1 else it for it in (*wals[-1].notes, *file_notes))
     writes, gaps = merged_writes(wals, database.last_entry - 1 if database else None, database)
     if not (after and database):

@@ -185,7 +185,7 @@ class Wal:
         can_lack_last_file: Whether the last file is full, so that etcd has probably begun another one.
     """
 
-    def __init__(self, segments: Sequence[Path], *, has_users: bool = False) -> None:
+    def __init__(self, segments: Sequence[Path], *, checks_rights: bool = False) -> None:
         self.writes: list[Write] = []
         self.notes: list[str] = []
         self.checksums: dict[int, int] = {}
@@ -195,7 +195,7 @@ class Wal:
         self.alarm_changes: list[AlarmChange] = []
         self.damaged = 0
         self._certain_up_to = 0  # A crash often damages only the last record. Then the older writes are still certain.
-        self._has_users = has_users  # After a restore, only the database can show that authentication is on.
+        self._checks_rights = checks_rights  # After a restore, only the database can show that authentication is on.
         self._terms: dict[int, int] = {}
         for record in Frames(segments, skips_damage=True).records():
             self._read(record)
@@ -226,7 +226,7 @@ class Wal:
             has_damaged_wal=self.damaged > 0 and write.entry > self._certain_up_to,
             is_above_commit=0 < self._commit_index < write.entry,
             # etcd checks the rights only when it applies an entry. So refused writes are in the WAL, too.
-            needs_rights=self._has_users and _user(message(write.data)) != b"root",
+            needs_rights=self._checks_rights and _user(message(write.data)) != b"root",
         )
 
     def _read(self, record: Record | Trouble) -> None:
@@ -259,7 +259,7 @@ class Wal:
         term, index, data, request = integer(entry, 2), integer(entry, 3), octets(entry, 4), _readable_request(entry)
         self._last_index, self._terms[index], self.end = index, term, LogEnd(term, index)
         self._certain_up_to = 0  # If an entry follows the damage, a crash is not the only possible cause.
-        self._has_users = self._has_users or bool(_user(request)) or _AUTH_ENABLE in request
+        self._checks_rights = self._checks_rights or bool(_user(request)) or _AUTH_ENABLE in request
         # A client's value can look like a record. So an entry that follows damage must not hide an earlier write.
         if not self.damaged:
             self._replace_from(index, by_membership_entry=bool(integer(entry, 1)))
