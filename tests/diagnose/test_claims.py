@@ -247,7 +247,7 @@ COPY = "healthy; 20 c stops; 21 b is-taken-for c; 22 b lacks-entries 3"
     ("outage", "files", "true", "false"),
     [
         (TWO_PAUSED, "abc", "(?s)^b and c were probably paused.*Leader a lost its majority.* 12 s", "Also found"),
-        (REPLACED, "abc", "(?s)^a was probably cut off.*elected b.*b is still the leader", "not paused|continued"),
+        (REPLACED, "abc", "(?s)^a was probably cut off.*elected b.*Ask b whether", "not paused|continued"),
         (f"healthy; {C_RETURNS}; {THEN_REPLACED}", "abc", "(?s)^a was probably cut off.*Also found: c", "not paused"),
         (f"{REPLACED}; 30 a is-refused b", "abc", "^Leader a lost its majority", "continued"),
         (f"healthy; 20 a gives-up 2; {A_ASKS}", "a", "can't tell whether writes succeed", "nobody can write"),

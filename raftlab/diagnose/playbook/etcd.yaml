@@ -309,7 +309,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?with_bad_database}{?!was_restored}If you rebuild the cluster, this step is a quick way. Use it only if you are sure that nobody has ever restored this cluster. If you have moved `member/snap`, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?with_bad_database}{?!was_restored}This step is a quick way to rebuild the cluster. Use it only if you are sure that nobody has ever restored this cluster. Otherwise go to the next step. If you have moved `member/snap`, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
@@ -953,8 +953,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &key-usage
       text: "{?!refusals_have_stopped}{?!owners}Replace this certificate with one that allows client authentication."
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
-      reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`. A certificate without a list of usages allows both. If it allows both, check the certificate of the CA that signed it.
-    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that doesn't allow the usage `clientAuth`.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. A certificate without a list of usages allows both. If it allows both, check the certificate of the CA that signed it. If the new file has the same path, etcd needs no restart."}
+      reason: A node accepts connections, and it also connects to other nodes. So its certificate needs both `serverAuth` and `clientAuth`. A certificate without a list of usages allows both. If the node's certificate already allows both, check the certificate of the CA that signed it.
+    - {<<: *key-usage, text: "{?!refusals_have_stopped}Check the certificates of {owners}. Replace each one that doesn't allow the usage `clientAuth`.", reason: "The certificate is usually the file in `--peer-cert-file`. It needs both `serverAuth` and `clientAuth`. A certificate without a list of usages allows both. If the node's certificate already allows both, check the certificate of the CA that signed it. If the new file has the same path, etcd needs no restart."}
     - text: "{?refusals_have_stopped}Check whether the nodes still log this error. The files don't show it after {last.time}. If it returns, replace each certificate that doesn't allow the usage `clientAuth`."
   client-expired:
     - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."

@@ -131,7 +131,7 @@ advice:
     - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "This command tests the connection to {node}. Run it on the other nodes. Then run it on {node}, with the address of each other node."}
     - text: "{?!has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
-    - text: "{?quiet_winner}Check that {leader} is still the leader. If it doesn't answer, check whether the other nodes are running."
+    - text: "{?quiet_winner}Ask {leader} whether it is still the leader. If it doesn't answer, check that no node is down or paused."
   all-cut-off:
     - text: "Check each switch, firewall or proxy that all nodes use. Look for changes at {time} or shortly before."
     - *network

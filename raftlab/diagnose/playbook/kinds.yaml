@@ -1436,7 +1436,7 @@ cut-off:
   headline:
     - "{?arrival}{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{?log_is_missing}{node} could not hear leader {leader}."
-    - "{?quiet_winner}{node} was probably cut off from the majority. The other nodes elected {leader}."
+    - "{?quiet_winner}{node} was probably cut off from the majority. The majority elected {leader} as the new leader."
     - "{node} was probably cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
