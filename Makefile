@@ -24,7 +24,7 @@ pytest = report=$$($(BIN)/pytest --timeout 300 $(1) 2>&1); status=$$?; printf '%
 run: $(VENV)/.installed
 	@$(BIN)/raftlab
 
-test: $(VENV)/.installed-dev
+test: $(VENV)/.installed-dev $(BIN)/etcd
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
@@ -44,7 +44,7 @@ site: $(VENV)/.installed
 	@$(BIN)/python -c 'import playwright' 2>/dev/null || $(INSTALL) --editable '.[site]'
 	$(BIN)/python -m raftlab.web.build site
 
-soak: $(VENV)/.installed-dev
+soak: $(VENV)/.installed-dev $(BIN)/etcd
 	$(BIN)/pytest -n 2 -m soak
 	$(BIN)/python -m tests.importers.mutating --inputs 10000 --seed 1
 	$(BIN)/python -m tests.tui.random_keys --runs 20 --seed 1
@@ -84,6 +84,9 @@ WITH_PIP := $(INSTALL) --no-compile --editable '.[dev]'
 $(VENV)/.installed-dev: pyproject.toml | $(BIN)/python
 	if $(BIN)/python -m pip config list | grep -qE '\.(index-url|no-index)'; then $(WITH_PIP); else $(WITH_UV) || $(WITH_PIP); fi
 	@touch $@ $(VENV)/.installed
+
+$(BIN)/etcd: | $(VENV)/.installed-dev
+	@tests/lab/get_etcd.sh $(BIN) || echo "make couldn't get etcd 3.5 from Debian. The tests that need it are skipped, unless it is on your PATH."
 
 # A shim of a version manager may be on PATH and still not run, so each candidate is asked rather than looked up.
 # Debian's python3 may come without ensurepip: then virtualenv is tried, and else the person is told what to install.
