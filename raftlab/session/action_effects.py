@@ -8,7 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.commands import DropMessage, Propose, Restart
-from raftlab.core.model import PAUSED
+from raftlab.core.model import PAUSED, UP
 from raftlab.language import sentences, tr
 from raftlab.scene.details.commits import with_commit_news
 from raftlab.scene.picture import Client
@@ -140,10 +140,14 @@ class ActionEffects(Struct, frozen=True):
         asked = next((at for at in timeline.postings("ClientAsked") if at > given), None)
         if asked and (node := timeline.event(asked).node):
             beat = Beat("custom", given, timeline.time_of(self.position), request_in_words(command, node))
-            if is_person(command.client) and timeline.state(given).nodes[node].status is PAUSED:
+            receiver = timeline.state(given).nodes[node]
+            if is_person(command.client) and receiver.status is PAUSED:
                 text = tr("{node} is paused, so {person} gets no answer and no ticket.")
                 beat.reason = text.format(node=node, person=command.client)
                 beat.look.buyer = Client(command.client, tr("must ask again"), node)
+            elif receiver.transfer_to and receiver.status is UP:
+                text = tr("{node} refuses the command, because {node} is transferring its leadership.")
+                beat.reason = text.format(node=node)
             return beat
         return None
 

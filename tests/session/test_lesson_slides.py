@@ -478,7 +478,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
     ("lesson", "step", "sentence", "words"),
     [
         ("exactly-once", "again", "n2 commits", "n3 hasn't heard of the commit yet"),
-        ("exactly-once", "session", "The answer is B.", "request number `#1`"),
+        ("exactly-once", "session", "The answer is B:", "request number `#1`"),
         ("exactly-once", "session", "Alice repeats request #1", "#1 term 1 add x 1"),
         ("exactly-once", "session", "So the node doesn't run", "the node's list already has `#1`"),
         ("exactly-once", "safe-command", "Goal:", "`if x==2 then x=2`"),
@@ -540,8 +540,8 @@ def test_a_rule_gets_its_own_slide_before_the_question_about_it() -> None:
     assert "Election Safety" in show.sheets[question_of(show).beat - 1].sentence
 
 
-def test_the_options_of_an_answer_do_not_cover_a_deleted_entry() -> None:
-    assert "deleted on n1" in words_at("elections", "cable-repaired", "The answer is")
+def test_an_answer_still_shows_the_deleted_entry() -> None:
+    assert "deleted entry 1" in words_at("elections", "cable-repaired", "The answer is")
 
 
 def test_a_line_separates_two_tables() -> None:
@@ -618,7 +618,37 @@ def test_the_answer_follows_the_run_and_has_its_reason() -> None:
 
     assert "n1 becomes the leader" in screens[-1]
     assert "Each node votes only once in a term." in it.view().scene.reason
-    assert it.view().scene.is_revealed
+    question = question_of(it.player.show).question
+    assert question.options[question.right] in it.view().scene.sentence
+
+
+def test_no_node_moves_when_the_answer_follows_a_run() -> None:
+    show, drawing = step_of("elections", "leader-crashes").player.show, LectureDrawing(DARK)
+    answer = next(at for at, beat in enumerate(show.beats) if "The answer is" in beat.sentence)
+
+    def places(number: int) -> list[object]:
+        scene = show.scene(number, show.result_ms(number))
+        drawing.frame(LectureScreen(scene))
+        return [drawing.node_area(scene, row.name) for row in scene.after.rows]
+
+    assert places(answer) == places(answer - 1)
+
+
+def test_a_film_does_not_reveal_the_answer_before_the_run() -> None:
+    show = step_of("elections", "two-candidates").player.show
+    number = question_of(show).beat
+
+    assert not show.scene(number, show.duration_ms(number)).is_revealed
+
+
+def test_after_the_vote_the_teacher_reads_that_the_run_comes_next() -> None:
+    it = step_of("elections", "two-candidates")
+    asked = question_of(it.player.show)
+    it.player.go(asked.beat)
+    for _ in asked.question.options:
+        it.press("pagedown")
+
+    assert it.upcoming()[0] == it.player.show.beats[asked.beat + 1].caption
 
 
 def test_a_question_does_not_repeat_the_whole_slide_before_it() -> None:

@@ -1742,3 +1742,11 @@ def test_a_what_if_names_the_removed_node_that_keeps_the_cluster_without_a_leade
         presenter._reaction_left_ms = 0
 
     assert "There is no leader. n1 is a candidate, but isn't in the newest list" in presenter.player.scene().sentence
+
+
+def test_the_lists_of_voters_stay_if_the_teacher_acts_before_the_membership_change() -> None:
+    it = at_step(next(part for part in parts().values() if part.name == "members-at-once"), 0)
+
+    press(it, "1", "c")
+
+    assert scene_of(it).after.voter_lists == ("old list: n1 n2 n3", "new list: n3 n4 n5")

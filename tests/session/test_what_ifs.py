@@ -497,3 +497,19 @@ def test_the_cross_of_a_broken_link_is_away_from_a_request_that_arrives() -> Non
 
     assert "n2 request" in shapes
     assert shapes["n1 cut cross"].points[5] < shapes["n2 disc"].y - 60
+
+
+def test_a_leader_says_why_it_refuses_a_command_during_a_transfer() -> None:
+    assert "because n1 is transferring its leadership" in scene_after("leadership-transfer", "n1 wants n3", "w").reason
+
+
+def test_without_check_quorum_the_leader_steps_down_only_after_the_partition() -> None:
+    beats = presenter_after("check-quorum", "", "o").player.show.beats
+
+    assert [it.kind for it in beats if it.is_about("down.")] == ["down.term"]
+
+
+def test_a_slow_vote_request_stays_only_on_its_way_to_a_follower() -> None:
+    scene = scene_after("leadership-transfer", "n3 asks the others", "")
+
+    assert [it.flight.target for it in scene.flying if it.flight.is_slow] == ["n2", "n4"]

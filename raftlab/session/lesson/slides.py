@@ -78,11 +78,14 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         if _whole_caption(slides[-1]) in asked.sheet.reason and not slides[-1].is_bold:
             slides.pop()  # The slide of the question has the same words. But a rule must come before its question.
         slides.append(replace(asked, question=question, items=_parts_of_question(play, solved=False)))
-    slides += _solution(show)
+    run = _solution(show)
+    slides += run
     if task and show.board and (rows := play.boards[-1].choices_on_slide()):
         slides[task.last_slide] = Slide(Sheet(slides[task.last_slide].sheet.sentence, rows=rows), is_still=True)
     page = _page(show)
-    return slides + (_answer(play, page, question) if question else _text_slides(page, words.right, title=title)), task
+    if question:
+        return slides + _answer(play, page, _without_options(question) if run else question), task
+    return slides + _text_slides(page, words.right, title=title), task
 
 
 def _question(play: LessonPlay) -> Question:
@@ -91,6 +94,14 @@ def _question(play: LessonPlay) -> Question:
     right = step.options.index(step.answer) if options else 0
     answer = tr("The answer is {answer}.", answer=LETTERS[right] if options else step.spoken_answer)
     return Question(options, right, answer, is_answered_later=True)
+
+
+def _without_options(question: Question) -> Question:
+    """Put the right option into the answer's sentence. After a run, the options would push the nodes aside."""
+    if not question.options:
+        return question
+    letter, option = LETTERS[question.right], question.options[question.right]
+    return replace(question, options=(), because=tr("The answer is {letter}: {option}", letter=letter, option=option))
 
 
 def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:
@@ -102,17 +113,8 @@ def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:
     first, *rest = _text_slides(page, words.right, title=question.because) or [_with_caption(page, "")]
     if not first.text:
         answer = _with_caption(page, question.because, _whole_caption(first))
-        answer = _with_room_for_options(answer) if question.options else answer
         first = replace(answer, earlier=plain(words.goal), answered=question if question.options else None)
     return [first, *rest]
-
-
-def _with_room_for_options(slide: Slide) -> Slide:
-    """Return the slide without labels in the place of a question's options."""
-    if not slide.sheet.act:
-        return slide
-    act = slide.sheet.act.changed(lambda it: replace(it, is_asked=True))
-    return replace(slide, sheet=replace(slide.sheet, act=act))
 
 
 def _whole_caption(slide: Slide) -> str:
