@@ -14,11 +14,11 @@ from textual.containers import Container
 from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.core.widths import padded
 from raftlab.files import read_saved_file, state_directory, whole_file
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
-from raftlab.session.room.panel import paragraphs
+from raftlab.session.room.panel import ABOUT_FILLED, has_entries, paragraphs
 from raftlab.tui.acting import Acting, binding_for
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
@@ -329,12 +329,6 @@ def _why_nothing_happens(panel: Panel, key: str) -> str:
     return tr("This run has already gone wrong. Try another experiment.")
 
 
-def _has_entries(player: Player | None) -> bool:
-    """Return whether a node has an entry in any picture of the run."""
-    clusters = (player.show.timeline.state(it.position) for it in player.show.beats) if player else ()
-    return any(node.log.last_index for it in clusters for node in it.nodes.values())
-
-
 def _in_rows(buttons: list[Line], width: int) -> list[Line]:
     """Put the buttons side by side. If a whole button doesn't fit in a row, start a new row."""
     rows: list[Line] = [()]
@@ -371,7 +365,8 @@ def _words(panel: Panel, width: int, *, has_room: bool = True) -> list[Line]:
         else:
             others.append((Piece(f" {key} ", "ink", BOLD), Piece(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")
-    legend = prose(about_terms, "muted") if has_room and panel.id != "words" and _has_entries(panel.player) else []
+    has_legend = has_room and panel.id != "words" and has_entries(panel.player)
+    legend = prose(sentences(about_terms, ABOUT_FILLED), "muted") if has_legend else []
     if is_wide:
         keys = prose(tr("The bottom line shows the keys that change the cluster."), "muted") if panel.can_act else []
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Literal
+from typing import Final, Literal
 
 from msgspec import Struct
 
 from raftlab.language import tr
 from raftlab.session.player import Player
+
+ABOUT_FILLED: Final = tr("Here, an entry is filled only if its node thinks that it is committed.")
+"""In a lesson, a commit fills the entry on all nodes. So the room says this beside each picture of a run with logs."""
 
 
 class Button(Struct, frozen=True):
@@ -126,3 +129,9 @@ def _show_next(player: Player) -> None:
     player.finish()
     if not stays:
         player.next()
+
+
+def has_entries(player: Player | None) -> bool:
+    """Return whether a node gets an entry in the run."""
+    clusters = (player.show.timeline.state(it.position) for it in player.show.beats) if player else ()
+    return any(node.log.last_index for it in clusters for node in it.nodes.values())

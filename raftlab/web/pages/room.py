@@ -14,7 +14,7 @@ from raftlab.session.menus import Menus
 from raftlab.session.player import Player
 from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
-from raftlab.session.room.panel import paragraphs
+from raftlab.session.room.panel import ABOUT_FILLED, has_entries, paragraphs
 from raftlab.web.acting import Acting
 from raftlab.web.elements import Child, Element, header, marked, menu, tag
 from raftlab.web.page import Address, Browser, Page
@@ -143,7 +143,8 @@ class RoomPage(Page):
             if it.look == "previous"
         )
         bar = tag("div.beat-bar", previous, _progress(player, scene, panel.pictures_to_come))
-        return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
+        legend = tag("p.about-filled.muted", has_entries(player) and ABOUT_FILLED)
+        return tag("div.card.playing", caption(scene), tag("div.floor", picture), legend, bar)
 
 
 def _progress(player: Player, scene: Scene, to_come: int | None) -> Child:
