@@ -160,6 +160,8 @@ class BeatActs:
                 act = with_repeat(act, self._repeat, self._timeline, is_what_if=self._is_what_if)
         for detail in self.details:
             act = detail(act, beat, self._timeline)
+        if self._is_lesson and is_applied_in_next_beat(self._beats, number):
+            act = act.changed(lambda it: it.with_each_row(lambda row: _not_skipped_yet(row, act.start)))
         if self._lecture and beat.is_about("message"):
             act = with_check_answer(act)
         if self._is_lesson and number and beat.is_about("entry.yes", "stays", *COMMIT_KINDS):
@@ -209,6 +211,19 @@ class BeatActs:
             slow = (it for it in self.act(at).flights if it.is_slow and (it.source, it.target) in ways)
             found += [it for it in slow if all(it.name != other.name for other in (*act.flights, *found))]
         return found
+
+
+def is_applied_in_next_beat(beats: Sequence[Beat], number: int) -> bool:
+    """Return whether a beat is a commit, and the next beat tells that the node skips one of these entries."""
+    commit, following = beats[number], beats[number + 1 : number + 2]
+    is_skipped = any(it.is_about("entry.twice") and it.position == commit.position + 1 for it in following)
+    return is_skipped and commit.is_about(*COMMIT_KINDS)
+
+
+def _not_skipped_yet(row: Row, start: Picture) -> Row:
+    """Return the row in which only those entries are skipped that were already skipped in `start`."""
+    skipped = {it.index for old in start.rows if old.name == row.name for it in old.log if it.is_skipped}
+    return replace(row, log=tuple(replace(it, is_skipped=it.index in skipped) for it in row.log))
 
 
 def _is_all_joint(picture: Picture) -> bool:

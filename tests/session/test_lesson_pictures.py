@@ -42,6 +42,7 @@ from raftlab.session.actions import next_value
 from raftlab.session.lesson.controls import LessonControls
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
+from raftlab.session.lesson.shown_position import result_position
 from raftlab.session.lesson.stills import last_committed
 from raftlab.tutor import Progress
 from raftlab.tutor.library import lesson_names, open_lesson
@@ -354,8 +355,28 @@ def test_an_entry_names_its_term_with_a_word() -> None:
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
     asked, answered = at("commit", 3).players[0].scene(), last_scenes("commit", 3)[0]
 
-    for scene, nodes in (asked, ["n1"]), (answered, ["n1", "n2", "n3"]):
-        assert [it.key[:2] for it in Drawing(DARK).nodes(scene).still if it.key.endswith("commit text")] == nodes
+    for scene, indices in (asked, "10000"), (answered, "11100"):
+        labels = [it.text for it in Drawing(DARK).nodes(scene).still if it.key.endswith("commit text")]
+        assert labels == [f"commit index {it}" for it in indices]
+
+
+def test_a_commit_does_not_show_that_the_next_beat_skips_an_entry() -> None:
+    show = at("exactly-once", 4)
+    show.solve()
+    story, values = show.players[0].show, show.play.step.tables[0]
+    skip = next(number for number, it in enumerate(story.beats) if it.kind == "entry.twice")
+
+    for number, value, is_skipped in (skip - 1, "n2: 0", False), (skip, "n2: 1", True):
+        assert value in str(values.rows(story.timeline, result_position(story, number)))
+        assert any(it.is_skipped for row in story.act(number).end.rows for it in row.log) == is_skipped
+
+
+def test_a_caption_names_all_changes_of_entries_that_are_committed_together() -> None:
+    show = at("uses", 9)
+    show.solve()
+
+    captions = [(it.sentence, it.reason) for it in show.players[0].show.beats]
+    assert ("n1 commits entries 2 and 3 together.", "`token` becomes `2`. `file` becomes `bob`.") in captions
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:

@@ -659,7 +659,7 @@ def test_a_what_if_keeps_the_lists_of_voters_free(scene: int, beat: int, keys: s
         ("commit", "n1 gets confirmations of `x=2`", "has waited 110 ms"),
         ("commit", "n1 commits `x=2`", "done (110 ms)"),
         ("elections", "n2 and n3 vote for n1", "219 ms"),
-        ("uses", "n1 commits entry 2.", "= 2"),
+        ("uses", "n1 commits entries 2 and 3", "= 2"),
         ("commit", "n2 commits `x=3`", "commit index 3"),
     ],
 )

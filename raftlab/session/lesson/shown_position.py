@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.events import ClientAnswered, LogTruncated, ReadAnswered, TimerFired
-from raftlab.scene.beat_acts import COMMIT_KINDS
+from raftlab.scene.beat_acts import COMMIT_KINDS, is_applied_in_next_beat
 from raftlab.scene.show import Show
 from raftlab.session.player import Player
 
@@ -44,8 +44,11 @@ def result_position(show: Show, number: int) -> int:
 
     One step of a node can make two beats, such as a confirmation and the commit. The second beat is not included.
     But a commit includes the applied entries, because its caption can name the new values.
+    This doesn't hold if the next beat tells how the node applies them.
     """
     beat = show.beats[number]
+    if is_applied_in_next_beat(show.beats, number):
+        return beat.position
     if number + 1 == len(show.beats) or (beat.is_about(*COMMIT_KINDS) and not show.is_inside_step(number)):
         return show.last_of(number)
     last = min(show.last_of(number), max(beat.position, show.beats[number + 1].position - 1))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import groupby, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
@@ -13,6 +14,8 @@ from raftlab.scene.words import as_sentence
 from raftlab.view.describe.phrases import change_text
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from raftlab.core.store import Result
     from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
@@ -55,7 +58,8 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
     """At the commit of a transaction or of a lease's end, say what this entry does."""
     results = _results_in(timeline)
     commits = (it for it in beats if isinstance(it, Commit) and it.is_about("entry.commit", "entry.can"))
-    for beat in (it for it in commits if not it.wording.is_written and it.index in results):
+    explained = [it for it in commits if not it.wording.is_written and it.index in results]
+    for beat in explained:
         entry = timeline.state(beat.position).nodes[beat.node].log.entry(beat.index)
         text, result = entry.text if entry else "", results[beat.index]
         if result.outcome in ("ok", "else") and text.startswith("if "):
@@ -64,14 +68,28 @@ def explain_results(timeline: Timeline, beats: list[Beat]) -> None:
             beat.reason = _transaction_result(text, result)
         elif result.outcome == "ok" and text.startswith("lease revoke"):  # not translated
             beat.reason = tr("This entry ends the lease, and deletes its keys.")
+    for _, group in groupby(explained, lambda it: it.position):
+        first, *later = together = list(group)
+        if later:  # One event commits these entries, so the first picture and its table already show all results.
+            text = tr("{node} commits entries {indices} together.")
+            first.sentence = text.format(node=first.node, indices=listed([str(it.index) for it in together]))
+            first.reason = _changes(results[it.index] for it in together)
+        for before, beat in pairwise(together):
+            text = tr("{node} has applied entry {index} after entry {before}.")
+            beat.sentence = text.format(node=beat.node, index=beat.index, before=before.index)
 
 
 def _transaction_result(command: str, result: Result) -> str:
     """Say whether a transaction's condition is true, and which values change."""
     condition = command.removeprefix("if ").partition(" then ")[0]  # not translated
     text = tr("The condition `{text}` is true.") if result.outcome == "ok" else tr("The condition `{text}` is false.")
-    changes = [tr("{sentence}.", sentence=change_text(it.key, it.value)) for it in result.changes]
-    return sentences(text.format(text=condition), *changes or [tr("Nothing changes.")])
+    return sentences(text.format(text=condition), _changes([result]))
+
+
+def _changes(results: Iterable[Result]) -> str:
+    """Say which values these results change."""
+    changes = [change_text(it.key, it.value) for result in results for it in result.changes]
+    return sentences(*(tr("{sentence}.", sentence=it) for it in changes)) or tr("Nothing changes.")
 
 
 def name_old_candidates(timeline: Timeline, beats: list[Beat]) -> None:
