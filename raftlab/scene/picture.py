@@ -144,7 +144,7 @@ class Row(Struct, frozen=True):
         timer: The election timer has this part of the longest timeout left. A clock shows this part.
         runs_out_next: If true, the timer is bright, because it will run out before all other election timers.
         time_left: This text beside the log says when the election timer runs out, such as "40 ms".
-        commit_index: If this isn't 0, the picture shows that the node knows of the commits up to this index.
+        commit_index: If this isn't None, the picture shows the node's commit index.
         is_stopped: If true, this "crashed" node is down, but the log files show no crash.
         identity: If a name has several IDs, this text says which node the row is, such as "n3 before the restore".
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
@@ -179,7 +179,7 @@ class Row(Struct, frozen=True):
     timer: float = 0
     runs_out_next: bool = False
     time_left: str = ""
-    commit_index: int = 0
+    commit_index: int | None = None
     is_stopped: bool = False
     group: str = ""
     is_passed_candidate: bool = False

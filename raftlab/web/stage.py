@@ -24,7 +24,7 @@ Area = tuple[float, float, float, float]
 """Left, top, width and height, in the units of a picture."""
 _WIDE: Final = (30, 190, 1860, 790)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
-_NARROW: Final = (0, 10, 820, 960)
+_NARROW: Final = (0, 10, 820, 992)
 """The canvas shows only these areas of a picture, because the page has its own caption."""
 _NODE_WIDTH: Final = 136
 _NODE_HEIGHT: Final = 130
@@ -130,8 +130,8 @@ class Stage:
         left, top = (0, 10) if is_narrow else (56, 190)
         if is_still or (is_narrow and self.has_rows_only):  # Cut off the empty room above the first row.
             top = int(places.top) - 70
-        has_label = shown.check or shown.deleted or any(it.commit_index for it in shown.rows)
-        below = 64 if has_label or not is_still else 12
+        has_label = shown.check or shown.deleted or any(it.commit_index is not None for it in shown.rows)
+        below = 64 if has_label or not is_still or (is_narrow and drawing.painting(shown).has_pills) else 12
         return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
 
 

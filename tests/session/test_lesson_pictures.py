@@ -1129,10 +1129,7 @@ def test_the_task_about_figure_7_has_no_bar_for_an_entry_of_an_older_term() -> N
 
 
 def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_leader() -> None:
-    check = at("commit", 7).players[0].scene().after.check
-
-    assert check is not None
-    assert check.words == "entry 2 from term 2?"
+    assert "whether both logs have the same entry 2" in at("commit", 7).players[0].scene().reason
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
@@ -1285,7 +1282,8 @@ def test_a_question_about_commit_indices_shows_them_only_after_the_answer() -> N
 
     show.answer("only-n1")
 
-    assert [it for it in texts_in(show.players[0].scene())[0] if "commit index" in it] == ["commit index 1"]
+    labels = {it for it in texts_in(show.players[0].scene())[0] if "commit index" in it}
+    assert labels == {"commit index 0", "commit index 1"}
 
 
 def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -> None:

@@ -71,10 +71,26 @@ def test_a_page_that_waits_for_the_reader_has_no_button_play():
 
 
 def test_the_question_of_a_check_does_not_cover_the_indexes():
-    shapes = on_phone("commit", "too-far")
+    shapes = on_phone("log-replication", "late-message")
 
     assert shapes["check"][1] > shapes["n1 disc"][1]
-    assert "n1 commit text" not in shapes
+
+
+def test_no_check_takes_the_place_of_a_commit_index():
+    shapes = on_phone("commit", "too-far")
+
+    assert "check" not in shapes
+    assert shapes["n1 commit text"][2] == "commit index 1"
+
+
+def test_a_leader_with_a_full_log_has_its_commit_index_beside_its_log():
+    learner = at("commit", "own-term")
+    learner.solve()
+    shapes = {key: values for _, key, _, *values in learner.now["draw The cluster still"]}
+
+    _, y, text, size, *_ = shapes["n2 commit text"]
+    assert (text, size) == ("commit index 3", 36)
+    assert y < shapes["n2 disc"][1]
 
 
 def test_the_dialog_for_a_value_warns_if_there_is_no_leader():

@@ -550,3 +550,13 @@ def test_a_repair_without_a_cut_link_is_refused():
 
     assert reader.now["error"] == "No link is cut, so there is nothing to repair."
     assert reader.host.page.address() == before
+
+
+@pytest.mark.parametrize(("count", "is_explained"), [(3, False), (5, True)])
+def test_a_phone_explains_the_terms_in_low_rows(count, is_explained):
+    rows = tuple(Row(f"n{it}", term=1, log=(Cell(1, 1, "x=7", "waiting"),)) for it in range(count))
+    picture = Picture(rows, columns=(1, 2))
+
+    shapes = Painting(DARK, picture, picture, narrow(2)).shapes()
+
+    assert any(it.key == "about terms" for it in shapes) == is_explained

@@ -22,11 +22,12 @@ _REGULAR: Final = tr_as("flight", "regular message")
 
 
 def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Return the animation with the commit index of each node."""
+    """Return the animation with the commit index of each node. A crashed node has none."""
 
     def marked(picture: Picture) -> Picture:
         nodes = timeline.state(picture.position).nodes
-        return picture.with_each_row(lambda it: replace(it, commit_index=nodes[it.name].commit_index))
+        indices = {it.name: nodes[it.name].commit_index for it in picture.rows if it.status != "crashed"}
+        return picture.with_each_row(lambda it: replace(it, commit_index=indices.get(it.name)))
 
     return act.changed(marked)
 

@@ -201,29 +201,35 @@ def draw_last_terms(layout: Layout) -> list[Shape]:
 
 
 def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
-    """Underline a node's entries up to its commit index, and label the line if there is room."""
-    if not layout.columns or row.commit_index < layout.columns[0] or has_deleted_below(layout, row):
+    """Underline a node's entries up to its commit index, and label the line if there is room.
+
+    If none of these entries is visible, draw only the label.
+    """
+    if not layout.columns or row.commit_index is None or has_deleted_below(layout, row):
         return []
-    end = layout.entry_x(min(row.commit_index, layout.columns[-1]) + 1) - ENTRY_GAP
+    end = max(layout.places.log_x, layout.entry_x(min(row.commit_index, layout.columns[-1]) + 1) - ENTRY_GAP)
     key, ink, y = f"{row.name} commit", layout.theme.ink, y + layout.cell_height / 2 + 12  # not translated
-    line = Path(key, 1, (layout.places.log_x, y, end, y, end, y - 8), ink, 5)
-    if (check := layout.picture.check) and check.node == row.name and not check.is_in_message:
-        return [line]  # The question of the check can need the label's place.
+    line: list[Shape] = []
+    if row.commit_index >= layout.columns[0]:
+        line = [Path(key, 1, (layout.places.log_x, y, end, y, end, y - 8), ink, 5)]
     words = tr("commit index {index}", index=row.commit_index)
     size = size_to_fit(words, min(32, layout.gap - 18), layout.places.right - layout.places.log_x)
     start = max(layout.places.log_x, end - width_of(words, size))
     below = Text(f"{key} text", 1, start, y + size + 2, words, size, ink)
     if size >= 32:
-        return [line, below]
+        return [*line, below]
     # The rows leave little room below, so we try the label after the log.
     x, middle = 16 + (layout.entry_x(row.log[-1].index + 1) if row.log else end), layout.y[row.name]
     room = 0 if row.remark else layout.places.right - x
     if width_of(words, 36) <= room:
-        return [line, Text(below.key, 1, x, middle + 13, words, 36, ink)]
+        return [*line, Text(below.key, 1, x, middle + 13, words, 36, ink)]
+    left = layout.places.log_x - 16  # A leader also has room above the dots that lead to its log.
+    if row.role == "leader" and left - width_of(words, 36) > layout.x(row) + layout.half_width(row) + 24:
+        return [*line, Text(below.key, 1, left, middle - 14, words, 36, ink, "end")]
     if size >= 24:  # Below the line, the label would touch the next row. So we prefer the line's end.
         fits = end + 10 + width_of(words, size) <= layout.places.right
-        return [line, Text(below.key, 1, end + 10, y + size / 2, words, size, ink) if fits else below]
+        return [*line, Text(below.key, 1, end + 10, y + size / 2, words, size, ink) if fits else below]
     beside = [
         Text(below.key + " end" * at, 1, x, middle - 6 + 32 * at, it, 30, ink) for at, it in enumerate(two_lines(words))
     ]
-    return [line, *beside] if all(width_of(it.text, 30) <= room for it in beside) else [line]
+    return [*line, *beside] if all(width_of(it.text, 30) <= room for it in beside) else line

@@ -69,7 +69,7 @@ class Painting(Layout):
             found += _row(self, row)
         if picture.check is not None and picture.check.index in self.columns:
             found += draw_check(self, picture.check)
-        found += _clients(self) + draw_bars(self) + draw_last_terms(self) + _voter_lists(self)
+        found += _clients(self) + draw_bars(self) + draw_last_terms(self) + _voter_lists(self) + _about_terms(self)
         if picture.diagram == "roles":
             found += draw_roles(self.theme, self.places.log_x + 305, self.places.top + 75)
         if picture.without_terms:  # A node's term is a text on a dot.
@@ -102,6 +102,16 @@ def _voter_lists(layout: Layout) -> list[Shape]:
         Text(f"voters {at}", 1, x + 325 * at, y, text, size_to_fit(text, 34, 305), layout.theme.ink)  # not translated
         for at, text in enumerate(layout.picture.voter_lists if layout.groups else ())
     ]
+
+
+def _about_terms(layout: Layout) -> list[Shape]:
+    """On a phone, low rows have no room for the word "term". So explain their numbers below the last row."""
+    picture, places = layout.picture, layout.places
+    if not (places.bars_on_top and layout.has_pills) or picture.without_terms or picture.has_ballots or picture.check:
+        return []
+    words = tr("The number beside a name or a command is its term.")
+    size = size_to_fit(words, 34, places.right - places.margin)
+    return [Text("about terms", 1, places.margin, places.bottom + 52, words, size, layout.theme.muted)]
 
 
 def _links(layout: Layout) -> list[Shape]:

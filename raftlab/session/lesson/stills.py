@@ -13,6 +13,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.language import sentences, tr
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.details.checks import check_in, with_failed_checks
+from raftlab.scene.details.commits import with_commit_indices
 from raftlab.scene.picture import YES
 from raftlab.scene.reach import runs
 from raftlab.scene.scene import STAYS_AT, Flying
@@ -48,7 +49,8 @@ def still_player(play: LessonPlay, lane: Lane, reason: str, add_details: Callabl
     add_details(show)
     if waiting:
         show.waiting = (_on_its_way(waiting, lane),)
-        if play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
+        has_checks = play.lesson.shows_checks and not show.has_detail(with_commit_indices)
+        if has_checks and (check := check_in(waiting.message, waiting.to)):
             asked = with_failed_checks(check, timeline, lane.position)
             show.add_detail(lambda act, *_: with_open_check(act, asked))
     player = Player(lane, show)
