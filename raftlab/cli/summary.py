@@ -115,7 +115,9 @@ def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
     if document["files"] and (own := document["events"] - sum(it["events"] for it in document["files"])) > 0:
         say(tr("events that come from no log line, such as the start of the recording: {count}", count=own))
     if document["modified"]:
-        say(tr("modified Raft: {modified}", modified=", ".join(document["modified"])))
+        from raftlab.view.modified import modified_label
+
+        say(modified_label(tuple(document["modified"])))
     for line in more:
         say(line)
     for broken in document["broken_invariants"]:
