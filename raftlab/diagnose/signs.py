@@ -32,7 +32,7 @@ _NORMAL_SPEED_PPM: Final = 1_000_000
 
 SIGN_PLACEHOLDERS: Final = (
     "peer", "term", "restored", "real", "rule", "observer", "seen", "unseen", "is_crash", "is_signal", "renamed",
-    "commit", "log_end",
+    "commit", "log_end", "is_no_start",
 )  # fmt: skip
 """A sentence can use these attributes of a sign, and all fields of `Logged`."""
 
@@ -111,6 +111,10 @@ class Sign(Struct, eq=False):
     @property
     def is_signal(self) -> bool:
         return self.how == "signal"
+
+    @property
+    def is_no_start(self) -> bool:
+        return self.name not in ("started", "restarted")
 
     def has(self, mark: Mark) -> bool:
         """Return whether the period has this mark."""

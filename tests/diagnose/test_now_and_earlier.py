@@ -154,3 +154,10 @@ def test_two_streams_that_break_together_count_as_one_break(tmp_path: Path) -> N
     breaks = (f"{it} a reads-eof b; {it + 0.01} a connects b" for it in (20, 24, 24.02, 28, 32))
 
     assert "about every 4 s" in found(tmp_path, "healthy", *breaks).findings[0].effect
+
+
+def test_a_connection_during_a_long_shutdown_is_no_restart(tmp_path: Path) -> None:
+    main = found(tmp_path, "healthy; 10 c stops; 12 b stops; 14 a gives-up 2; 20 a connects b; 25 a asks 3").findings[0]
+
+    assert main.effect.startswith("From about 02:00:12 on, nobody could write for at least 8 s.")
+    assert main.steps[-1].text == "b seems to be running."

@@ -52,7 +52,7 @@ def test_an_added_node_that_a_second_forced_start_shuts_out_has_no_old_id() -> N
 @pytest.mark.parametrize(
     ("name", "right", "wrong"),
     [
-        ("silent-voter", "nobody can write: n3, n4 and n5 are down", "Enough nodes ran again"),
+        ("silent-voter", "nobody can write: n3, n4 and n5 are down", "nobody could write for at least"),
         ("flag-left-on-repaired", "n1 works with other nodes again", "member remove dfcc"),
         ("flag-left-on-repaired", "n3 could not join", "started anyway"),
         ("added-after-force", "n3 starts as a new node", "n3 restarts"),

@@ -156,7 +156,7 @@ REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status
         ("leader-behind", "n1 had revision 41.*n3 had only 31.*databases of all nodes", "new-keys.db` has"),
         ("forced-behind", "choose the old cluster, stop.*base64 -d.*merge.txt", "in Base64"),
         ("stale-survivor", REBUILD, "--force-new-cluster|`member/snap` away on"),
-        ("two-databases", "copy each node's data.*`member/snap` away", "Enough nodes ran again"),
+        ("two-databases", "copy each node's data.*`member/snap` away", "nobody could write for at least"),
         ("removed-survivor", f"{REBUILD}.*need n3, keep a copy", "Restore a backup only"),
         ("partly-restored", "Only the old data directories.*--skip-hash-check.*keys.json", "snapshot save"),
         ("corrupt-majority", "compare the values.*member remove", "remove the node with the different hash"),
@@ -284,7 +284,7 @@ CRASH_LOOP = "0 ab voters 10 11 12; 1 a leads 2; 1 b follows a 2; 10 a reads-eof
         (f"{DOWN}; 20 b fails error listing data dir: x", "b also failed to start.*Also repair b", "rebuild"),
         (DOWN, "If you can't get a majority of the voters running", "also failed"),
         (LEFT_OUT, "first: The restored cluster doesn't contain b", "Correct the address|still can't start"),
-        (LEFT_OUT, "a started from a restored snapshot 30 s later", "Enough nodes ran again"),
+        (LEFT_OUT, "a started from a restored snapshot 30 s later", "nobody could write for at least"),
         (MOVED_AND_RESTORED, "a starts with the data of the snapshot", r"after the snapshot[^ ]*(.*\n){1,6}.*x:2"),
         (
             "0 bc follows a 2; 1 bc is-removed; 1 bc is-out",

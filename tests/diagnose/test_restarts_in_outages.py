@@ -40,7 +40,7 @@ def test_the_cause_and_its_repair_come_first(name: str, kinds: list[str], first_
         ("two-urls", "n2 probably still has a majority", "no proof"),
         ("two-urls", "don't restart a running node", "often keeps working"),
         ("two-urls-restart", "can't vote for each other", "often keeps working"),
-        ("two-urls-restart", "but the files show no new leader", "927 ms or longer"),
+        ("two-urls-restart", "The files show no new leader", "927 ms or longer"),
         ("forced-node-down", "n2 is down. If one more node fails", "seems to be over"),
     ],
 )

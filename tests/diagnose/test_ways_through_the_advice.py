@@ -99,7 +99,7 @@ def test_the_answer_has_what_the_user_needs(folder: str, words: str) -> None:
         ("wrong-directory", "still timed out"),
         ("wrong-directory-stuck", "Also found"),
         ("two-restored-one-running", "Ask your team"),
-        ("two-restored-both-crash", "Enough nodes ran again"),
+        ("two-restored-both-crash", "nobody could write for at least"),
         ("restored-after-lost-disks", "are still down, start them with their old data"),
         ("four-down", "ETCDCTL_USER"),
         ("new-addresses-undone", "new peer URL"),

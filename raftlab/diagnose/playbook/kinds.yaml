@@ -993,8 +993,9 @@ majority-lost:
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
     - "{?back_by_force}From about {time} on, nobody could write. {back} started its own cluster {length} later."
     - "{?back.restored}From about {time} on, nobody could write. {back} started from a restored snapshot {length} later."
-    - "{?stays_without_leader}{?back}From about {time} on, nobody could write. Enough nodes ran again {length} later, but the files show no new leader."
-    - "From about {time} on, nobody could write. Enough nodes ran again {length} later.{?back}"
+    # A node can run without answering, and a node without a log file can be down. So a start doesn't prove the end.
+    - "{?stays_without_leader}{?back}From about {time} on, nobody could write for at least {length}. The files show no new leader."
+    - "From about {time} on, nobody could write for at least {length}.{?back}"
     - "{?unseen}{?runs_again}This began at {time} or earlier. Since then, nobody can write. {alone} restarted, but found no majority."
     - "{?unseen}This began at {time} or earlier. Since then, nobody can write."
     - "{?runs_again}From about {time} on, nobody can write. {alone} restarted, but found no majority."
@@ -1004,7 +1005,7 @@ majority-lost:
     stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]
-    back: ["{unblocked} is no longer blocked, and loads its data.", "{back} restarts."]
+    back: ["{unblocked} is no longer blocked, and loads its data.", "{?back.is_no_start}{back} seems to be running.", "{back} restarts."]
     last_node: &last-stop ["{?last_node.is_new_start}{last_node} begins a new start. So its old process has ended before this time.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   only_restart: back
