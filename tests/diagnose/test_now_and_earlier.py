@@ -161,3 +161,11 @@ def test_a_connection_during_a_long_shutdown_is_no_restart(tmp_path: Path) -> No
 
     assert main.effect.startswith("From about 02:00:12 on, nobody could write for at least 8 s.")
     assert main.steps[-1].text == "b seems to be running."
+
+
+@pytest.mark.parametrize(("stop", "blames_the_network"), [(19, False), (40, True)])
+def test_a_hanging_shutdown_is_no_network_problem(stop: int, blames_the_network: bool, tmp_path: Path) -> None:
+    requests = (f"{it} c pre-asks 2; {it} b ignores c" for it in range(20, 30, 2))
+    answer = found(tmp_path, f"healthy; {stop} b stops", *requests)
+
+    assert any(it.kind == "one-way-network" for it in answer.findings) == blames_the_network

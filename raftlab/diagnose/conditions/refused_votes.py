@@ -17,9 +17,11 @@ def find_ignored_requests(case: Case) -> bool:
     After a partition, the waiting requests would all arrive together.
     """
     history = case.history
+    # If a node's shutdown hangs, the node can ignore requests although the network works.
+    ignored = [it for it in case.signs if not history.period("down", it.node, it.at_us)]
     # A delayed request can arrive when its sender already has a leader again. We prefer the other requests.
-    signs = [it for it in case.signs if history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
-    signs = signs if len(signs) >= OFTEN else case.signs
+    signs = [it for it in ignored if history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
+    signs = signs if len(signs) >= OFTEN else ignored
     if not any(_arrive_one_by_one([it for it in signs if it.node == name]) for name in case.others):
         return False
     if history.last("lost-majority", case.node, end_us=case.end_us) and all(map(history.followed_since, signs)):
