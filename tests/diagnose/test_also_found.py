@@ -11,7 +11,7 @@ import pytest
 from raftlab.diagnose import as_text
 from tests.diagnose.test_advice import text_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed
-from tests.diagnose.test_short_outages import LOCKED
+from tests.diagnose.test_short_outages import LOCKED, write_logs
 
 DENIED = "warns auth: permission denied"
 PORT_IN_USE = "listen tcp b:1: bind: address already in use"
@@ -76,3 +76,13 @@ def test_only_a_change_before_the_error_is_a_suspect(is_before: bool, tmp_path: 
     failed = next(it for it in diagnosed(tmp_path).findings if it.kind == "request-failed")
 
     assert ("turns on authentication" in failed.do_first[0].text) == is_before
+
+
+def test_the_advice_asks_a_silent_leader_first_and_only_once(tmp_path: Path) -> None:
+    start = "0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2; 19 b leads 3; 19 cd follows b 3"
+    write_logs("; ".join([start, *(f"{it} ae pre-asks 2" for it in range(20, 36, 2))]), tmp_path / "logs")
+
+    text = as_text(diagnosed(tmp_path / "logs"), 500)
+
+    assert "Do this first: Ask b whether it is still the leader" in text
+    assert (text.count("was probably cut off"), text.count("Ask b whether")) == (2, 1)

@@ -71,6 +71,7 @@ Purpose = Literal[
     "start",  # The action only starts the nodes in `starts`.
     "check-running",  # The action checks the nodes that it names, and starts them with their old data.
     "check-keys",  # The action checks whether a restored node has the old keys.
+    "ask-leader",  # The action asks a silent leader whether it still leads. One answer is enough for all findings.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
     "remove-new-voter",  # The command removes an added voter that has never answered.
