@@ -169,3 +169,9 @@ def test_a_hanging_shutdown_is_no_network_problem(stop: int, blames_the_network:
     answer = found(tmp_path, f"healthy; {stop} b stops", *requests)
 
     assert any(it.kind == "one-way-network" for it in answer.findings) == blames_the_network
+
+
+def test_the_advice_tests_the_connection_to_a_node_that_was_not_stopped(tmp_path: Path) -> None:
+    answer = found(tmp_path, "healthy; 10 a stops", elections("b"))
+
+    assert "test the connection from b to c" in as_text(answer, 900)

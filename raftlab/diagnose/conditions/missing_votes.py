@@ -252,7 +252,9 @@ def add_silent_voter(case: Case) -> None:
     case.election.others_can_lead = not history.too_few_follow(case.first)
     # If a silent voter asks for votes itself, it is running. So its connection is the best one to test.
     asking = [it for it in case.election.silent if history.period("search", it, case.end_us, ELECTION_TIME)]
-    case.election.silent_node = next(iter(case.membership.silent_old_voters or asking or case.election.silent), "")
+    not_down = [it for it in case.election.silent if not history.period("down", it, case.start_us)]
+    to_test = case.membership.silent_old_voters or asking or not_down or case.election.silent
+    case.election.silent_node = next(iter(to_test), "")
     running = (it for it in case.election.silent if not history.period("down", it, history.end_us))
     quiet = [line for it in running if (line := history.last("line", it)) and line.at_us < case.start_us]
     if len(quiet) == 1 and not case.is_back:  # If several files stop, they were probably copied earlier.
