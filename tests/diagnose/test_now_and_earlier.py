@@ -175,3 +175,10 @@ def test_the_advice_tests_the_connection_to_a_node_that_was_not_stopped(tmp_path
     answer = found(tmp_path, "healthy; 10 a stops", elections("b"))
 
     assert "test the connection from b to c" in as_text(answer, 900)
+
+
+@pytest.mark.parametrize("stops", ["", "; 20 ac stops"])
+def test_the_first_step_without_a_majority_says_to_keep_the_disks(stops: str, tmp_path: Path) -> None:
+    first = found(tmp_path, f"healthy{stops}", elections("b")).findings[0].do_first[0]
+
+    assert "the surviving nodes can lack the newest writes" in first.risk

@@ -78,6 +78,7 @@ advice:
     - text: "{?!back}Start {to_restart}, unless you know that <to_restart:its|their> data is damaged or missing."
       purpose: start
       starts: [to_restart]
+      risk: &keep-disks "Risk: the surviving nodes can lack the newest writes, even confirmed ones. So if a node can't start, keep its disk."
       reason: When a majority is running, the cluster works again without your help. If a node has lost its data, keep the data of all other nodes. It can be newer than your backup.
     - {<<: *why-ended, text: "{?!back}Find out why {ended_without_reason} stopped."}
     - text: "{?!back}{?!learners}When the cluster works again, add a new node in place of {removed}."
@@ -149,8 +150,8 @@ advice:
     - text: "{?has_recovered}{?!added}Find out why {silent} didn't answer at {time}. Read <silent:its|their> log <silent:file|files>."
       reason: &leader-again "At {back.time}, the cluster had a leader again."
     - {text: "{?has_recovered}{?!added}{?!silent}Find out why {node} found no majority at {time}. Read the log files of the other nodes.", reason: *leader-again}
-    - {<<: *hangs, text: "{?!has_recovered}{?!added}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data.", purpose: check-running}
-    - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
+    - {<<: *hangs, text: "{?!has_recovered}{?!added}Check that {silent} <silent:is|are> running and not paused. If a node has stopped, start it with its old data.", purpose: check-running, risk: *keep-disks}
+    - {text: "{?!has_recovered}{?!added}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader.", risk: *keep-disks}
     - {text: "Check that {silent_old_voters} <silent_old_voters:is|are> running. If a node has stopped, start it with its old data.", starts: [voters]}
     - text: "If {new_voter} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new_voter} at {added.time}. The files show no successful connection to this node."
