@@ -33,8 +33,16 @@ if TYPE_CHECKING:
     show_default=True,
     help=tr("The format of the output."),
 )
+@click.option(
+    "--all-steps",
+    is_flag=True,
+    help=tr(
+        "Show each step of a rebuild, even if the rebuild is only the last resort. "
+        "JSON and Markdown always have these steps."
+    ),
+)
 @with_verdict()
-def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
+def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: bool) -> None:
     """Read the logs of a cluster, and say what went wrong.
 
     raftlab names the problem, explains how it happened, and cites log lines as proof. Then raftlab says what to do
@@ -48,6 +56,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     debug` shows it.
     """
     from raftlab.diagnose import as_markdown, as_text, diagnose, diagnose_clusters
+    from raftlab.diagnose.rendering import with_short_rebuild
 
     try:
         opened = open_to_read(traces, kind, form)
@@ -62,6 +71,8 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
     if opened.timeline.header.is_own_raft:
         found = replace(found, headline=sentences(found.headline, _used_lines(opened)))
+    if form == "text" and not all_steps:
+        found = with_short_rebuild(found)
     if form == "json":
         findings = [_finding(it, opened) for it in found.findings]
         print_json({"healthy": found.healthy, "findings": findings})

@@ -61,7 +61,7 @@ def is_over(known: Evidence) -> bool:
 
 def write_test_words(known: Evidence, main: Finding) -> str:
     """Return how to test writes. Explain the placeholder only if the advice doesn't."""
-    is_explained = any("RUNNING_NODE" in it.command for it in main.do_first)
+    is_explained = any("RUNNING_NODE" in it.command for it in main.do_first if not it.is_last_resort)
     has_tls = any("https:" in it for it in known.timeline.header.client_urls.values())
     notes = sentences(RUNNING_NODE, TLS_NOTE if has_tls else "")
     return sentences(known.old_etcd, _WRITE_TEST, "" if is_explained else notes)

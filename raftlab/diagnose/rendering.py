@@ -84,6 +84,26 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
     return "\n".join(lines) or diagnosis.headline
 
 
+def with_short_rebuild(diagnosis: Diagnosis) -> Diagnosis:
+    """Return the diagnosis with one step in place of a rebuild that is only the last resort."""
+    pointer = Action(
+        tr(
+            "If you can't get a majority of the voters running with their old data, the last resort is a rebuild. "
+            "To see its steps, run `raftlab diagnose` again with `--all-steps`."
+        ),
+        risk=tr(
+            "Risk: a rebuild can lose confirmed writes. Read its steps before you delete or restore any data. "
+            "Don't use `--force-new-cluster`."
+        ),
+    )
+
+    def shortened(finding: Finding) -> Finding:
+        shown = (it for it in finding.do_first if not it.is_last_resort or it.purpose == "prepare-rebuild")
+        return replace(finding, do_first=tuple(pointer if it.is_last_resort else it for it in shown))
+
+    return replace(diagnosis, findings=tuple(map(shortened, diagnosis.findings)))
+
+
 def as_markdown(diagnosis: Diagnosis) -> str:
     """Return the answer as Markdown, with all findings in full."""
     diagnosis, parts = _with_short_ids(diagnosis), []

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 
 import pytest
+from click.testing import CliRunner
 
+from raftlab.cli.diagnose import command
 from raftlab.diagnose import as_text
 from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed
 
@@ -63,3 +65,20 @@ def test_the_diagnosis_says_which_nodes_have_returned_and_how(name: str, right: 
 
     assert wrong not in text
     assert right in text
+
+
+@pytest.mark.parametrize(
+    ("name", "options", "has_steps"),
+    [
+        ("frozenfollowers-35", [], False),
+        ("frozenfollowers-35", ["--all-steps"], True),
+        ("frozenfollowers-35", ["--format", "markdown"], True),
+        ("twodamaged-34", [], True),
+    ],
+)
+def test_the_terminal_only_points_to_a_rebuild_that_is_the_last_resort(
+    name: str, options: list[str], has_steps: bool
+) -> None:
+    text = CliRunner().invoke(command, [str(OUTAGES / name), *options]).stdout
+
+    assert ("snapshot restore" in text, "`--all-steps`" in text) == (has_steps, not has_steps)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from msgspec.structs import replace
 
 from raftlab.diagnose.advice.choice import fitting, with_own_commands
@@ -19,6 +21,8 @@ from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.playbook import WITHOUT_MAJORITY, kinds_with
 from raftlab.language import sentences, tr
+
+_SHARED_STEPS: Final = ("repeat-writes", "compare-hashes", "restart-watchers")
 
 
 def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
@@ -58,6 +62,8 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     stops = [history.final_stop(it) for it in ending.down]
     is_experiment = stops and all(it and it.position in history.commanded for it in stops)
     has_disks = is_experiment or main.kind == "spare-file-gone" or (ending.shutdown and not is_about_majority)
+    # Other advice can jump to a step of the rebuild, or leave out its own copy. Then the user must see all steps.
+    is_shared = any(it.purpose in _SHARED_STEPS or it.skips_through for one in (main, *others) for it in one.do_first)
     if is_about_majority:  # Then the user must find the rebuild in the main finding.
         others = [it for it in others if it.place_of("prepare-rebuild") is None]
     # These two kinds restore a snapshot of a running node. So their advice can't help if the nodes are lost.
@@ -70,7 +76,7 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
         return main
     values = {"two_versions": known.can_have_two_versions(), "was_restored": known.was_restored()}
     rebuild = fitting(known, known.system.advice.get("disks-lost", ()), values)
-    return replace(main, do_first=(*main.do_first, *rebuild))
+    return replace(main, do_first=(*main.do_first, *(replace(it, is_last_resort=not is_shared) for it in rebuild)))
 
 
 def _with_repeated_writes(main: Finding, others: list[Finding]) -> Finding:

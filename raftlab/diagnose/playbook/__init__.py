@@ -104,6 +104,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
         starts: The text tells the user to start these nodes.
         stops: The text tells the user to stop or restart these nodes, one at a time.
         needs_nothing: The text says that there is nothing to do.
+        is_last_resort: The action belongs to a rebuild that is needed only if the earlier steps fail.
         mentions: These values, such as the names of nodes, were filled into the text.
         placeholder_notes: These sentences explain the placeholders in `command`. They move into `reason` at the end.
     """
@@ -120,6 +121,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     starts: tuple[str, ...] = ()
     stops: tuple[str, ...] = ()
     needs_nothing: bool = False
+    is_last_resort: bool = False
     mentions: frozenset[str] = frozenset()
     placeholder_notes: tuple[str, ...] = ()
 

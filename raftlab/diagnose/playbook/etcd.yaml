@@ -315,9 +315,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
       reason: "For a node that is down, the command prints an error. This error doesn't count as a failed check."
     - text: "If you rebuild the cluster, check whether any node has data left. The next step has two versions, a and b. Follow only one of them."
-    - text: "From a node's data: if a node has `.wal` files, start it alone, with its old data and usual flags. Don't force a new cluster. Stop the node after 10 s. Do this for all such nodes, one at a time."
+    - text: "From a node's data: if a node has `.wal` files, start it alone, and stop it after 10 s. Do this for all such nodes, one at a time."
       wipes: true
-      reason: "This start updates the node's database from its WAL. Don't start a node without `.wal` files: it can look healthy, but lack entries.\nThen run `etcdutl snapshot status member/snap/db -w table` in each data directory. If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database."
+      reason: |-
+        Use the node's old data and usual flags. Don't force a new cluster. This start updates the database from the WAL.
+        Don't start a node without `.wal` files: it can look healthy, but lack entries.
+        Then run `etcdutl snapshot status member/snap/db -w table` in each data directory.
+        If this gives an error or revision 0, the WAL can still have the newest keys. Move this node's `member/snap` away, unless you have already done so. Then run this node alone for 10 s once more. If there is still no revision, don't use this database.
       risk: "{?was_restored}Risk: the files show a restore, so a new database from a WAL can lack the restored keys. Don't start the nodes together, because a leader's new database can overwrite these keys."
     - text: "From a backup: if no node has data left, choose your newest backup."
       is_fallback: true
