@@ -37,8 +37,8 @@ if TYPE_CHECKING:
     "--all-steps",
     is_flag=True,
     help=tr(
-        "Show each step of a rebuild, even if the rebuild is only the last resort. "
-        "JSON and Markdown always have these steps."
+        "In the text, show each step of a rebuild, even if the rebuild is only the last resort. "
+        "The other formats always have these steps."
     ),
 )
 @with_verdict()
