@@ -154,3 +154,31 @@ def test_two_streams_that_break_together_count_as_one_break(tmp_path: Path) -> N
     breaks = (f"{it} a reads-eof b; {it + 0.01} a connects b" for it in (20, 24, 24.02, 28, 32))
 
     assert "about every 4 s" in found(tmp_path, "healthy", *breaks).findings[0].effect
+
+
+def test_a_connection_during_a_long_shutdown_is_no_restart(tmp_path: Path) -> None:
+    main = found(tmp_path, "healthy; 10 c stops; 12 b stops; 14 a gives-up 2; 20 a connects b; 25 a asks 3").findings[0]
+
+    assert main.effect.startswith("From about 02:00:12 on, nobody could write for at least 8 s.")
+    assert main.steps[-1].text == "b seems to be running."
+
+
+@pytest.mark.parametrize(("stop", "blames_the_network"), [(19, False), (40, True)])
+def test_a_hanging_shutdown_is_no_network_problem(stop: int, blames_the_network: bool, tmp_path: Path) -> None:
+    requests = (f"{it} c pre-asks 2; {it} b ignores c" for it in range(20, 30, 2))
+    answer = found(tmp_path, f"healthy; {stop} b stops", *requests)
+
+    assert any(it.kind == "one-way-network" for it in answer.findings) == blames_the_network
+
+
+def test_the_advice_tests_the_connection_to_a_node_that_was_not_stopped(tmp_path: Path) -> None:
+    answer = found(tmp_path, "healthy; 10 a stops", elections("b"))
+
+    assert "test the connection from b to c" in as_text(answer, 900)
+
+
+@pytest.mark.parametrize("stops", ["", "; 20 ac stops"])
+def test_the_first_step_without_a_majority_says_to_keep_the_disks(stops: str, tmp_path: Path) -> None:
+    first = found(tmp_path, f"healthy{stops}", elections("b")).findings[0].do_first[0]
+
+    assert "the surviving nodes can lack the newest writes" in first.risk

@@ -71,6 +71,7 @@ Purpose = Literal[
     "start",  # The action only starts the nodes in `starts`.
     "check-running",  # The action checks the nodes that it names, and starts them with their old data.
     "check-keys",  # The action checks whether a restored node has the old keys.
+    "ask-leader",  # The action asks a silent leader whether it still leads. One answer is enough for all findings.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
     "remove-new-voter",  # The command removes an added voter that has never answered.
@@ -103,6 +104,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
         starts: The text tells the user to start these nodes.
         stops: The text tells the user to stop or restart these nodes, one at a time.
         needs_nothing: The text says that there is nothing to do.
+        is_last_resort: The action belongs to a rebuild that is needed only if the earlier steps fail.
         mentions: These values, such as the names of nodes, were filled into the text.
         placeholder_notes: These sentences explain the placeholders in `command`. They move into `reason` at the end.
     """
@@ -119,6 +121,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     starts: tuple[str, ...] = ()
     stops: tuple[str, ...] = ()
     needs_nothing: bool = False
+    is_last_resort: bool = False
     mentions: frozenset[str] = frozenset()
     placeholder_notes: tuple[str, ...] = ()
 
