@@ -1,4 +1,7 @@
-"""Find the useful parts in the output of a Go test: a panic, or the goroutines after a timeout."""
+"""Find the useful parts in the output of a Go test: a panic, or the goroutines after a timeout.
+
+In a Python test, an exception such as `IndexError` counts as a panic.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +31,12 @@ _PANIC: Final = re.compile(
     r"(?m)^((?:panic|fatal error): .*\n)(?:(?!panic: |fatal error: ).*\n){1,10000}?goroutine .*\n((?:.+\n?)+)"
 )
 """Matches the first line of a panic or a fatal error, and the calls of the first goroutine below it."""
+_MISTAKE: Final = r"(?P<name>(?:Attribute|Index|Key|Name|Type|UnboundLocal|ZeroDivision)Error)"
+_EXCEPTIONS: Final = (
+    re.compile(rf'(?m)^  File "(?P<file>.+)", line (?P<line>\d+), in .*\n(?:    .*\n)*{_MISTAKE}\b.*\Z'),
+    re.compile(rf"(?m)^(?P<file>.+\.py):(?P<line>\d+): {_MISTAKE}$"),
+)
+"""Match the last call of an exception, as Python prints it and as pytest prints it."""
 
 
 class Goroutine(NamedTuple):
@@ -107,14 +116,17 @@ def _without_go_calls(stack: str) -> str:
 
 
 class Panic(NamedTuple):
-    """The facts about a panic or a fatal error of a Go test."""
+    """The facts about a panic or a fatal error of a Go test, or about an exception of a Python test."""
 
     place: str  # the innermost call in the user's code, such as "raft.go:12", or ""
     is_in_recorder: bool  # whether the recorder has asked for an index that doesn't exist
     is_fatal: bool = False  # whether Go prints "fatal error", for example after a second `Unlock`
+    exception: str = ""  # the name of Python's exception
 
     def sentence(self) -> str:
         """Return a sentence that says where the user's code panics, or ""."""
+        if self.exception:
+            return tr("The test stops with `{exception}` at {place}.", exception=self.exception, place=self.place)
         text = (
             tr("The test stops with a fatal error at {place}.") if self.is_fatal else tr("The test panics at {place}.")
         )
@@ -131,6 +143,17 @@ def go_panic(output: Path) -> tuple[str, Panic | None]:
     calls = _without_go_calls(found[2])
     start = "\n".join(it[:_MOST_COLUMNS] for it in (found[1] + calls).splitlines()[:_MOST_PANIC_ROWS])
     return start, panic_facts(start, own[0].place if own else "")
+
+
+def python_panic(output: str) -> Panic | None:
+    """Return the facts about the exception at the end of `output`, or None if a test's own file raises it.
+
+    There, an exception can be a normal failure: `leaders[0]` raises `IndexError` if there is no leader.
+    """
+    found = next(filter(None, (it.search(output.rstrip()) for it in _EXCEPTIONS)), None)
+    if not found or "test" in (name := Path(found["file"]).name):
+        return None
+    return Panic(f"{name}:{found['line']}", is_in_recorder=False, exception=found["name"])
 
 
 def panic_facts(start: str, place: str) -> Panic | None:

@@ -19,7 +19,7 @@ from msgspec import Struct, field
 from raftlab.core.errors import TraceError
 from raftlab.language import tr, tr_as
 from raftlab.own_raft.answer import Answer, Finding, check
-from raftlab.own_raft.go_output import Panic, go_panic, go_timeout
+from raftlab.own_raft.go_output import Panic, go_panic, go_timeout, python_panic
 from raftlab.own_raft.notes import NO_LEADER
 from raftlab.own_raft.processes import Process, last_lines
 from raftlab.own_raft.suites import Tests, reported_result
@@ -208,8 +208,8 @@ def _check_room(folder: Path) -> None:
 def _finish(run: Run, result: str) -> Run:
     run.result, run.output = result, last_lines(Path(run.stem + OUTPUT))
     if result == "failed":
-        text, run.panic = go_panic(Path(run.stem + OUTPUT))
-        run.output = text or run.output
+        text, panic = go_panic(Path(run.stem + OUTPUT))
+        run.output, run.panic = text or run.output, panic or python_panic(run.output)
     if result == "timeout":
         run.output, goroutines = go_timeout(Path(run.stem + OUTPUT))
         run.waits_for_lock = any(it.waits_for_lock for it in goroutines)

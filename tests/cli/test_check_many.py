@@ -766,6 +766,21 @@ def test_a_hint_about_a_follower_is_in_the_table_and_before_the_output_of_the_te
     assert text.index("a possible bug") < text.index("`nextIndex`") < text.index("Traceback")
 
 
+@pytest.mark.parametrize("file", ["raft.py", "test_raft.py"])
+@pytest.mark.parametrize(
+    "output",
+    ['  File "/src/{}", line 60, in append\n    log[9]\nIndexError: too high\n', "{}:60: IndexError\n1 failed"],
+)
+def test_an_exception_in_the_raft_replaces_the_hint_about_a_follower(output: str, file: str) -> None:
+    Path("run").write_text(recording(f"{STORED}; a commit=1; c term=1"))
+    Path("output").write_text(output.format(file))
+
+    text = raftlab("check -- sh -c", 'cp run "$RAFTLAB"; cat output; false').stdout
+
+    assert ("The test stops with `IndexError` at raft.py:60." in text) == (file == "raft.py")
+    assert ("`nextIndex`" in text) == (file == "test_raft.py")
+
+
 @pytest.mark.parametrize(("options", "score"), [("--strict", 0), ("", 1), ("--strict --test good", 2)])
 def test_strict_gives_no_point_if_all_recordings_show_only_starts(options, score) -> None:
     Path("idle").write_text(recording("a down=true; a boot=5 down=false"))
@@ -1157,6 +1172,6 @@ def test_a_failed_run_is_shown_if_another_run_of_the_same_test_breaks_a_rule() -
 
     ran = raftlab("check -n 2 -j 1 -- sh -c", 'set in/*; mv $1 "$RAFTLAB"; echo IndexError; test $1 = in/a')
 
-    broken, failure = ran.stdout.split("Another run fails, but raftlab finds no broken rule in it.")
+    broken, failure = ran.stdout.split("Another run fails without a broken rule.")
     assert "IndexError" in failure
     assert "votes twice" in broken

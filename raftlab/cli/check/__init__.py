@@ -282,7 +282,7 @@ def _print(
     print_other_rules(all_runs, shown)
     last_explained = failed[0] if shown.first and failed and not is_class else shown
     if last_explained is not shown:
-        say("", tr("Another run fails, but raftlab finds no broken rule in it."))
+        say("", tr("Another run fails without a broken rule. This can be a second bug."))
         _explain(last_explained, groups, offers_page)
     print_other_hints(groups, last_explained)
     if failed and not is_class:
