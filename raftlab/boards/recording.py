@@ -238,7 +238,8 @@ def _role(row: Row) -> str:
 
 
 def _row(line: Line) -> tuple[Box, ...]:
-    return Box(line.time, "muted"), _file(line), Box(_text(line), "plain" if line.node else "muted")
+    short = re.sub(r"\[logterm: .*?\]", "[…]", _text(line))  # This leaves room for the term at the line's end.
+    return Box(line.time, "muted"), _file(line), Box(_text(line), "plain" if line.node else "muted", short_text=short)
 
 
 def _whole(line: Line) -> list[tuple[Box, ...]]:

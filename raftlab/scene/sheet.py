@@ -31,6 +31,7 @@ class Box(Struct, frozen=True):
     With the look "bar", it shows a bar and then its text. `part` is the bar's length, from 0 to 1.
     `start` is the length of the gap before the bar.
     With `starts_with_term`, the text has the form "term 2: y=5". The site shows the term above the command.
+    If the terminal has no room for `text`, it shows `short_text`, unless that is empty.
     """
 
     text: str = ""
@@ -39,6 +40,7 @@ class Box(Struct, frozen=True):
     part: float = 0.0
     start: float = 0.0
     starts_with_term: bool = False
+    short_text: str = ""
 
 
 Rows = tuple[tuple[Box, ...], ...]

@@ -95,5 +95,5 @@ class _Table:
             x += length + 1
         if box.look in SHAPE_LOOKS:
             x += (width - cells(box.text)) // 2
-        text = cut(box.text, room)
+        text = cut(box.short_text if box.short_text and cells(box.text) > room else box.text, room)
         canvas.text(x, y, text, ink or palette.ink, style=BOLD if box.look == "strong" else style)
