@@ -59,7 +59,7 @@ def is_crowded(screen: LearnScreen) -> bool:
 
 
 def first_keys(screen: LearnScreen) -> list[Binding]:
-    """Return the first keys of the last line: `space` if the task needs another action, and the board's keys.
+    """Return the first keys of the last line: `space` if the run waits for it, and the board's keys.
 
     If some keys have no room, the keys that the step's text names come first, too.
     """
@@ -67,7 +67,7 @@ def first_keys(screen: LearnScreen) -> list[Binding]:
     keys = [key for key in screen.controls.board_keys().values() if key.label]
     if len(keys) > 1 and len({it.label for it in keys}) == 1:  # Keys with one label appear as a range, such as "1-7".
         names, keys = {keys[0].key: f"{keys[0].key}-{keys[-1].key}"}, keys[:1]
-    first = [_SPACE] if screen.show.learners_turn else []
+    first = [_SPACE] if screen.show.learners_turn or (screen.show.is_playing and screen.show.paused) else []
     if is_crowded(screen):
         named = [it for it in bindings_of(screen) if f"`{key_words(it)}`" in screen.play.text and it in Acting.BINDINGS]
         first += [it for it in (_ENTER, *named) if is_enabled(screen, it)]
@@ -136,7 +136,7 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         return tr("watch again")
     if action != "enter":
         return ""
-    if screen.pause.is_on:
+    if screen.pause.is_on or "enter" in screen.controls.board_keys():
         return None
     if screen.has_unread_text:
         return tr("read on")

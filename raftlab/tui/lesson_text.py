@@ -101,7 +101,8 @@ class LessonText:
         if not screen.beside and (spaced_height > lines_below or self._has_long_table(lines_alone - spaced_height)):
             parts = step_parts(screen.controls, is_tight=True)
         heights = _Heights(*(pane.height_of(it, width) for it in parts))
-        layout = _Layout(height) if screen.beside else self._small_layout(heights, lines_below, lines_alone)
+        paragraphs = [pane.height_of([it], width) for it in parts[0]]
+        layout = _Layout(height) if screen.beside else self._small_layout(heights, paragraphs, lines_below, lines_alone)
         self.with_picture, self.is_too_long = layout.with_picture, layout.is_too_long
         screen.query_one("#lesson").set_class(screen.beside, "beside").set_class(layout.has_border, "ruled")
         screen.set_class(screen.beside, "text-beside", update=False)
@@ -118,8 +119,11 @@ class LessonText:
             pane.scroll_to_row(min(sum(heights) + len(to_picture) - layout.lines, self._lowest_top(heights)))
             self.needs_scrolling = False
 
-    def _small_layout(self, heights: _Heights, lines_below: int, lines_alone: int) -> _Layout:
-        """Return the layout in a small window. The text can have `lines_below` the picture, or `lines_alone`."""
+    def _small_layout(self, heights: _Heights, paragraphs: list[int], lines_below: int, lines_alone: int) -> _Layout:
+        """Return the layout in a small window. The text can have `lines_below` the picture, or `lines_alone`.
+
+        `paragraphs` has the height of each paragraph of the explanation.
+        """
         most = lines_below + self._spare_lines()
         important = self._important_lines(heights, most)
         room = important if lines_below < important <= most else lines_below  # A low picture is better than none.
@@ -131,8 +135,11 @@ class LessonText:
         if not (is_playing or prefers_picture):
             return _Layout(lines_alone, with_picture=False, is_too_long=True)
         from_the_end = (heights.reply, heights.answers, heights.goal)
-        needs_instructions = bool(self._screen.controls.allowed) or self._is_unanswered
-        lines = _whole_parts(from_the_end, room, default=room) if self._has_news and not needs_instructions else room
+        lines = room
+        if self._screen.controls.allowed:  # The instructions must not begin in the middle of a sentence.
+            lines = _whole_parts((heights.reply + heights.goal, *reversed(paragraphs)), room, default=room)
+        elif self._has_news and not self._is_unanswered:
+            lines = _whole_parts(from_the_end, room, default=room)
         return _Layout(lines, is_too_long=not is_playing, has_border=lines < room)
 
     def _has_long_table(self, lines: int) -> bool:
@@ -152,6 +159,8 @@ class LessonText:
 
     def _important_lines(self, heights: _Heights, most: int) -> int:
         """Return how many lines the learner must see. At most `most` lines fit below the picture."""
+        if self._screen.controls.allowed and heights.reply and self.with_picture:
+            return min(sum(heights), most)  # A remark or a hint takes its lines from the picture, not from the task.
         if not self._has_news:
             return sum(heights) - (heights.reply if self._screen.controls.hints else 0)
         if self._is_unanswered and self.with_picture:

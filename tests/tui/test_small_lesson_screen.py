@@ -260,6 +260,34 @@ async def test_the_goal_stays_visible_when_an_animation_takes_lines_from_the_tex
         assert "Goal:" in words_in(app, "#text")
 
 
+@pytest.mark.parametrize(
+    ("lesson", "keys", "top"),
+    [
+        ("reads", "p enter n", "Now cause a stale read"),
+        ("single-server-changes", "slash 1 enter n", "Here a safety rule"),
+        ("single-server-changes", "slash 1 enter", "Commit two different entries"),
+    ],
+)
+async def test_while_you_act_the_task_begins_with_a_whole_paragraph(lesson: str, keys: str, top: str) -> None:
+    async with showing(lambda: screen_at(lesson, 3), SMALL) as (app, pilot):
+        await pilot.press(*keys.split())
+
+        assert words_in(app, "#text").strip().startswith(top)
+
+
+@pytest.mark.parametrize(("lesson", "step", "keys"), [("single-server-changes", 3, ""), ("disks", 4, "c 2 space")])
+async def test_the_last_line_offers_space_while_the_run_waits(lesson: str, step: int, keys: str) -> None:
+    async with showing(lambda: screen_at(lesson, step), SMALL) as (app, pilot):
+        await pilot.press(*keys.split())
+
+        assert "space play" in words_in(app, "#keys")
+
+
+async def test_a_long_vote_request_keeps_its_term() -> None:
+    async with showing(lambda: screen_at("a-real-outage", 4), SMALL) as (app, _):
+        assert "sent MsgVote request to n3 at term 4" in words_on(app)
+
+
 @pytest.mark.parametrize(("keys", "moves"), [("p escape", True), ("space p escape", False)])
 async def test_a_closed_dialog_leaves_the_animation_as_it_was(keys: str, moves: bool) -> None:
     screen = screen_at("uses", 9)

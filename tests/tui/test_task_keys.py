@@ -32,6 +32,7 @@ async def test_after_a_wrong_line_the_last_line_still_offers_enter() -> None:
         await pilot.press("enter")
 
         assert "enter pick" in words_on(app)
+        assert "enter retry" not in words_on(app)
 
 
 async def test_in_the_furthest_task_t_means_retry_and_no_key_skips_ahead() -> None:
@@ -110,7 +111,8 @@ async def test_a_typed_command_is_chosen_before_a_longer_one() -> None:
         assert "'x=2'" in repr(given(app)[-1])
 
 
-async def test_m_says_why_its_only_command_is_impossible() -> None:
+async def test_m_says_why_its_only_command_is_impossible(monkeypatch) -> None:
+    monkeypatch.setattr("raftlab.session.lesson.runner._check_allowed", lambda *_: None)  # The task has no crash.
     screen = screen_at("single-server-changes", 3)
     screen.play.do(Crash("leader"))
     async with showing(lambda: screen) as (app, pilot):
