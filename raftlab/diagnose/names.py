@@ -18,10 +18,10 @@ SignName = Literal[
     "client-expired", "connected", "connection-broke", "connection-rejected", "database-opened", "default-directory",
     "defragmented", "disconnected", "entries-missing", "error", "fatal", "files-gone", "flags", "forced-new-cluster",
     "heartbeat-late", "inconsistent-data", "jwt-options", "key-usage", "lost-leader", "member-change-refused",
-    "memory-fault", "name-not-allowed", "nobody-to-join", "not-added", "other-cluster", "own-certificate",
-    "password-changed", "peer-url-mismatch", "permission-revoked", "rare-heartbeats", "removed-still-running",
-    "setting", "short-timeout", "signal", "slow-disk", "slow-requests", "slow-writes", "snapshot-fails", "stranger",
-    "unknown-peer-removal", "unreachable", "wrong-flags", "wrong-id",
+    "memory-fault", "name-not-allowed", "no-space", "nobody-to-join", "not-added", "other-cluster",
+    "own-certificate", "password-changed", "peer-url-mismatch", "permission-revoked", "rare-heartbeats",
+    "removed-still-running", "setting", "short-timeout", "signal", "slow-disk", "slow-requests", "slow-writes",
+    "snapshot-fails", "stranger", "unknown-peer-removal", "unreachable", "wrong-flags", "wrong-id",
 ]  # fmt: skip
 
 Mark = Literal[

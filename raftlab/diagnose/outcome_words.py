@@ -7,7 +7,7 @@ from collections.abc import Collection
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
-from raftlab.diagnose.outcome import State, later_start, undoing
+from raftlab.diagnose.outcome import State, is_rebuilt, later_start, undoing
 from raftlab.diagnose.signs import Sign
 from raftlab.language import sentences, tr
 
@@ -46,7 +46,8 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
     later = _later_starts(known, last, nodes) if last and not is_reported else ""
     if outcomes[-1].works_again:
         return sentences(later, _proven_end(known, cases))
-    doubt = "" if known.each_case_has_ended() else tr("raftlab can't tell whether that ended the trouble.")
+    has_ended = known.each_case_has_ended() or all(it.has("exits") and it.is_back and is_rebuilt(it) for it in cases)
+    doubt = "" if has_ended else tr("raftlab can't tell whether that ended the trouble.")
     return sentences(later, _removal(known, cases[-1], starts[-1]), doubt)
 
 

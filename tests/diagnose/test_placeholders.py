@@ -72,6 +72,10 @@ def test_no_two_classes_define_the_same_fact() -> None:
     assert len(set(FACTS)) == len(FACTS)
 
 
+def test_a_fact_hides_only_a_detail_that_it_reads() -> None:
+    assert set(FACTS) & set(DETAILS) == {"tries", "url", "wait_us"}
+
+
 def test_no_two_subjects_have_a_detail_with_the_same_name() -> None:
     assert len(set(DETAILS)) == len(DETAILS)
 

@@ -83,7 +83,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("copyvote-34", "If n2 answers with n3's ID, it has n3's data or a copy", "Find out why n3 started elections"),
         ("copyvote-34", "2  01:35:51  The process at n2's address starts", "The process has"),
         ("copyhalf-35", "At 01:15:06, n3 restarts with its own ID", "this ID.*no sign|Check the ID|has a copy"),
-        ("copyhalf-35", "(?s)first: Copy the old data.*4. Check that n2 is", "member remove|remove n3"),
+        ("copyhalf-35", "(?s)first: Copy the old data.*4. Wait 10 s, and check that n2 is", "member remove|remove n3"),
         ("../etcd/part_leader3-zap", "Find out why n1 lost contact", "why n1 started elections"),
         ("copyrun-34", "The process at n3's address starts", "The process has"),
         ("addkill-34", r"3  01:35:55  n\d loses contact with n1", "give raftlab"),

@@ -109,7 +109,7 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
         return tuple(it if it in once else new.get(it, it) for it in first.do_first)
     note = tr("Use each node's own ID, addresses and paths.") if any(it.command for it in own) else ""
     text = tr("The steps above are for {node}. Repeat them for {rest}.")
-    if own and own == [first.do_first[-1]] and first.do_first[0].mentions.issuperset(nodes):
+    if own and own == [first.do_first[-1]] and (len(first.do_first) == 1 or first.do_first[0].mentions >= {*nodes}):
         text = tr("The previous step is for {node}. Repeat it for {rest}.")
     repeat = filled(Advice(text, reason=note), values)
     return (*first.do_first, repeat) if own else first.do_first

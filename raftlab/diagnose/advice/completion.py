@@ -19,6 +19,7 @@ from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_a_c
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.outcome import is_rebuilt
 from raftlab.diagnose.playbook import WITHOUT_MAJORITY, kinds_with
 from raftlab.language import sentences, tr
 
@@ -32,7 +33,7 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     others = [without_second_repair(it, main) for it in findings[1:]]
     main = _with_leader_check(known, _with_earlier_error(known, main, others))
     main = _with_old_keys(known, _with_rebuild(known, main, others))
-    main = _with_repeated_writes(main, others)
+    main = _with_repeated_writes(known, main, others)
     # The later passes add no commands.
     findings = tuple(with_right_tool(known, with_endpoints(known, it)) for it in (main, *others))
     ordered = (with_other_voters_first(known, with_forced_start_warning(known, it), findings) for it in findings)
@@ -79,14 +80,18 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     return replace(main, do_first=(*main.do_first, *(replace(it, is_last_resort=not is_shared) for it in rebuild)))
 
 
-def _with_repeated_writes(main: Finding, others: list[Finding]) -> Finding:
+def _with_repeated_writes(known: Evidence, main: Finding, others: list[Finding]) -> Finding:
     """If the nodes are restored, repeat the lost writes before the main advice starts the clients."""
     steps = [it for other in others if other.kind == "restored" for it in other.do_first]
     writes = next((it for it in steps if it.purpose == "repeat-writes"), None)
     place = main.place_of("compare-hashes")
-    if not writes or place is None or main.place_of("repeat-writes") is not None:
+    if not writes or main.place_of("repeat-writes") is not None:
         return main
-    return main.with_action(place, writes)
+    if place is not None:
+        return main.with_action(place, writes)
+    # After a rebuild, the lost writes are more urgent than the cause of the outage.
+    is_repaired = all(is_rebuilt(it) for it in known.outcomes if it.kind == main.kind)
+    return replace(main, do_first=(*steps, *main.do_first)) if is_repaired else main
 
 
 def _with_old_keys(known: Evidence, main: Finding) -> Finding:

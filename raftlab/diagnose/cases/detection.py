@@ -67,11 +67,17 @@ def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]], history: ClusterHisto
             key = node, history.last("new-leader", node, end_us=sign.at_us)
         if kind.each == "restart":
             key = node, history.last("started", node, end_us=sign.at_us)
-        if key not in current or sign.start_us > current[key][-1].end_us + SAME_TROUBLE:
+        if key not in current or _is_new_trouble(history, current[key][-1], sign):
             current[key] = []
             groups.append((node, current[key]))
         current[key].append(sign)
     return groups
+
+
+def _is_new_trouble(history: ClusterHistory, last: Sign, sign: Sign) -> bool:
+    """Return whether a long gap separates two signs. A NOSPACE alarm lasts through a gap, until somebody removes it."""
+    has_ended = sign.name != "no-space" or history.first("alarm-removed", start_us=last.at_us, end_us=sign.at_us)
+    return bool(has_ended) and sign.start_us > last.end_us + SAME_TROUBLE
 
 
 def _repeats(before: Case, kind: str, sign: Sign) -> bool:

@@ -118,6 +118,7 @@ def add_running_copy(case: Case) -> None:
         is_owner_down = case.logged.owner in voters.intersection(ending.down)
         rest = voters.difference(ending.down, [case.node])
         case.wrong_id.copy_can_run = True
+        case.wrong_id.owner_can_be_down = True  # The owner can crash when somebody stops the copy.
         case.wrong_id.copy_is_needed = is_owner_down and not is_majority(rest, voters)
 
 

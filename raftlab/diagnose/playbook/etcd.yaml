@@ -260,6 +260,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
+    - text: "{?copy_can_run}Stop the clients until the repair is done. Then save a snapshot of each running node. Use a different file for each node."
+      purpose: save-snapshot
+      command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
+      reason: "If two processes use {owner}'s ID, each of them can lack confirmed writes."
     - text: "{?copy_can_run}Check the ID of the process at {node}'s address. Don't remove {owner}."
       command: |-
         etcdctl --endpoints=EACH_NODE endpoint status -w table
@@ -274,8 +278,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: {owner} is down at the end of these files. So this step stops all writes until a majority runs again."
     - text: "{?copy_can_run}{?!copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
-      risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
-    - text: "{?owner_can_be_down}Check that {owner} is running. If it is down, start it with its old data."
+      risk: "Risk: {owner} can then crash with `tocommit`, because the leader expects entries that only {node} has confirmed. If too few nodes are left, nobody can write. The next steps bring {owner} back."
+    - text: "{?owner_can_be_down}Wait 10 s, and check that {owner} is running. If it is down, start it with its old data."
     - text: "{?owner_can_be_down}If {owner} crashes with `tocommit` at its start, restart the leader. Then start {owner} again."
       reason: "The leader has probably mixed up the two processes with this ID. So it expects entries that {owner} doesn't have. A restart makes the leader forget this. Writes pause during this restart."
     - text: "{?!own_id}If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
@@ -346,7 +350,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-cluster ALL --initial-cluster-token NEW \
             --initial-advertise-peer-urls PEER_URL
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. Keep the copies."
-        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner."
+        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped."
       - text: "{?two_versions}Do you also need keys from another file, such as a snapshot that you have saved? Then restore that file as a separate cluster with one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
@@ -502,7 +506,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Give raftlab the complete log files of all nodes.
   empty-disk: &lost-data
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
-    - text: "{?!voted_empty}{?!directory_flag}Check {node}'s `--data-dir`, and whether its disk is mounted. If you find its newest data, start {node} with this data, and skip the next steps."
+    - text: "{?start.restored}If you still have {node}'s data directory from just before the restore, start {node} with it, and skip the next steps."
+    - text: "{?!start.restored}{?!voted_empty}{?!directory_flag}Check {node}'s `--data-dir`, and whether its disk is mounted. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
       - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
         starts: [misplaced]
@@ -562,7 +567,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
       - <<: *move-and-start
         text: "{?!data_dir}{?enough}{?!is_needed}{?several}Move {node}'s data directory to another place, if it exists. Start {node} with an empty directory and `--initial-cluster-state=existing`."
-    - text: "Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
+    - text: "{?!start.restored}Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
     - text: "{?!voted_empty}Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, restart {node}, and skip the next steps."
@@ -756,7 +761,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint status --cluster -w table
       reason: Otherwise the alarm returns. Restart only one node at a time.
     - {text: "{?!back}Remove the alarm.", command: etcdctl alarm disarm}
-    - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
+    - text: Turn on `--auto-compaction-retention`. Raise `--quota-backend-bytes` only if the database is still near its limit.
       reason: For example, `--auto-compaction-retention=1h` deletes history that is older than one hour. Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
   each-alone:
     - &keep-all
@@ -1254,6 +1259,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "Measure the speed of the <same_trouble:disk|disks> on {same_trouble}."
       command: curl -s {client_url}/metrics | grep -E 'wal_fsync.*(0.008"|count)'
       reason: Run this command twice, one minute apart. It counts all fsyncs of etcd's log (`_count`), and those that took at most 8 ms (`le="0.008"`). Subtract the first results from the second results. If over 1% of the fsyncs in this minute took longer, the disk is probably too slow.
+    - {text: "Look for disk errors in the kernel's log, at about {time}.", command: journalctl -t kernel}
     - text: Move other programs to another disk, or give etcd its own SSD.
     - text: "{?already_down}Until {node}'s disk is fast again, don't stop any other node, for example for an update."
   slow-disks:

@@ -347,7 +347,9 @@ each-alone:
   headline:
     - "{?restored}{nodes} were restored as separate clusters, with one node each."
     - "{nodes} were separate clusters, with one node each."
-  effect: "From {time} on, several leaders could accept requests. Each cluster had its own data."
+  effect:
+    - "{?restored}From {time} on, several leaders could accept requests. Each cluster had its own data. Probably the restore commands didn't list all nodes in `--initial-cluster`."
+    - "From {time} on, several leaders could accept requests. Each cluster had its own data."
   steps: {first: "{first} is the only voter in its cluster, and elects itself.", other: "{other} is also the only voter in its cluster, and elects itself."}
 restored-differently:
   traits: [data-can-differ]
@@ -1005,7 +1007,7 @@ majority-lost:
     stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]
-    back: ["{unblocked} is no longer blocked, and loads its data.", "{?back.is_no_start}{back} seems to be running.", "{back} restarts."]
+    back: ["{unblocked} is no longer blocked, and loads its data.", &seems-to-run "{?back.is_no_start}{back} seems to be running.", "{back} restarts."]
     last_node: &last-stop ["{?last_node.is_new_start}{last_node} begins a new start. So its old process has ended before this time.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   only_restart: back
@@ -1208,12 +1210,13 @@ stopped:
   add: [add_transfer]
   unless: [node]
   headline:
-    - "{?handover}{?back}{?!added_again}Leader {node} was stopped with a signal, and then restarted."
+    - "{?!back.is_no_start}{?handover}{?back}{?!added_again}Leader {node} was stopped with a signal, and then restarted."
     - "{?handover}Leader {node} was stopped with a signal."
-    - "{?back}{?!added_again}{node} was stopped with a signal, and then restarted."
+    - "{?!back.is_no_start}{?back}{?!added_again}{node} was stopped with a signal, and then restarted."
     - "{node} was stopped with a signal."
   effect:  # A shutdown can take many seconds, and the node still votes in this time.
     - *replaced
+    - "{?back.is_no_start}{node} got the signal at {time}. At {back.time}, it seems to be running, but the files show no start."
     - "{node} got the signal at {time}, and restarted {length} later.{?back}"
     - "{node} restarts at {back.time}."
     - "{node} got the signal at {time}. The files show no restart in the next {length}."
@@ -1223,7 +1226,7 @@ stopped:
     handover: "{node} tries to transfer its leadership to {handover.peer}."
     new_leader: *leads
     next_leader: "{next_leader} leads term {next_leader.term}."
-    back: [*as-new-node, *restarts]
+    back: [*as-new-node, *seems-to-run, *restarts]
 rolling-restart:  # Other kinds become this kind: see their `merges_into`.
   only_restart: back
   traits: [explained, restart, spares-the-node]

@@ -211,6 +211,12 @@ class CaseFacts:
         """The events come from files, and not from a running cluster."""
         return not self._known.is_live
 
+    @property
+    def missing_files(self) -> list[str]:
+        """The voters whose log files are missing, if the node is one of them."""
+        missing = self._known.surely_missing()
+        return list(missing) if self._case.node in missing else []
+
     # The cause and the end
 
     @property
