@@ -171,8 +171,7 @@ rules:
     why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. (In many real systems, a new leader creates an empty entry for this purpose. Here it doesn't.)
     mistake: n1 commits `x=1` from term 1, although no majority has an entry of term 3.
     asides:
-      0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes. n1 acts as the paper's S1, and n2 as S5.
-      11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
+      0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes.
       18: The run ends before the confirmations for `x=2` reach n2.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. No client has heard that `x=1` is done.
@@ -405,7 +404,7 @@ experiments:
     harm: *obeys
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
-    symptom: A node leads a term, although it hasn't won this term's election.
+    symptom: A node becomes the leader, although it hasn't won its latest election.
     damage: [cut n3, write n1]
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.
@@ -441,7 +440,7 @@ experiments:
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{commit} {dashed}"
       7: n2 can't commit `y=3` yet, because n1's answer hasn't arrived.
-      8: The entry `x=2` never reached n3, but n2 assumes that it is still on its way. To save time, n2 doesn't wait, and sends only the next entry, `y=3`. Raft allows this.
+      8: n3 never got `x=2`, but n2 doesn't know that. To save time, n2 doesn't wait for an answer, and sends only the next entry, `y=3`. Raft allows this.
     surprises:
       10: "**n3 should have refused.** The message also reports that entry 1 is committed. So n3 even marks the wrong `x=1` as committed."
     predict: n2 asks about the **previous entry**, just before `y=3`. n3's entry 1 is from term 1. With all rules on, does n3 notice the difference now?

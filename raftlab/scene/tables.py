@@ -309,7 +309,7 @@ def _result(request: _Request, now_us: int, timeout_us: int | None) -> Box:
 
 _IN_ONE_ROW: Final = {
     "timers": tr("time left"), "disks": tr("disks"), "round-trips": tr("round trips"), "commits": tr("commit index"),
-    "clocks": tr("age of the lease"),
+    "clocks": tr("lease age on each clock"),
 }  # fmt: skip
 """On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {
