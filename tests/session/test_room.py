@@ -612,7 +612,7 @@ def test_figure_8_says_where_its_order_differs_from_the_paper() -> None:
     player.go(next(at for at, it in enumerate(story_of(room)) if it.startswith("n2 gets `x=2`")))
 
     assert "n2 still leads the older term 2." in player.show.beats[player.beat].reason
-    assert "In the paper, S5 stores its entry earlier" in room.panel().note
+    assert "The Raft paper has these steps in another order" in room.panel().note
 
 
 def test_the_reason_for_the_rule_of_2015_names_the_lists_of_its_run() -> None:
