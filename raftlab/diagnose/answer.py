@@ -135,7 +135,8 @@ def _cases_of_each_finding(outcomes: dict[Case, CaseOutcome]) -> list[list[list[
         cases.sort(key=lambda it: it.first.position)  # `find_cases` can put a finished case after a later one.
         last, outcome = cases[-1], outcomes[cases[-1]]
         headline = fill(kinds()[last.kind].together, {**last.placeholders(), "nodes": "…"})
-        ends = last.is_back, *(outcome.state is it for it in (State.WORKS_AGAIN, State.UNDONE, State.NO_SIGN_OF_AN_END))
+        states = State.WORKS_AGAIN, State.UNDONE, State.RECONNECTED, State.NO_SIGN_OF_AN_END
+        ends = last.is_back, *(outcome.state is it for it in states)
         is_alone = not headline or last.has("other_error") or last.has("other_refusal") or last.has("corrected")
         alike.setdefault(key if is_alone else (headline, *ends), []).append(cases)
     return list(alike.values())

@@ -82,6 +82,7 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     steps = [step for it in found for step in it.steps if step.event == it.main]
     steps.sort(key=lambda it: (it.at_us, it.event))
     values = {**groups[0][-1].placeholders(), "nodes": nodes, "node": groups[0][-1].node, **_two_sides(groups)}
+    values["first_expiry"] = min(cases[-1].logged.expiry for cases in groups)
     examples = {it.marks["costly"].position for it in groups[0] if it.has("costly")} - {it.event for it in steps}
     example = [it for it in first.steps if it.event in examples]  # The advice can depend on this step.
     return replace(

@@ -17,6 +17,8 @@ from raftlab.trace import Timeline
 
 UNNAMED: Final = stored("the node in {file}", file="")
 """A node without a name is called "the node in FILE". This prefix stays English until `shown` translates it."""
+IP_URL: Final = r"https?://([1-9][\d.]+:\d+)"
+"""Matches a URL with an IP address and a port. Its group has both."""
 ONLY_AN_ID: Final = r"[0-9a-f]{8,}"
 """If the files don't show a node's name, the node is called by its ID, which has this form."""
 UUID: Final = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"

@@ -35,6 +35,8 @@ class State(Enum):
     """The node failed or didn't answer, and somebody then removed it."""
     PERHAPS_REPAIRED = auto()
     """The case has the mark "back", or a node started later. Neither proves a repair."""
+    RECONNECTED = auto()
+    """Other nodes connect to a node whose certificate they have refused. The files end too soon to prove a repair."""
     NOTHING_TO_SAY = auto()
     """raftlab looks for no repair of this kind or in this system, or a mark already shows how the trouble ended."""
     NO_SIGN_OF_AN_END = auto()
@@ -45,6 +47,7 @@ class CaseOutcome(Struct, frozen=True):
     """An outcome says how a case ended.
 
     With `WORKS_AGAIN`, `sign` proves the end, and `nodes` are the nodes that work again, perhaps with new IDs.
+    With `RECONNECTED`, `sign` is the new connection.
     With `REMOVED` and `PERHAPS_REPAIRED`, `sign` is a later start that was perhaps a repair, or None.
     In these two states, `nodes` are all nodes that started later.
     """
@@ -81,7 +84,28 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
     can_be_harmless = case.kind == "new-database" and not case.has("last_restored")
     if not until or case.has("corrected") or can_be_harmless:
         return CaseOutcome(State.NOTHING_TO_SAY)
+    if connection := _connection_after_refusals(case):
+        is_quiet = case.history.end_us > case.last.at_us + REPORT_DELAY
+        return CaseOutcome(State.WORKS_AGAIN if is_quiet else State.RECONNECTED, connection, (case.node,))
     return CaseOutcome(State.NO_SIGN_OF_AN_END)
+
+
+def _connection_after_refusals(case: Case) -> Sign | None:
+    """Return the last new connection, if each node that has refused the node's certificate connects to it again.
+
+    etcd reads its certificate for each new connection, so this repair needs no restart.
+    """
+    history, found = case.history, []
+    if case.kind not in kinds_with("bad-certificate") or history.final_stop(case.node):
+        return None
+    for node in {it.node for it in case.signs}:
+        refusals = [it for it in case.signs if it.node == node]
+        after_us = max(refusals[0].at_us, *map(_surely_wrong_us, refusals))
+        connection = history.first_about("connected", case.node, after_us + 1, by=node)
+        if not connection or history.final_stop(node):
+            return None
+        found.append(connection)
+    return max(found, key=lambda it: it.position)
 
 
 def undoing(case: Case) -> tuple[Change, ...]:
@@ -97,6 +121,8 @@ def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:
         return outcome.sign
     # The start with `--force-new-cluster` is the trouble itself.
     after_us = case.last.at_us + START_TIME if case.kind == "forced-new-cluster" else case.first.at_us + 1
+    if case.kind in kinds_with("bad-certificate") and outcome.sign and outcome.sign.name == "connected":
+        return None  # The repair has needed no start.
     starts = (case.history.last("started", it, after_us) for it in outcome.nodes or case.nodes)
     return max(filter(None, starts), key=lambda it: it.at_us, default=None)
 

@@ -98,7 +98,8 @@ def with_short_rebuild(diagnosis: Diagnosis) -> Diagnosis:
     )
 
     def shortened(finding: Finding) -> Finding:
-        shown = (it for it in finding.do_first if not it.is_last_resort or it.purpose == "prepare-rebuild")
+        first = next((it for it in finding.do_first if it.is_last_resort), None)
+        shown = (it for it in finding.do_first if not it.is_last_resort or it is first)
         return replace(finding, do_first=tuple(pointer if it.is_last_resort else it for it in shown))
 
     return replace(diagnosis, findings=tuple(map(shortened, diagnosis.findings)))

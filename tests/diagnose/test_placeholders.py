@@ -49,7 +49,7 @@ def test_each_placeholder_of_the_playbook_is_defined() -> None:
     of_a_mark = (*OF_A_SIGN, "time", "is_earliest", "is_new_start")
     of_marks = {f"{mark}.{name}" for mark in get_args(Mark) for name in of_a_mark}
 
-    assert used_in_the_playbook() - plain - of_marks == {"side", "other_side"}  # `joined_finding` adds these two.
+    assert used_in_the_playbook() - plain - of_marks == {"side", "other_side", "first_expiry"}  # From `joined_finding`.
 
 
 def test_each_defined_value_is_used() -> None:

@@ -46,6 +46,7 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "other",
         "works-again",
         "perhaps-repaired",
+        "reconnected",
         "undone",
         "removed-later",
         "already-removed",

@@ -39,6 +39,8 @@ def actions_for(known: Evidence, case: Case, values: dict[str, Any]) -> tuple[Ac
         advice = (*system.advice["rebuilt"], *rest)
     elif outcome.state is State.UNDONE:
         advice = system.advice["undone"] + advice
+    elif outcome.state is State.RECONNECTED:
+        advice = system.advice["reconnected"] + advice
     elif outcome.state is State.REMOVED and known.lacks_promotion() and known.shows_majority():
         advice = system.advice["not-promoted"]
     elif outcome.state is State.REMOVED:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Final
 
 from msgspec.structs import replace
@@ -37,7 +38,28 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     # The later passes add no commands.
     findings = tuple(with_right_tool(known, with_endpoints(known, it)) for it in (main, *others))
     ordered = (with_other_voters_first(known, with_forced_start_warning(known, it), findings) for it in findings)
-    return tuple(with_safe_stops(known, it, findings) for it in ordered)
+    return tuple(_with_last_resort(known, with_safe_stops(known, it, findings), findings) for it in ordered)
+
+
+def _with_last_resort(known: Evidence, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+    """If the cluster has a leader, mark a rebuild that only a cluster without a majority needs as the last resort."""
+    first, last = finding.place_of("prepare-restore"), finding.place_of("restart-watchers")
+    if first is None or last is None or finding.kind not in kinds_with("majority-can-repair"):
+        return finding
+    history, actions = known.history, finding.do_first
+    # A restored leader can have accepted writes. The steps that save these writes belong to the rebuild.
+    has_other_writes = any(history.first("leads", it.node, it.at_us) for it in history.all("started") if it.restored)
+    others = (it for it in findings if (it.kind, it.nodes) != (finding.kind, finding.nodes))
+    has_leader = known.shows_majority() or (known.ending.leader and known.ending.enough and not known.ending.searching)
+    if not has_leader or has_other_writes or _shares_steps(others):
+        return finding
+    rebuild = (replace(it, is_last_resort=True) for it in actions[first : last + 1])
+    return replace(finding, do_first=(*actions[:first], *rebuild, *actions[last + 1 :]))
+
+
+def _shares_steps(findings: Iterable[Finding]) -> bool:
+    """Return whether this advice can jump to a step of a rebuild, or leave out its own copy of such a step."""
+    return any(it.purpose in _SHARED_STEPS or it.skips_through for one in findings for it in one.do_first)
 
 
 def _with_earlier_error(known: Evidence, main: Finding, others: list[Finding]) -> Finding:
@@ -63,8 +85,7 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     stops = [history.final_stop(it) for it in ending.down]
     is_experiment = stops and all(it and it.position in history.commanded for it in stops)
     has_disks = is_experiment or main.kind == "spare-file-gone" or (ending.shutdown and not is_about_majority)
-    # Other advice can jump to a step of the rebuild, or leave out its own copy. Then the user must see all steps.
-    is_shared = any(it.purpose in _SHARED_STEPS or it.skips_through for one in (main, *others) for it in one.do_first)
+    is_shared = _shares_steps((main, *others))  # Then the user must see all steps.
     if is_about_majority:  # Then the user must find the rebuild in the main finding.
         others = [it for it in others if it.place_of("prepare-rebuild") is None]
     # These two kinds restore a snapshot of a running node. So their advice can't help if the nodes are lost.

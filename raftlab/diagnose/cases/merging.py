@@ -63,6 +63,8 @@ def _continues(group: list[Case], case: Case) -> bool:
             is_next = is_new_node and before.is_back and case.is_back and gap_us >= 0
             overlaps = (_can_be_down_during(it.node, case) or _can_be_down_during(case.node, it) for it in group)
             return is_next and not any(overlaps)
+        case "other-addresses" if before.is_back != case.is_back or before.has("corrected") or case.has("corrected"):
+            return False  # The repair of one address says nothing about the other one.
     return is_new_node and gap_us < REPORT_DELAY
 
 
@@ -103,6 +105,9 @@ def _as_one(group: list[Case]) -> Case:
         slow = (case.history.all("slow-requests", it.node, it.at_us - REPORT_DELAY, it.at_us) for it in signs)
         case.mark("large_read", next((it for lines in slow for it in reversed(lines) if it.logged.key), None))
     case.marks |= zip(("second", "third"), case.signs[1:], strict=False)
+    if kind == "other-addresses":  # A restart is no repair if the errors go on after it.
+        case.signs = sorted({*signs, *(it.last for it in group)}, key=lambda it: it.position)
+        case.last = case.signs[-1]
     case.mark("flags", group[0].marks.get("flags"))
     case.mark("back", group[-1].marks.get("back"))
     case.general.longest_us = max(it.end_us - it.start_us for it in group)

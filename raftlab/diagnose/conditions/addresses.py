@@ -11,7 +11,8 @@ from msgspec.structs import replace
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before, is_undone
-from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.history import IP_URL, ClusterHistory
+from raftlab.diagnose.outcome import REPEATS_OLD_ERRORS
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, RECENT_CHANGE, REPORT_DELAY, SECOND, SLACK, START_TIME
 
@@ -19,6 +20,7 @@ _PORT_OPENS: Final = 4 * SECOND
 """A node that has run for less than this time can still have a closed port."""
 _SINCE_THE_RESTART: Final = 3 * REPORT_DELAY
 """After a restart at a wrong address, the other nodes can need several tries before they report an error."""
+_FAILURES: Final = ("unreachable", "disconnected")
 
 
 def find_failing_update(case: Case) -> bool:
@@ -124,7 +126,7 @@ def find_unused_port(case: Case) -> bool:
 def find_other_address_in_flags(case: Case) -> bool:
     """Find a start of the node with another IP address or port than the one that the failed connection has tried."""
     starts = case.history.all("flags", case.node, end_us=case.marks["first"].at_us)
-    own = re.fullmatch(r"https?://([1-9][\d.]+:\d+)", starts[-1].logged.url) if starts else None
+    own = re.fullmatch(IP_URL, starts[-1].logged.url) if starts else None
     tried = re.search(r"dial tcp ([\d.]+:\d+)", case.logged.error)
     if not (own and tried) or own[1] == tried[1]:
         return False
@@ -134,7 +136,20 @@ def find_other_address_in_flags(case: Case) -> bool:
     update = _failing_update(case)
     if update and all(it.logged.url != update.logged.url for it in starts):
         return False
+    if not case.has("corrected") and _fails_after_its_return(case, tried[1]):
+        del case.marks["back"]  # The node has opened this connection itself. Its address is still wrong.
     return case.mark("flags", starts[-1])
+
+
+def _fails_after_its_return(case: Case, address: str) -> bool:
+    """Return whether a new connection to this address fails after the mark "back". Skip repeats of old errors."""
+    if not (back := case.marks.get("back")):
+        return False
+    signs = (
+        it for name in _FAILURES for it in case.history.about(name, case.node, back.at_us, back.at_us + REPORT_DELAY)
+    )
+    new = (it for it in signs if it.position > back.position and not REPEATS_OLD_ERRORS.match(it.logged.text))
+    return any(f"dial tcp {address}:" in it.logged.text for it in new)  # not translated
 
 
 def _address_correction(case: Case, url: str) -> Sign | None:

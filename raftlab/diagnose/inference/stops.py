@@ -6,11 +6,12 @@ The findings use these times. `periods.stops` adjusts them for pictures.
 
 from __future__ import annotations
 
+import re
 from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.history import ANY_NODE, ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, IP_URL, ClusterHistory
 from raftlab.diagnose.signs import HowEnded, Sign
 from raftlab.diagnose.windows import EVER, LAST_MOMENT, LOCK_WARNING, MOMENT, REPORT_DELAY, SECOND, SLACK
 
@@ -168,4 +169,16 @@ def _first_refusal(history: ClusterHistory, node: str, started_us: int, next_sta
 def _finds_closed_port(history: ClusterHistory, sign: Sign, node: str) -> bool:
     """Return whether the node refuses a connection. An address from `member update` can be wrong, so skip it."""
     error, updates = sign.logged.error, history.all("address-updated", end_us=sign.at_us)
-    return sign.peer == node and "refused" in error and all(it.logged.address not in error for it in updates)
+    is_refused = sign.peer == node and "refused" in error
+    return is_refused and all(it.logged.address not in error for it in updates) and not _has_moved(history, sign)
+
+
+def _has_moved(history: ClusterHistory, refusal: Sign) -> bool:
+    """Return whether the peer has started with another address than the refused one. Then it can still be running."""
+    if not (tried := re.search(r"dial tcp ([\d.]+(:\d+))", refusal.logged.error)):
+        return False
+    flags = history.last("flags", refusal.peer, end_us=refusal.at_us)
+    own = flags and re.fullmatch(IP_URL, flags.logged.url)
+    settings = history.settings("listen-peer-urls", refusal.peer, refusal.at_us)
+    has_port = [tried[2] in re.findall(r":\d+", it.logged.value) for it in settings]
+    return bool(own and own[1] != tried[1]) or (any(has_port) and not has_port[-1])

@@ -61,6 +61,7 @@ Trait = Literal[
     "stops-writes",  # No client can write.
     # What this means for the advice
     "explained",  # The cause is known, so the advice doesn't suspect a new flag.
+    "majority-can-repair",  # The advice has a rebuild, but only a cluster without a majority needs it.
     "needs-only-a-start",  # The node can start with its old data.
     "shared-advice",  # With several nodes, the user repeats only the steps that name a node.
     "spares-the-node",  # If the node works with the majority again, it can answer our commands.

@@ -218,6 +218,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   undone:
     - text: Somebody has already undone the change of {undone_flags}. Check that all nodes are healthy. Do the next steps only if the trouble goes on or returns.
       command: etcdctl endpoint health --cluster
+  reconnected:
+    - text: Check whether all nodes are healthy, and whether their log files still get new lines with this error. If the nodes are healthy and the error has stopped, skip the next steps.
+      command: etcdctl endpoint health --cluster
+      reason: After a repair, etcd can repeat an old error for a few seconds.
   perhaps-repaired:
     - text: "{later_restore} started from a restored snapshot at {later_restore.time}. Check whether {later_restore} has the old keys before you restore again."
       command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
@@ -310,14 +314,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   # After a crash, the database can be behind the WAL's commit index, or ahead of it. A short start repairs the first case.
   # In the second case, `--force-new-cluster` gives the added nodes different data. So we restore the database instead.
   rebuild:
-    - text: "If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
+    - text: "{?was_restored}If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?with_bad_database}{?!was_restored}This step is a quick way to rebuild the cluster. Use it only if you are sure that nobody has ever restored this cluster. Otherwise go to the next step. If you have moved `member/snap`, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?!was_restored}If you rebuild the cluster, try this quick way first: move `member/snap` away on {with_bad_database}. Are you sure that nobody has ever restored this cluster? If not, go to the next step now. If you are sure, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+      wipes: true
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
       risk: "Risk: after a restore, a new database lacks the restored keys. A leader can send this database to another node, and overwrite the last database with these keys. Also, a node with a missing or replaced WAL can help to elect a leader that lacks confirmed writes. So don't start a node with such a WAL to get a majority."
-      reason: "For a node that is down, the command prints an error. This error doesn't count as a failed check."
+      reason: "At the next start, etcd makes a new database if the WAL still has all entries. For a node that is down, the command prints an error. This error doesn't count as a failed check."
     - text: "If you rebuild the cluster, check whether any node has data left. The next step has two versions, a and b. Follow only one of them."
     - text: "From a node's data: if a node has `.wal` files, start it alone, and stop it after 10 s. Do this for all such nodes, one at a time."
       wipes: true
@@ -1032,7 +1037,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       purpose: add-node
       command: "etcdctl member add {name} --peer-urls={peer_url}"
-      reason: Set `--initial-cluster` to the value that this command prints. If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
+      reason: If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Set `--initial-cluster` to the value that this command prints. If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
   majority-removed: &keep-data
     - text: "Keep the data of {nodes}, even if etcd tells you to delete this data. Stop the clients."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
@@ -1104,8 +1109,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!is_new}If {node} has run before and nobody has removed it, its data is missing. Look for this data first. If you find it, correct `--data-dir` or the mount, and start {node}."
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
-    - text: "{?cannot_commit}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
+    - text: "{?cannot_commit}{?!is_second_voter}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
+    - text: "{?cannot_commit}{?is_second_voter}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
+      reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`."
+    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. This report has separate advice for that."
+      reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table

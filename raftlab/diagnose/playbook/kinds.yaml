@@ -362,7 +362,7 @@ restored-differently:
   effect: "From {time} on, they could not form one cluster. The restores probably used different values for `--initial-cluster` or `--initial-cluster-token`."
   steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The files show this problem at least {times}."}
 restore-mistake:
-  traits: [data-can-differ]
+  traits: [data-can-differ, majority-can-repair]
   includes: restored
   until: works-again
   unless: [restored-differently]
@@ -458,7 +458,7 @@ certificate-expired:
   about: peer
   add: [add_rejected_connections]
   headline: ["{node}'s certificate or CA expired on {date} at {expiry} UTC.", "{node}'s certificate or CA expired on {date}."]
-  together: "{nodes} had certificates or CAs that expired on {date}."
+  together: ["{nodes} had certificates or CAs that expired on {date}. The first one expired at {first_expiry} UTC.", "{nodes} had certificates or CAs that expired on {date}."]
   effect: &refuse
     - "{?is_shut_out}{node} is cut off from the other nodes."
     - "{?start}A node logs the error at {time}."
@@ -647,7 +647,7 @@ other-address:
     flags: "{node} starts with the address {address}."
     stop: *stops
 other-addresses:  # Other kinds become this kind: see their `merges_into`.
-  traits: [explained, wrong-address]
+  traits: [explained, wrong-address, majority-can-repair]
   until: works-again
   headline: "{nodes} started with addresses that the cluster didn't know."
   effect: "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."

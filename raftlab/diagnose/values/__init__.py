@@ -10,7 +10,7 @@ Each placeholder is defined in one of these places. If two places have a value w
    Each mark also has `{back.time}`, and `{back.is_earliest}` says whether no other mark comes before it.
    For a slow start, this time says when the process began.
    `{stop.is_new_start}` is true if no line shows this stop. Then we know of it only because a new process begins.
-5. A finding about several nodes also has `{side}` and `{other_side}`, from `case_words`.
+5. A finding about several nodes also has `{side}`, `{other_side}` and `{first_expiry}`, from `case_words`.
 
 A test checks that the playbook uses only these names, and that each name is in use.
 """

@@ -236,6 +236,12 @@ class RepairFacts:
         return bool(rest) and self.enough and not is_majority(self._history.not_down_at_the_end(rest), rest)
 
     @property
+    def is_second_voter(self) -> bool:
+        """Somebody has added the node to a cluster with one voter, and that voter still waits for it."""
+        outages = (it for it in self._known.outcomes if it.kind == "new-voter-missing" and not it.is_back)
+        return len(self._voters) == 2 and any({it.node, self._case.node} == {*self._voters} for it in outages)
+
+    @property
     def no_leader_yet(self) -> bool:
         """The node has started without data, and the files show no leader at all."""
         return not self._history.first("new-leader") and self._start is not None and self._start.has_no_data
