@@ -225,13 +225,16 @@ def _with_slow_requests(act: Act, cluster: Cluster) -> Act:
     If several candidates have many slow requests, their boxes would cover each other. So these requests don't stay.
     A slow request also doesn't stay if it would cover the label of a request that has arrived.
     A request to a rival doesn't stay either, because its curve would cross these labels.
+    A request to a leader keeps its arrow, because this request can make the leader step down.
     """
     sent = messages_on_their_way(cluster)
     slow = {(it.node, it.to) for it in sent if isinstance(it.message, RequestVote) and runs(cluster, it.to)}
     asked = {(it.node, to) for it in act.end.bars for to in it.asked if runs(cluster, to)}
     if not asked - slow or not asked & slow:
         return act
-    bars = (replace(it, asked=tuple(to for to in it.asked if (it.node, to) not in slow)) for it in act.end.bars)
+    leaders = {it.name for it in act.end.rows if it.has_crown}
+    hidden = {(node, to) for node, to in slow if to not in leaders}
+    bars = (replace(it, asked=tuple(to for to in it.asked if (it.node, to) not in hidden)) for it in act.end.bars)
     has_room = len(asked & slow) <= 2 or len({node for node, _ in asked & slow}) == 1
     followers = {it.name for it in act.end.rows if it.role == "follower"}
     staying = {to for _, to in slow if has_room and to in followers} - {to for _, to in asked - slow}

@@ -21,7 +21,7 @@ from raftlab.scene.story.after_action import (
     nothing_missing,
     request_in_words,
     result_of_change,
-    skipped_transfer,
+    skipped_command,
     waits_for_new_entry,
     who_caught_up,
     with_unseen_answer,
@@ -104,7 +104,8 @@ class ActionEffects(Struct, frozen=True):
         if earlier.has_detail(with_commit_news):
             show.add_detail(with_commit_news)
         self._explain(show)
-        show.beats[0].reason = sentences(show.beats[0].reason, skipped_transfer(earlier.timeline, self.position))
+        if not show.is_lecture:  # A lecture returns to its own story after the action.
+            show.beats[0].reason = sentences(show.beats[0].reason, skipped_command(earlier.timeline, self.position))
         for question in open_questions(questions, show, self.seen):
             ask_if_due(question, show, self.command)
         if show.is_lecture:

@@ -152,7 +152,7 @@ def lesson_parts(name: str) -> list[Part]:
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title
         # The slides show the situation. So the teacher's notes have what comes after it.
-        questions = [it.question for it in slides if it.question]
+        questions = [it.question for it in slides if it.question and it.question.because]
         texts = [it.because for it in questions] + [it.options[it.right] for it in questions if it.options]
         notes = "\n\n".join((sentences(*texts), *paragraphs(play.words.steps[play.step.id].right))).strip()
         # Leave out a step that shows the learner's result, because a lecture has no learner.

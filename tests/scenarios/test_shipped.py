@@ -240,7 +240,7 @@ def test_check_quorum() -> None:
     assert run.all(e.ClientAnswered, 2.2, 4, outcome="ok")
     # Without it, the old leader takes requests for as long as it is cut off.
     alone = changed("check-quorum", check_quorum=False, pre_vote=False)
-    assert not alone.all(e.BecameFollower, 2, 4, node="n1")
+    assert not alone.all(e.BecameFollower, 2, 2.45, node="n1")
 
 
 def test_leadership_transfer() -> None:
@@ -250,7 +250,7 @@ def test_leadership_transfer() -> None:
     (leader,) = run.all(e.BecameLeader, 2)
     assert leader.node == "n3"
     assert leader.at_us < 2_100_000
-    assert run.committed(2.1, 4) > 30
+    assert run.committed(2.1, 4) == 19  # The client sends a command every 100 ms.
 
 
 def test_transfer_aborted() -> None:

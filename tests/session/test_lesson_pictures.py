@@ -408,8 +408,8 @@ def last_scenes(name: str, step: int) -> list[Scene]:
     return [it.show.scene(it.beat, it.show.result_ms(it.beat)) for it in show.players]
 
 
-def test_a_heartbeat_that_brings_a_commit_leaves_the_picture() -> None:
-    assert last_scenes("commit", 3)[0].flying == ()
+def test_a_heartbeat_that_brings_a_commit_stays_only_at_its_receiver() -> None:
+    assert [it.flight.target for it in last_scenes("commit", 3)[0].flying] == ["n3"]
 
 
 def test_a_loser_that_the_caption_names_is_not_dimmed() -> None:
@@ -1483,7 +1483,7 @@ def test_the_caption_of_a_transaction_says_whether_its_condition_is_true() -> No
     show.do(Propose("if lock missing then lock=bob"))
 
     reasons = [it.reason for it in show.players[0].show.beats]
-    assert "The condition `lock missing` is false. Nothing changes." in reasons
+    assert "The condition `lock missing` is false (✗). Nothing changes." in reasons
 
 
 def test_a_slow_disk_gets_a_label_until_it_has_the_entry() -> None:

@@ -835,8 +835,8 @@ def test_a_commit_counts_even_if_the_only_node_that_knew_it_crashes_twice() -> N
 @pytest.mark.parametrize(
     ("step", "result"),
     [
-        ("take-the-lock", "`lock missing` is true. `lock` becomes `bob`."),
-        ("token", "`token==1` is false. Nothing changes."),
+        ("take-the-lock", "`lock missing` is true (✓). `lock` becomes `bob`."),
+        ("token", "`token==1` is false (✗). Nothing changes."),
     ],
 )
 def test_a_solution_shows_the_transaction_that_decides_the_task(step: str, result: str) -> None:

@@ -570,7 +570,7 @@ def test_a_transfer_shows_the_missing_entry_before_the_hand_over() -> None:
     show = scenario_part("leadership-transfer").open().show
     flights = [it for at in range(len(show.beats)) for it in show.act(at).flights if it.target == "n3"]
 
-    wanted = [("x=21", False), ("election!", True)]
+    wanted = [("x=11", False), ("election!", True)]
     assert [(it.text, it.stays) for it in flights if it.text in dict(wanted)] == wanted
 
 
@@ -586,8 +586,8 @@ def test_a_solution_names_its_command_and_then_each_result() -> None:
 
     assert [(it.sentence, it.reason) for it in it.player.show.sheets[it.part.task.last_slide + 1 :][:3]] == [
         ("We will send `if x==1 then x=2` twice.", ""),
-        ("n1 commits entry 2.", "The condition `x==1` is true. `x` becomes `2`."),
-        ("n1 commits entry 3.", "The condition `x==1` is false. Nothing changes."),
+        ("n1 commits entry 2.", "The condition `x==1` is true (✓). `x` becomes `2`."),
+        ("n1 commits entry 3.", "The condition `x==1` is false (✗). Nothing changes."),
     ]
 
 
@@ -719,3 +719,32 @@ def test_a_caption_says_what_a_crash_does_to_the_transfer(beat: int, words: str)
     told = " ".join(it.sentence + it.reason for it in player.show.beats)
     assert words in told
     assert told.count("leadership transfer") == 1
+
+
+def test_the_line_below_the_question_about_a_commit_is_its_situation() -> None:
+    assert question_of(step_of("commit", "who-knows").player.show).reason.startswith("n1 has just committed")
+
+
+def test_a_hall_can_vote_on_the_commands_of_a_task() -> None:
+    it = step_of("exactly-once", "safe-command")
+    it.player.go(it.part.task.last_slide)
+
+    it.press("pagedown")
+
+    assert it.view().scene.question.options == ("`add x 1`", "`if x==1 then x=2`", "`if x==2 then x=2`", "`x=2`")
+    assert "Hands up for A!" in words_on(it.view())
+
+
+def test_the_cross_of_a_false_condition_is_no_letter_of_the_command() -> None:
+    show = step_of("exactly-once", "safe-command").player.show
+    found = [it.text for it in texts(LectureScreen(show.scene(len(show.beats) - 1, 9_000)))]
+
+    assert [it for it in found if it.startswith("✗")] == ["✗"] * 3
+
+
+@pytest.mark.parametrize("caption", ["n3 learns", "The answer is"])
+def test_the_heartbeat_with_the_commit_index_stays_in_the_picture(caption: str) -> None:
+    show = step_of("commit", "who-tells").player.show
+    at = next(at for at, it in enumerate(show.beats) if it.sentence.startswith(caption))
+
+    assert [it.flight.text for it in show.scene(at, show.result_ms(at)).flying] == ["heartbeat"]

@@ -1101,7 +1101,10 @@ def test_a_caption_about_an_empty_entry_begins_with_a_capital_letter() -> None:
     it = scenario_at("read-index", 5)
     press(it, "1", "c")
 
-    assert it.player.show.beats[0].reason == "Entry 1 stays filled: it is committed, so it is safe."
+    assert (
+        it.player.show.beats[0].reason
+        == "Entry 1 stays filled: it is committed, so it is safe. Now the scenario skips its partition."
+    )
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:

@@ -3,6 +3,7 @@
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core.log import Entry
 from raftlab.scene.acts.messages import entries_label
@@ -13,7 +14,8 @@ from raftlab.scene.measure import fits_one_line
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
 from raftlab.scene.story.observers import find_beats
-from raftlab.session.parts import scenario_part
+from raftlab.session.opening import open_scenario, scenario_names
+from raftlab.session.parts import recorded, scenario_part
 from raftlab.session.presenter import Presenter
 
 FAST_JOINT = "tests/data/stories/joint-fast.yaml"
@@ -504,12 +506,69 @@ def test_a_leader_says_why_it_refuses_a_command_during_a_transfer() -> None:
 
 
 def test_without_check_quorum_the_leader_steps_down_only_after_the_partition() -> None:
-    beats = presenter_after("check-quorum", "", "o").player.show.beats
+    timeline = presenter_after("check-quorum", "", "o").player.show.timeline
+    beats = find_beats(timeline, 0, len(timeline)).beats
 
     assert [it.kind for it in beats if it.is_about("down.")] == ["down.term"]
 
 
 def test_a_slow_vote_request_stays_only_on_its_way_to_a_follower() -> None:
-    scene = scene_after("leadership-transfer", "n3 asks the others", "")
+    scene = scene_after("tests/data/stories/transfer-slow-requests.yaml", "n3 asks the others", "")
 
     assert [it.flight.target for it in scene.flying if it.flight.is_slow] == ["n2", "n4"]
+
+
+@pytest.mark.parametrize("name", [it for it in scenario_names() if open_scenario(it).without])
+def test_the_key_o_jumps_to_the_moment_before_the_rule_matters(name: str) -> None:
+    scene = scene_after(name, "", "o")
+
+    assert scene.sentence.startswith("What if")
+    assert scene.at_us > 500_000
+
+
+def test_without_check_quorum_a_caption_says_that_the_leader_stays() -> None:
+    scene = scene_after("check-quorum", "cut off", "o >")
+
+    assert scene.sentence == "n1 has no majority, but it stays the leader."
+
+
+def test_without_check_quorum_the_picture_has_room_for_all_deleted_entries() -> None:
+    scene = scene_after("check-quorum", "", "o > > > > > >")
+    frame = Drawing(DARK).frame(scene)
+
+    assert len(scene.after.deleted) == 4
+    assert {f"{name} deleted {cell.index}" for name, cell in scene.after.deleted} <= {it.key for it in frame.still}
+
+
+def test_nodes_that_delete_many_entries_each_delete_this_number() -> None:
+    scenario = open_scenario("check-quorum")
+    *script, heal = scenario.script
+    longer = replace(scenario, script=(*script, replace(heal, at_us=4_000_000)), end_us=5_000_000)
+    timeline = recorded(replace(longer, off=(scenario.without,))).timeline
+
+    told = [it.draft.sentence for it in find_beats(timeline, 0, len(timeline)).beats if it.is_about("log.drop")]
+    assert told == ["n1 and n2 each delete 9 entries."]
+
+
+def test_a_heartbeat_shows_whom_the_leader_reaches_before_it_steps_down() -> None:
+    scene = scene_after("check-quorum", "cut off", ">")
+
+    assert [(it.flight.text, it.flight.target) for it in scene.flying] == [("heartbeat", "n2")]
+
+
+def test_a_caption_says_that_an_action_drops_the_partition_of_the_scenario() -> None:
+    assert "skips its partition" in scene_after("check-quorum", "n1 commits", "3 c").reason
+    assert "skips" not in scene_after("check-quorum", "cut off", "3 c").reason
+
+
+def test_a_transfer_leaves_no_gap_in_the_commands() -> None:
+    timeline = scenario_part("leadership-transfer").open().show.timeline
+    commands = [it.text for it in timeline.state(len(timeline) - 1).nodes["n3"].log]
+
+    assert commands == [f"x={it}" for it in range(1, len(commands) + 1)]
+
+
+def test_the_vote_request_to_the_leader_has_an_arrow() -> None:
+    frame = Drawing(DARK).frame(scene_after("leadership-transfer", "n3 asks the others", ""))
+
+    assert "rival n3 n1" in {it.key for it in frame.still + frame.moving}

@@ -13,7 +13,7 @@ from raftlab.scene.drawing.layout import ENTRY_GAP, WITH_STRIPE, Layout
 from raftlab.scene.drawing.parts import draw_label, draw_snapshot_lines, inner_edges
 from raftlab.scene.measure import baseline, size_to_fit, width_of
 from raftlab.scene.picture import JOINT, LEARNER, shortened, snapshot_text
-from raftlab.scene.shapes import DASHED, SOLID, Box, Path, Shape, Text
+from raftlab.scene.shapes import DASHED, SOLID, Box, Circle, Path, Shape, Text
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Cell, Row
@@ -143,9 +143,25 @@ def _cell_text(
             Text(f"{key} text {line}", 1, x + room / 2, y + down * size, line, size, colour, "middle", mono=True)
             for line, down in zip(lines, (-0.08, 0.76), strict=True)
         ]
+    if cell.text.startswith("✗") and not cell.is_skipped:
+        return _with_round_cross(layout, key, cell.text[1:], x + room / 2, y, room - borders, size, colour)
     text = Text(f"{key} text", 1, x + room / 2, baseline(y, size), cell.text, size, colour, "middle", mono=True)
     ends = (x + 8, y + size / 12, x + room - 8, y + size / 12)
     return [text, Path(f"{key} strike", 1, ends, colour, size / 12)] if cell.is_skipped else [text]
+
+
+def _with_round_cross(
+    layout: Layout, key: str, text: str, middle: float, y: float, room: float, most: float, colour: str
+) -> list[Shape]:
+    """Draw a command whose condition is false. Its "✗" is in a red disc, or it would look like the key x."""
+    size = size_to_fit(f"  {text}", most, room, mono=True)
+    left = middle - width_of(f"  {text}", size, mono=True) / 2
+    x, theme = left + size / 2, layout.theme
+    return [
+        Circle(f"{key} disc", 1, x, y, size / 2, theme.bad),
+        Text(f"{key} cross", 1, x, baseline(y, size * 0.9), "✗", size * 0.9, theme.ground, "middle", bold=True),
+        Text(f"{key} text", 1, left + size * 1.2, baseline(y, size), text, size, colour, mono=True),
+    ]
 
 
 def draw_mark(layout: Layout, row: Row, cell: Cell, y: float) -> list[Shape]:

@@ -13,7 +13,7 @@ from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.drawing.options import draw_options, draw_options_below, options_top
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.slides import SlideScene
-from raftlab.scene.measure import size_to_fit, wrapped
+from raftlab.scene.measure import size_to_fit, width_of, wrapped
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.places import GAP, MARGIN, TEXT_WIDTH, WIDTH, narrow, wide
 from raftlab.scene.shapes import Box, Circle, Shape, Text, moved
@@ -104,7 +104,8 @@ def _column(question: Question, top: float, bottom: float) -> _Column:
         texts = [wrapped(it, size * _BOLD_WIDTH, width - 120) for it in question.options]
         heights = [max(84, len(it) * size * 1.16 + 32) for it in texts]
         spare = bottom - top - sum(it + 16 for it in heights)
-        if spare >= 0 and max(map(len, texts)) <= 3:
+        longest = max(width_of(line, size, bold=True) for it in texts for line in it)  # Code can't be wrapped.
+        if spare >= 0 and max(map(len, texts)) <= 3 and longest <= width - 112:
             break
     ys = accumulate((it + 16 for it in heights), initial=top + max(0, spare) / 2)
     return _Column([(MARGIN, y, width, height) for y, height in zip(ys, heights, strict=False)], texts, size, width)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.commands import Propose, TransferLeadership
+from raftlab.core.commands import Partition, Propose, TransferLeadership
 from raftlab.core.configuration import config_at
 from raftlab.core.events import ClientAnswered, ClientAsked, CommandGiven
 from raftlab.core.quorum import is_quorum
@@ -67,12 +67,13 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
     return tr("The voters have changed: they are now {voters}.", voters=voters)
 
 
-def skipped_transfer(earlier: Timeline, action: int) -> str:
-    """If the script of the `earlier` run has a leadership transfer after the user's `action`, say that it won't run."""
+def skipped_command(earlier: Timeline, action: int) -> str:
+    """If the `earlier` run's script has a transfer or a partition after the user's `action`, say that it won't run."""
     later = (earlier.event(at) for at in earlier.postings("CommandGiven") if at > action)
-    if any(isinstance(it, CommandGiven) and it.scripted and isinstance(it.command, TransferLeadership) for it in later):
+    skipped = {type(it.command) for it in later if isinstance(it, CommandGiven) and it.scripted}
+    if TransferLeadership in skipped:
         return tr("After your action, the scenario skips its leadership transfer.")
-    return ""
+    return tr("Now the scenario skips its partition.") if Partition in skipped else ""
 
 
 def _voters_state(timeline: Timeline, commits: Commits, position: int) -> tuple[Config, bool]:

@@ -16,6 +16,7 @@ from raftlab.core.widths import words_to_read
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
+from raftlab.scene.acts.messages import HEARTBEAT
 from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.lecture.slides import Slide, Values
 from raftlab.scene.measure import fits_one_line
@@ -65,10 +66,7 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         slides.insert(0, _with_caption(page, play.words.title, about))
     task = _task(play, len(slides)) if step.allow else None
     if task:
-        commands = "  ·  ".join(f"`{it}`" for it in step.offer)
-        choice = tr("Choose from: {commands}", commands=commands) if len(step.offer) > 1 else ""
-        slides.append(_with_caption(page, tr("Goal: {text}", text=title), choice))
-        slides += [_with_caption(page, it) for it in _chosen_commands(step) if choice]
+        slides += _task_slides(page, tr("Goal: {text}", text=title), step)
     question = _question(play) if step.answer else None
     if question:
         if step.options and not slides[-1].text:
@@ -86,6 +84,16 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if question:
         return slides + _answer(play, page, _without_options(question) if run else question), task
     return slides + _text_slides(page, words.right, title=title), task
+
+
+def _task_slides(page: Slide, goal: str, step: LessonStep) -> list[Slide]:
+    """Return the slide with a task's goal. If the task offers commands, the hall votes, and then sees our choice."""
+    if len(step.offer) <= 1:
+        return [_with_caption(page, goal)]
+    right = next((step.offer.index(it) for it in _proposed(step) if it in step.offer), 0)
+    vote = Question(tuple(f"`{it}`" for it in step.offer), right, is_answered_later=True)
+    asked = replace(_with_caption(page, goal, tr("Which command do you send first?")), question=vote)
+    return [asked, *(_with_caption(page, it) for it in _chosen_commands(step))]
 
 
 def _question(play: LessonPlay) -> Question:
@@ -265,8 +273,8 @@ def _page(show: LessonShow) -> Slide:
     if board and not board.act and not _repeats_nodes(board, slide.sheet.act):
         slide = replace(slide, sheet=replace(board, act=slide.sheet.act))
     act, waiting = slide.sheet.act, show.players[0].show.waiting if slide.moment else ()
-    if act and act.end.check and any(it.stays for it in act.flights):  # The explanation is about these messages.
-        waiting = tuple(Flying(it, STAYS_AT) for it in act.flights)
+    if act and any(it.stays and (act.end.check or it.text == HEARTBEAT) for it in act.flights):
+        waiting = tuple(Flying(it, STAYS_AT) for it in act.flights)  # The explanation is about these messages.
     act = act and Act(act.end, act.end)
     return replace(slide, sheet=replace(slide.sheet, act=act), waiting=waiting, is_still=True, lead_in="")
 

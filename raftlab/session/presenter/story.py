@@ -89,6 +89,7 @@ class Story(Layer):
         player = self.presenter.player
         player.leave_actions()
         player.go(task.last_slide)
+        player.reveal()  # This skips a vote on the task's commands.
         player.next()
         self.presenter.reply.message = tr("We start again, with the lesson's own solution.")
 

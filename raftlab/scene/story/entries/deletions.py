@@ -62,7 +62,7 @@ class Deletions:
             beat.position = walk.position
             if name not in beat.nodes:
                 beat.nodes.append(name)
-            beat.draft = replace(beat.draft, sentence=_sentence(beat.nodes, what))
+            beat.draft = replace(beat.draft, sentence=_sentence(beat.nodes, what, is_number=len(lost) > NAMED_ENTRIES))
             return
         leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", tr("the new leader"))
         was_committed = any(walk.commits.has(entry.index, entry.term) for entry in lost)
@@ -129,8 +129,9 @@ def _name_of(lost: list[Entry], count: int, first_index: int) -> str:
     return tr("{count} entries", count=count) if len(lost) > NAMED_ENTRIES else listed(distinct_names(lost))
 
 
-def _sentence(nodes: list[str], what: str) -> str:
-    text = tr("{who} delete {what}.") if len(nodes) > 1 else tr("{who} deletes {what}.")
+def _sentence(nodes: list[str], what: str, *, is_number: bool = False) -> str:
+    several = tr("{who} each delete {what}.") if is_number else tr("{who} delete {what}.")
+    text = several if len(nodes) > 1 else tr("{who} deletes {what}.")
     return text.format(who=list_or_count(nodes), what=what)
 
 
