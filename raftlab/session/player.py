@@ -334,14 +334,18 @@ class Player:
     def _begin(self, beat: int, *, by_key: bool) -> None:
         self.beat, self.at_ms, self._moves, self._by_key, self._presses = beat, 0.0, True, by_key, 0
 
-    def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
+    def act(self, command: AnyCommand | None, most_events: int = 0, *, at_start: bool = False) -> None:
         """Give a command at the current beat, and play what follows. The command None only lets time pass.
+
+        The command comes after the beat's last event. With `at_start`, it comes at the beat's first picture.
 
         Raises:
             CommandError: the command isn't possible. The player stays as it was.
             ScenarioError: `most_events` is given, and the run would have more events.
         """
         timeline, position = self._moment()
+        if at_start:
+            position = self.show.first_of(self.beat)
         lane = Lane(timeline, title=self.lane.title, position=position)
         simulate_effects(lane, command, most_events, is_lecture=self.show.is_lecture)
         earlier = _Branch(self.lane, self.show, UserAction(self.beat, command), self._presses)

@@ -148,9 +148,9 @@ class Home(Page):
             self._commands, self._since_click = self._commands + 1, self._since_click + 1
             self._give(_command(self._commands))
 
-    def _give(self, command: Crash | Restart | Propose) -> None:
+    def _give(self, command: Crash | Restart | Propose, *, at_start: bool = False) -> None:
         """Give a command, and explain its result to a visitor who has done no lesson yet."""
-        self._player.act(command)
+        self._player.act(command, at_start=at_start)
         self._player.show.simplify_commits()
         self._player.show.hide_terms()
 
@@ -163,7 +163,13 @@ class Home(Page):
         return tr("Restart {name}", name=row.name), partial(self._act, Restart(row.name))
 
     def _act(self, command: Crash | Restart) -> None:
-        self._give(command)
+        """Give the command. If the caption hasn't told the result of a count yet, the command comes before it.
+
+        Otherwise a leader's crash would seem to commit the entry that was waiting.
+        """
+        player, show = self._player, self._player.show
+        is_untold = show.lead_in(player.beat) and player.scene().sentence == show.lead_in(player.beat)
+        self._give(command, at_start=bool(is_untold) or show.is_inside_step(player.beat))
         self._is_playing, self._is_waiting, self._has_clicked, self._since_click = True, False, True, 0
 
 

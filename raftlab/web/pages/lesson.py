@@ -79,10 +79,11 @@ class LessonPage(Page):
         return f"#/learn/{self._name}" + ("?step=last" if self.play.index == self.play.steps - 1 else "")
 
     def is_moving(self) -> bool:
-        return self._show.moving
+        return self._show.moving or self._acting.is_waiting
 
     def tick(self, elapsed_ms: float) -> None:
         self._show.tick(elapsed_ms)
+        self._acting.tick(elapsed_ms)
 
     def keys(self) -> Collection[str]:
         return self._keys()

@@ -62,10 +62,11 @@ class RoomPage(Page):
         self._reminder = tr("Answer first: press `1` or `2`.")
 
     def is_moving(self) -> bool:
-        return self.room.is_moving()
+        return self.room.is_moving() or self._acting.is_waiting
 
     def tick(self, elapsed_ms: float) -> None:
         self.room.tick(elapsed_ms)
+        self._acting.tick(elapsed_ms)
 
     def _take(self, button: Button) -> None:
         self._acting.close()

@@ -52,7 +52,7 @@ class ScenarioPage(Page):
     # -- what happens -------------------------------------------------------------------------------------------------
 
     def is_moving(self) -> bool:
-        return bool(self._replay.waiting) or self._player.moving
+        return bool(self._replay.waiting) or self._player.moving or self._acting.is_waiting
 
     def tick(self, elapsed_ms: float) -> None:
         player, beat = self._player, self._player.beat
@@ -62,6 +62,7 @@ class ScenarioPage(Page):
         player.tick(elapsed_ms)
         if player.beat != beat and player.scene().question:
             player.playing = False  # The animation waits until the reader answers.
+        self._acting.tick(elapsed_ms)
 
     def keys(self) -> Collection[str]:
         return ("home", "end")
