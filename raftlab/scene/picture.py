@@ -46,8 +46,8 @@ NEWER_LOG: Final = tr_as("flight", "no: my log is newer")
 Role = Literal["follower", "candidate", "leader", "old", "former"]
 """The role "old" is for an old leader. "former" is for a follower that keeps its place as a candidate or leader."""
 Status = Literal["up", "paused", "crashed"]
-CellState = Literal["committed", "waiting", "lost", "untold"]
-"""A "lost" entry is about to be deleted. An "untold" entry is committed, but its node doesn't know this."""
+CellState = Literal["committed", "waiting", "lost"]
+"""A "lost" entry is about to be deleted."""
 
 
 class Request(Struct, frozen=True):
@@ -440,6 +440,11 @@ class Picture(Struct, frozen=True):
     def has_logs(self) -> bool:
         """Return whether the picture shows anything about the log of a node."""
         return any(row.log or row.last or row.snapshot for row in self.rows)
+
+    @property
+    def has_commit_indices(self) -> bool:
+        """Return whether the picture shows the commit index of a node."""
+        return any(row.commit_index is not None for row in self.rows)
 
     def fitting_bars(self) -> tuple[Bar, ...]:
         """Return the bars that fit. If room is short, each node keeps only the bar that lacks the most answers."""

@@ -20,6 +20,8 @@ GAP: Final = 64
 """A partition adds this much space between two rows."""
 PILL: Final = (113, 58)
 """A node has this width and height in a row that is too low for a circle."""
+COMMIT_ROOM: Final = 140
+"""The labels of the commit indices need this width after the logs."""
 
 
 class Places(Struct, frozen=True):
@@ -139,7 +141,10 @@ def fitted(
             places = replace(places, leader_x=160)
     follower_x = places.leader_x + (400 if is_still and has_message else message_room)
     log_x = follower_x + _TO_LOG
-    width = max(720 if is_tall else _PHONE.width, round(log_x + max(3, columns) * column + places.margin))
+    logs_width = max(3, columns) * column
+    if all(it.commit_index is not None for it in picture.rows if it.status != "crashed") and picture.has_commit_indices:
+        logs_width = max(logs_width, columns * column + COMMIT_ROOM)
+    width = max(720 if is_tall else _PHONE.width, round(log_x + logs_width + places.margin))
     return replace(
         places, width=width, follower_x=follower_x, log_x=log_x, column=column, columns=columns,
         message_gap=_PHONE.message_gap, bar_width=width - 2 * places.margin if is_narrow else places.bar_width,

@@ -18,7 +18,7 @@ from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
-from raftlab.session.room.panel import ABOUT_FILLED, has_entries, paragraphs
+from raftlab.session.room.panel import has_entries, paragraphs
 from raftlab.tui.acting import Acting, binding_for
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
@@ -366,7 +366,7 @@ def _words(panel: Panel, width: int, *, has_room: bool = True) -> list[Line]:
             others.append((Piece(f" {key} ", "ink", BOLD), Piece(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")
     has_legend = has_room and panel.id != "words" and has_entries(panel.player)
-    legend = prose(sentences(about_terms, ABOUT_FILLED), "muted") if has_legend else []
+    legend = prose(sentences(about_terms if has_legend else "", panel.problem if has_room else ""), "muted")
     if is_wide:
         keys = prose(tr("The bottom line shows the keys that change the cluster."), "muted") if panel.can_act else []
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]

@@ -31,7 +31,6 @@ _STATES: Final = {
 _ENTRIES: Final = {
     "committed": tr("Entry {entry} is marked as committed."),
     "waiting": tr("Entry {entry} isn't known to be committed."),
-    "untold": tr("Entry {entry} is committed, but this node doesn't know it."),
     "lost": tr("Entry {entry} is deleted."),
 }
 

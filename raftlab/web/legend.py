@@ -143,7 +143,8 @@ def _drawn(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: boo
     for place, part in enumerate(parts):
         places = _PLACES
         if isinstance(part, Row) and part.log:
-            shown = Picture((part,), columns=(1, 2))
+            # The label of a commit index is left out, so it must not push the log to the left.
+            shown, places = Picture((part,), columns=(1, 2)), replace(places, width=2 * places.width)
         elif isinstance(part, Row):
             x = places.width * (place + 0.5) / len(parts)
             shown, places = Picture((part,)), replace(places, leader_x=x, follower_x=x)
@@ -153,4 +154,6 @@ def _drawn(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: boo
             shown = Picture(bars=(part,))
         shown = in_one_term(shown) if without_terms else shown
         shapes += Painting(theme, shown, shown, places).shapes()
-    return Frame([it for it in shapes if not it.key.endswith((" way", "columns"))], [])
+    return Frame(
+        [it for it in shapes if not it.key.endswith((" way", "columns", " commit text", " commit text end"))], []
+    )

@@ -130,7 +130,7 @@ class Stage:
         left, top = (0, 10) if is_narrow else (56, 190)
         if is_still or (is_narrow and self.has_rows_only):  # Cut off the empty room above the first row.
             top = int(places.top) - 70
-        has_label = shown.check or shown.deleted or any(it.commit_index is not None for it in shown.rows)
+        has_label = shown.check or shown.deleted or shown.has_commit_indices
         below = 64 if has_label or not is_still or (is_narrow and drawing.painting(shown).has_pills) else 12
         return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
 

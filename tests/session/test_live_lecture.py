@@ -88,11 +88,7 @@ def nodes_in(picture: Picture, other: Picture) -> dict[str, object]:
             row.status,
             row.term,
             row.role in ("leader", "old"),
-            [
-                (it.index, it.term, it.state.replace("untold", "committed"))
-                for it in row.log
-                if it.index in other.columns
-            ],
+            [(it.index, it.term, it.state) for it in row.log if it.index in other.columns],
         )
         for row in picture.rows
     }

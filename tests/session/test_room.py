@@ -21,8 +21,9 @@ from raftlab.scene.picture import Check, Picture
 from raftlab.scene.scene import Scene
 from raftlab.session.room import Room, trial
 from raftlab.session.room.content import Experiment, content
-from raftlab.session.room.experiments import MOVES, moves_of, suspects
+from raftlab.session.room.experiments import MOVES, commands_of, experiment_for, moves_of, suspects
 from raftlab.session.room.game import Game
+from raftlab.session.room.problems import DIFFERENT_DATA
 from raftlab.session.room.secret_run import SecretRun
 from raftlab.session.room.trial import Trial
 from raftlab.tui.home import HomeScreen
@@ -1949,12 +1950,12 @@ def test_experiment_6_shows_the_message_that_fills_the_entry_of_n1() -> None:
     assert story[6].startswith("All links work again.")
 
 
-def test_in_the_game_a_follower_fills_an_entry_only_after_a_message_about_the_commit() -> None:
+def test_in_the_game_a_commit_fills_all_copies_and_a_label_says_who_does_not_know() -> None:
     def followers(moves: str) -> list[tuple[str, str]]:
         show = run_after("", moves).player.show
         return [(it.log[0].state, it.remark) for it in show.act(len(show.beats) - 1).end.rows[1:]]
 
-    assert followers("elect n1, write n1") == [("untold", "doesn't know of the commit")] * 2
+    assert followers("elect n1, write n1") == [("committed", "doesn't know of the commit")] * 2
     assert [state for state, _ in followers("elect n1, write n1, write n1")] == ["committed"] * 2
 
 
@@ -2079,7 +2080,7 @@ def test_a_shortened_experiment_ends_with_the_same_committed_log_on_all_nodes(ke
     rows = last_picture(after_experiment("vote-twice", key)).rows
 
     assert len({tuple(it.text for it in row.log) for row in rows}) == 1
-    assert {it.state for row in rows for it in row.log} <= {"committed", "untold"}
+    assert {it.state for row in rows for it in row.log} == {"committed"}
 
 
 @pytest.mark.sample
@@ -2291,7 +2292,7 @@ def last_picture_without(variant: str) -> Picture:
 
 @pytest.mark.parametrize(
     ("variant", "states"),
-    [("commit-past-message", ["committed", "committed", "untold"]), ("commit-old-term-by-counting", ["waiting"] * 3)],
+    [("commit-past-message", ["committed"] * 3), ("commit-old-term-by-counting", ["waiting"] * 3)],
 )
 def test_a_filled_entry_means_the_same_in_a_rules_run_as_in_the_game(variant: str, states: list[str]) -> None:
     assert [row.log[0].state for row in last_picture_without(variant).rows] == states
@@ -2315,3 +2316,38 @@ def test_a_commit_that_no_leader_has_made_gets_a_label() -> None:
     show = trial._players[0].show
 
     assert [it.fault for it in show.act(len(show.beats) - 1).end.rows] == ["commits by mistake", "", ""]
+    assert [it.commit_index for it in show.act(len(show.beats) - 1).end.rows] == [1, None, None]
+
+
+def test_with_two_leaders_in_a_term_only_the_committed_command_is_filled() -> None:
+    experiment = experiment_for("vote-twice")
+    show = SecretRun("vote-twice", commands_of(experiment, *experiment.damage), experiment, DIFFERENT_DATA).player.show
+    committed = set()
+
+    for number, beat in enumerate(show.beats):
+        nodes = show.timeline.state(beat.position).nodes.values()
+        committed |= {it.text for node in nodes for it in node.log if it.index <= node.commit_index}
+        cells = [it for row in show.act(number).end.rows for it in row.log]
+        assert [it.state for it in cells] == ["committed" if it.text in committed else "waiting" for it in cells]
+    assert len(committed) == 2
+
+
+def test_the_problem_stays_visible_during_an_experiment() -> None:
+    reader = Reader("#/break/game", storage={"game": "read-at-once"})
+
+    reader.use("Two candidates")
+
+    assert "The problem: A client reads an old value." in reader.view.text
+
+
+def test_the_browser_goes_back_from_an_experiment_to_the_list() -> None:
+    reader, went = Reader("#/break/game"), list[str]()
+    reader.host._send = went.append
+    reader.use("Two candidates")
+    assert went == ['{"went":"#/break/game?experiment=2"}']
+
+    reader.send({"open": "#/break/game", "is_return": True})
+    assert "Choose an experiment" in reader.view.text
+
+    reader.send({"open": "#/break/game?experiment=2", "is_return": True})
+    assert "Experiment 2: Two candidates" in reader.view.text

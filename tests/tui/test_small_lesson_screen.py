@@ -590,3 +590,11 @@ async def test_the_label_of_the_terms_can_use_the_last_line_of_the_picture() -> 
     screen.controls.message = "This long note needs two lines, so the picture gets as few lines as possible. " * 2
     async with showing(lambda: screen, SMALL) as (app, _):
         assert "↑ term" in picture_on(app)
+
+
+async def test_a_long_command_and_a_snapshot_have_room_for_their_words() -> None:
+    screen = screen_at("exactly-once", 8)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("2", "enter", "n")
+
+        assert "snapshot 1–6   ✗#2 add x 1" in words_on(app)

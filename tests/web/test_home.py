@@ -201,3 +201,16 @@ def test_a_visitor_hears_nothing_about_older_entries_after_the_leader_crashes():
     for _ in range(40):
         reader.send({"tick": 1000})
         assert "older entries" not in reader.view.text
+
+
+@pytest.mark.parametrize("at_ms", range(0, 9000, 500))
+def test_a_crash_of_the_leader_does_not_commit_its_waiting_entry(at_ms):
+    reader = Reader("")
+    reader.send({"tick": at_ms})
+    was_told = "commits x=4" in reader.view.text
+
+    reader.use("Crash n4")
+
+    player = reader.host.page._player
+    assert player.current_beat.sentence == "Leader n4 crashes."
+    assert player.show.act(0).end.row("n4").log[-1].state == ("committed" if was_told else "waiting")

@@ -3,6 +3,7 @@
 import pytest
 
 from raftlab.scene.measure import width_of
+from tests.web.reader import Reader
 from tests.web.test_learn import at
 
 
@@ -83,14 +84,33 @@ def test_no_check_takes_the_place_of_a_commit_index():
     assert shapes["n1 commit text"][2] == "commit index 1"
 
 
-def test_a_leader_with_a_full_log_has_its_commit_index_beside_its_log():
-    learner = at("commit", "own-term")
-    learner.solve()
+@pytest.mark.parametrize("width", [390, 1366])
+@pytest.mark.parametrize("is_solved", [False, True])
+@pytest.mark.parametrize("step", ["who-tells", "crash-it-now", "own-term"])
+def test_all_commit_indices_have_one_size_and_one_column_after_the_logs(step, is_solved, width):
+    learner = at("commit", step, width=width)
+    if is_solved:
+        learner.solve()
     shapes = {key: values for _, key, _, *values in learner.now["draw The cluster still"]}
 
-    _, y, text, size, *_ = shapes["n2 commit text"]
-    assert (text, size) == ("commit index 3", 36)
-    assert y < shapes["n2 disc"][1]
+    labels = {key.split()[0]: it for key, it in shapes.items() if key.endswith("commit text")}
+    ((x, size),) = {(it[0], it[3]) for it in labels.values()}
+    assert size == 32
+    assert x > max(it[0][2] for key, it in shapes.items() if key.endswith(" commit"))
+    assert all(abs(it[1] - shapes[f"{name} disc"][1]) < 16 for name, it in labels.items())
+
+
+def test_a_wide_message_stays_inside_the_picture_on_a_phone():
+    learner, lefts = at("why-logs", "tell-the-others", width=390, height=844), []
+    Reader.use(learner, "Watch")
+
+    for _ in range(100):
+        learner.send({"tick": 100})
+        shapes = (*learner.now["draw The cluster still"], *learner.now["draw The cluster moving"])
+        texts = (values for _, _, _, *values in shapes if "regular" in str(values))
+        lefts += (x - width_of(text, size, mono=True) / 2 for x, _, text, size, *_ in texts)
+
+    assert min(lefts) > 0
 
 
 def test_the_dialog_for_a_value_warns_if_there_is_no_leader():

@@ -560,3 +560,19 @@ def test_a_phone_explains_the_terms_in_low_rows(count, is_explained):
     shapes = Painting(DARK, picture, picture, narrow(2)).shapes()
 
     assert any(it.key == "about terms" for it in shapes) == is_explained
+
+
+def test_a_click_during_a_commit_shows_the_commit_before_the_crash():
+    reader = Reader("#/watch/leader-crash")
+    player = reader.host.page._player
+    player.go(next(at for at, it in enumerate(player.show.beats) if it.kind == "entry.commit") - 1)
+    player.next()
+    reader.send({"tick": 100})
+    leader = player.state().leader().name
+
+    reader.use(f"Crash {leader}")
+
+    assert not player.has_acted
+    assert player.scene().after.row(leader).log[-1].state == "committed"
+    reader.wait()
+    assert f"{leader} crashes" in reader.view.text

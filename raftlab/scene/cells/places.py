@@ -182,7 +182,8 @@ def _squeeze(picture: Picture, for_entries: int, usual_width: int) -> tuple[int,
     if picture.longest >= usual_width:
         effects = (it.effects[-1] for row in picture.rows for it in row.log if it.effects)
         widest = max([picture.longest, *map(cells, effects)])
-        plans += [(2, widest + 1), (2, picture.longest + 1)]  # The next plans show two whole commands.
+        # The next plans show two whole commands, if possible with a space on each side.
+        plans += [(2, widest + 3), (2, widest + 1), (2, picture.longest + 1)]
     slot_width = 5 if picture.names_terms else 4  # The first lessons hide terms. There, a whole log matters more.
     least_bar = max(LEAST_BAR, slot_width * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))
     for count, width in plans:

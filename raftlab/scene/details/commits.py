@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.log import Entry
+from raftlab.core.model import LEADER
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act
-from raftlab.scene.picture import Picture
+from raftlab.scene.picture import WRONG_COMMIT, Picture
 from raftlab.scene.stage import is_beyond_commit
 
 if TYPE_CHECKING:
-    from raftlab.core.log import Log
-    from raftlab.core.model import Node
-    from raftlab.scene.picture import Cell
+    from raftlab.scene.picture import CellState, Row
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
 
@@ -40,9 +40,35 @@ def with_conflict(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return replace(act, end=replace(act.end, lit=first))
 
 
-def with_own_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Fill only the entries that their own node counts as committed. Also add the labels of `with_commit_news`."""
-    return with_commit_news(act, beat, timeline).changed(lambda it: _as_each_node_knows(it, timeline))
+def with_exact_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Fill each entry that any node has committed. Label each node with a commit that no leader has made.
+
+    The usual picture identifies an entry by its index and term. If a rule is off, its command can still differ.
+    """
+
+    def exact(picture: Picture) -> Picture:
+        nodes, unknown = timeline.state(picture.position).nodes, _unknown_commits(picture, timeline)
+        committed, by_leaders = set[Entry](), set[Entry]()
+        for at in (it for it in timeline.postings("CommitAdvanced") if it <= picture.position):
+            node = timeline.state(at).nodes[str(timeline.event(at).node)]
+            entries = {it for it in node.log if it.index <= node.commit_index}
+            committed |= entries
+            by_leaders |= entries if node.role is LEADER else set()
+
+        def marked(row: Row) -> Row:
+            node = nodes[row.name]
+            stored = {it.index: node.log.entry(it.index) for it in row.log if it.state != "lost"}
+            states: dict[int, CellState] = {
+                at: "committed" if it in committed else "waiting" for at, it in stored.items()
+            }
+            row = replace(row, log=tuple(replace(it, state=states.get(it.index, it.state)) for it in row.log))
+            if any(it not in by_leaders and at not in unknown[row.name] for at, it in stored.items()):
+                return replace(row, fault=WRONG_COMMIT, commit_index=node.commit_index if row.status == "up" else None)
+            return row
+
+        return picture.with_each_row(marked)
+
+    return act.changed(exact)
 
 
 def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
@@ -52,13 +78,14 @@ def with_commit_news(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """
 
     def labelled(picture: Picture) -> Picture:
-        logs, rows = [row.log for row in _as_each_node_knows(picture, timeline).rows], []
-        committed = {(it.index, it.text) for log in logs for it in log if it.state == "committed"}
+        unknown, rows = _unknown_commits(picture, timeline), []
+        cells = [(row.name, it) for row in picture.rows for it in row.log]
+        committed = {(it.index, it.text) for name, it in cells if it.state != "lost" and it.index not in unknown[name]}
         has_conflict = len(committed) > len({index for index, _ in committed})
-        last = max((it.index for log in logs for it in log), default=0)
-        for row, log in zip(picture.rows, logs, strict=True):
+        last = max((it.index for _, it in cells), default=0)
+        for row in picture.rows:
             remark = ""
-            untold = [it.index for it in log if it.state == "untold"]
+            untold = [it.index for it in row.log if it.state == "committed" and it.index in unknown[row.name]]
             if untold and not (has_conflict or row.fault):
                 remark = tr("doesn't know of the commit")
                 if untold[-1] < last:  # The label is in the column of a later entry, and could seem to mean that one.
@@ -81,23 +108,16 @@ def with_message_name(act: Act, beat: Beat, timeline: Timeline) -> Act:
     return replace(act, flights=tuple(replace(it, text=name) if it.text == _REGULAR else it for it in act.flights))
 
 
-def _as_each_node_knows(picture: Picture, timeline: Timeline) -> Picture:
-    """Return the picture in which an entry is "committed" only if its own node knows this."""
+def _unknown_commits(picture: Picture, timeline: Timeline) -> dict[str, set[int]]:
+    """Return, for each node, the indices of the visible entries that this node doesn't count as committed."""
     nodes = timeline.state(picture.position).nodes
     # `commits` has the position of each node's last commit. Its log at that time has the entries that it committed.
     commits = {timeline.event(at).node: at for at in timeline.postings("CommitAdvanced") if at <= picture.position}
-    rows = []
+    found = {}
     for row in picture.rows:
         can_differ = row.log and row.name in commits and timeline.postings("LogTruncated")
         old_log = (timeline.state(commits[row.name]).nodes if can_differ else nodes)[row.name].log
-        rows.append(replace(row, log=tuple(_as_known(it, nodes[row.name], old_log) for it in row.log)))
-    return replace(picture, rows=tuple(rows))
-
-
-def _as_known(cell: Cell, node: Node, old_log: Log) -> Cell:
-    """Fill an entry if its node has committed it. `old_log` was the node's log at its last commit."""
-    # If a rule of Raft is off, a node can replace a committed entry. It hasn't committed the new entry.
-    is_replaced = old_log.term_at(cell.index) not in (cell.term, None)
-    if cell.state != "lost" and not (is_beyond_commit(node, cell.index) or is_replaced):
-        return replace(cell, state="committed")
-    return replace(cell, state="untold") if cell.state == "committed" else cell
+        # If a rule of Raft is off, a node can replace a committed entry. It hasn't committed the new entry.
+        replaced = {it.index for it in row.log if old_log.term_at(it.index) not in (it.term, None)}
+        found[row.name] = replaced | {it.index for it in row.log if is_beyond_commit(nodes[row.name], it.index)}
+    return found

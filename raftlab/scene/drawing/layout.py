@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.scene.picture import COLUMNS
-from raftlab.scene.places import GAP, PILL, WIDTH, Places
+from raftlab.scene.places import COMMIT_ROOM, GAP, PILL, WIDTH, Places
 
 if TYPE_CHECKING:
     from raftlab.scene.acts.director import Flight
@@ -74,6 +74,7 @@ class Layout:
         last = lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
         end = picture.columns.index(last) + 1 if last in picture.columns else len(picture.columns)
         self.columns = picture.columns[max(0, end - places.columns) :][: places.columns]
+        self.commit_x = self._make_room_for_commits() if picture.has_commit_indices else places.right
         self.row_height, self.ys = self.places.rows(picture)
         self.y = {row.name: y for row, y in zip(picture.rows, self.ys, strict=True)}
         self.rows = {row.name: row for row in picture.rows}
@@ -82,12 +83,22 @@ class Layout:
         # A small circle has room for a name, but not for a term.
         self.has_pills = self.row_height < (65 if picture.without_terms else 100)
         self.entry_width = places.column - ENTRY_GAP
-        self.after_logs_x = places.log_x + max(3, places.columns) * places.column
+        self.after_logs_x = self.places.log_x + max(3, places.columns) * places.column
         self.shows_only_terms = places.columns > COLUMNS  # So many entries have no room for their commands.
         self.has_tall_entries = self.has_memory_column and self.row_height >= 200  # They can name their clients.
         self.cell_height, self.command_size = self._entry_sizes()
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
         self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
+
+    def _make_room_for_commits(self) -> float:
+        """Return the x of the commit indices' labels. If they don't fit after the logs, move the logs to the left."""
+        places, rows = self.places, self.picture.rows
+        end = places.log_x + places.column * sum(it <= self.picture.last_index for it in self.columns)
+        latest = places.right - COMMIT_ROOM
+        if end > latest:
+            self.places = _moved_left(places, end - latest)
+        has_remarks = any(it.remark for it in rows if it.commit_index is not None)  # A remark comes first.
+        return 16 + (latest if has_remarks else min(end, latest))
 
     def _entry_sizes(self) -> tuple[float, float]:
         """Return the height of an entry, and the font size of its command."""

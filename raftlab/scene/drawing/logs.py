@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
 _SMALLEST_REMARK: Final = 20
 """Nobody can read a remark with a smaller font."""
+_COMMIT_SIZE: Final = 32
 
 
 def draw_columns(layout: Layout) -> list[Shape]:
@@ -105,7 +106,8 @@ def _room_after_log(layout: Layout, row: Row) -> tuple[float, float]:
     places, column = layout.places, layout.picture.before_label(row, layout.columns)
     x, inside = places.log_x + column * places.column + 8, places.column - 16
     is_lit = layout.picture.lit in layout.columns[column : column + 1]
-    return x, inside if is_lit and _size_in_two_lines(row.remark, inside) >= 24 else places.right - x
+    right = places.right if row.commit_index is None else layout.commit_x - 16
+    return x, inside if is_lit and _size_in_two_lines(row.remark, inside) >= 24 else max(1, right - x)
 
 
 def _room_at_left(layout: Layout) -> tuple[float, float]:
@@ -201,35 +203,21 @@ def draw_last_terms(layout: Layout) -> list[Shape]:
 
 
 def draw_commit_index(layout: Layout, row: Row, y: float) -> list[Shape]:
-    """Underline a node's entries up to its commit index, and label the line if there is room.
-
-    If none of these entries is visible, draw only the label.
-    """
-    if not layout.columns or row.commit_index is None or has_deleted_below(layout, row):
+    """Underline a node's entries up to its commit index. All nodes have their labels in one column after the logs."""
+    if not layout.columns or row.commit_index is None:
         return []
-    end = max(layout.places.log_x, layout.entry_x(min(row.commit_index, layout.columns[-1]) + 1) - ENTRY_GAP)
-    key, ink, y = f"{row.name} commit", layout.theme.ink, y + layout.cell_height / 2 + 12  # not translated
-    line: list[Shape] = []
-    if row.commit_index >= layout.columns[0]:
-        line = [Path(key, 1, (layout.places.log_x, y, end, y, end, y - 8), ink, 5)]
-    words = tr("commit index {index}", index=row.commit_index)
-    size = size_to_fit(words, min(32, layout.gap - 18), layout.places.right - layout.places.log_x)
-    start = max(layout.places.log_x, end - width_of(words, size))
-    below = Text(f"{key} text", 1, start, y + size + 2, words, size, ink)
-    if size >= 32:
-        return [*line, below]
-    # The rows leave little room below, so we try the label after the log.
-    x, middle = 16 + (layout.entry_x(row.log[-1].index + 1) if row.log else end), layout.y[row.name]
-    room = 0 if row.remark else layout.places.right - x
-    if width_of(words, 36) <= room:
-        return [*line, Text(below.key, 1, x, middle + 13, words, 36, ink)]
-    left = layout.places.log_x - 16  # A leader also has room above the dots that lead to its log.
-    if row.role == "leader" and left - width_of(words, 36) > layout.x(row) + layout.half_width(row) + 24:
-        return [*line, Text(below.key, 1, left, middle - 14, words, 36, ink, "end")]
-    if size >= 24:  # Below the line, the label would touch the next row. So we prefer the line's end.
-        fits = end + 10 + width_of(words, size) <= layout.places.right
-        return [*line, Text(below.key, 1, end + 10, y + size / 2, words, size, ink) if fits else below]
-    beside = [
-        Text(below.key + " end" * at, 1, x, middle - 6 + 32 * at, it, 30, ink) for at, it in enumerate(two_lines(words))
+    key, ink, found = f"{row.name} commit", layout.theme.ink, list[Shape]()  # not translated
+    if row.commit_index >= layout.columns[0] and not has_deleted_below(layout, row):
+        end = layout.entry_x(min(row.commit_index, layout.columns[-1]) + 1) - ENTRY_GAP
+        below = y + layout.cell_height / 2 + 12
+        found.append(Path(key, 1, (layout.places.log_x, below, end, below, end, below - 8), ink, 5))
+    x, size = layout.commit_x, _COMMIT_SIZE
+    words, longest = (
+        tr("commit index {index}", index=it)
+        for it in (row.commit_index, max(other.commit_index or 0 for other in layout.picture.rows))
+    )
+    lines = [words] if x + width_of(longest, size) <= layout.places.right else two_lines(words)
+    top = y + size * (0.9 - 0.55 * len(lines))
+    return found + [
+        Text(f"{key} text{' end' * at}", 1, x, top + at * size * 1.1, line, size, ink) for at, line in enumerate(lines)
     ]
-    return [*line, *beside] if all(width_of(it.text, 30) <= room for it in beside) else line

@@ -21,7 +21,7 @@ from raftlab.scene.drawing.parts import (
     points_of,
     tag_width,
 )
-from raftlab.scene.measure import two_lines, width_of
+from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.movement import ease
 from raftlab.scene.picture import NO, YES
 from raftlab.scene.scene import STAYS_AT, Flying
@@ -90,7 +90,8 @@ def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]
         trail = [Path(key, 0.85 if flight.back else 0.5, points_of(way, flying.progress), colour, 6)]
     if flight.is_slow and way.start_x < way.end_x:  # Without an arrow's head, the message could be an answer.
         flight = replace(flight, text=f"{flight.text} →")
-    box, *words = draw_message(flight, layout.theme)
+    room = way.end_x + layout.places.message_gap - 40 - layout.places.margin if way.in_x < way.end_x else inf
+    box, *words = draw_message(flight, layout.theme, room)
     assert isinstance(box, Box)
     x, y = _place(layout, flying, way, box.width / 2)
     height = min(box.height, layout.row_height - 18) if flight.kind == "value" else box.height  # Keep a gap.
@@ -149,8 +150,11 @@ def draw_arrived(layout: Layout, flight: Flight) -> list[Shape]:
     return found
 
 
-def draw_message(flight: Flight, theme: Theme) -> list[Shape]:
-    """Return the shapes of a message, centred on the point (0, 0). The first shape is its box."""
+def draw_message(flight: Flight, theme: Theme, room: float = inf) -> list[Shape]:
+    """Return the shapes of a message, centred on the point (0, 0). The first shape is its box.
+
+    A text that is wider than `room` gets two lines, or smaller letters.
+    """
     key, kind, text, term = flight.name, flight.kind, flight.text, flight.term
     colour = trail_colour(flight, theme)
     if kind == "vote":
@@ -167,6 +171,15 @@ def draw_message(flight: Flight, theme: Theme) -> list[Shape]:
         name = draw_label(f"{key} text", 10, 12, text, 34, text_on_term(term))
         return [block, *draw_snapshot_lines(key, -width / 2, -38, 76), name]
     # A message is never dashed or filled, because these looks say whether an entry is committed.
-    box = Box(key, 1, -width / 2, -38, width, 76, 11, theme.ground, colour, 4)
-    mono = kind in ("entry", "value")
-    return [box, Text(f"{key} text", 1, 0, 12, text, 34, theme.ink, "middle", bold=not mono, mono=mono)]
+    mono, lines, size = kind in ("entry", "value"), [text], 34.0
+    if width > room > 124:
+        lines = two_lines(text)
+        size = min(size_to_fit(it, 30, room - 16, mono=True) for it in lines)
+        width = max(width_of(it, size, mono=True) for it in lines) + 16
+    found: list[Shape] = [Box(key, 1, -width / 2, -38, width, 76, 11, theme.ground, colour, 4)]
+    for at, line in enumerate(lines):
+        y = 12 if len(lines) == 1 else 32 * at - 7
+        found.append(
+            Text(f"{key} text{' end' * at}", 1, 0, y, line, size, theme.ink, "middle", bold=not mono, mono=mono)
+        )
+    return found

@@ -98,7 +98,7 @@ def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
 
 
 def _commit_news(timeline: Timeline, start: int) -> Iterator[Beat]:
-    """Yield a beat if followers hear of a commit after `start`. Otherwise their entries would fill without a reason."""
+    """Yield a beat if followers hear of a commit after `start`. Otherwise their labels would vanish for no reason."""
     events = enumerate(timeline.events(start), start)
     followers = {at: timeline.state(at).nodes[str(it.node)] for at, it in events if isinstance(it, CommitAdvanced)}
     followers = {at: it for at, it in followers.items() if it.leader != it.name}

@@ -48,6 +48,7 @@ class Game:
     run: SecretRun
     predicted_right: bool | None
     reply: str
+    _is_in_experiment: bool
 
     def __init__(self, secrets: Sequence[str]) -> None:
         self._secrets, self.welcome = list(secrets), _WELCOME
@@ -110,6 +111,24 @@ class Game:
     def show(self, screen: Callable[[Game], Panel]) -> None:
         """Go to another screen."""
         self.screen, self.reply = screen, ""
+        if screen in (running_panel, experiments_panel):
+            self._is_in_experiment = screen is running_panel
+
+    @property
+    def place(self) -> str:
+        """Return the number of the open experiment. Return "" if the player has last been in the list."""
+        experiment = OWN if self.is_own_experiment else self.experiment
+        return str(all_experiments().index(experiment) + 1) if self._is_in_experiment else ""
+
+    def go_to(self, place: str) -> None:
+        """Open the experiment with this number, unless it is already open. Any other text opens the list."""
+        if place == self.place:
+            return
+        if self.place:
+            self.leave_experiment()
+        for number, experiment in enumerate(all_experiments(), 1):
+            if str(number) == place:
+                self.choose(experiment)
 
     def panel(self) -> Panel:
         """Return what the screen shows now."""

@@ -28,6 +28,10 @@ def hint_button(game: Game) -> Button:
     return Button(tr("Hint"), game.hint, "h")
 
 
+def problem_text(game: Game) -> str:
+    return tr("**The problem:** {symptom}", symptom=game.findings.symptom)
+
+
 def experiments_panel(game: Game) -> Panel:
     """Return the list of experiments, with the results of the finished ones."""
     options = []
@@ -43,7 +47,7 @@ def experiments_panel(game: Game) -> Panel:
     text = paragraphs(
         "" if has_begun else game.welcome,
         tr("In this game, all 3 nodes ignore the same rule of Raft. Which one?"),
-        tr("**The problem:** {symptom}", symptom=game.findings.symptom),
+        problem_text(game),
         tr("Choose an experiment that could show this problem. Watch the nodes, and then name the rule."),
         tr('New to Raft? First look at the pictures in "Raft words".') if is_new else "",
     )

@@ -12,8 +12,8 @@ from raftlab.core.events import BecameCandidate, MessageSent, NodeCrashed, VoteG
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.acts.director import Act, Flight, refusal_words
 from raftlab.scene.acts.messages import look_of
-from raftlab.scene.details.commits import with_own_commits
-from raftlab.scene.picture import Picture, Row
+from raftlab.scene.details.commits import with_commit_news, with_exact_commits
+from raftlab.scene.picture import WRONG_COMMIT, Picture, Row
 from raftlab.scene.story import Beat
 from raftlab.scene.story.beat_families import SearchedStep
 from raftlab.trace import Timeline
@@ -44,17 +44,18 @@ def with_game_look(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_labels(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Return the act in the room's look. Labels tell votes and missing entries, and each node shows its own commits.
+    """Return the act in the room's look. Labels tell votes, missing entries, and who doesn't know of a commit.
 
     No node is pale, because players take a pale node for a crashed one.
     """
+    act = with_exact_commits(act, beat, timeline)
     start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (act.start, act.end))
     if reasons := dict(_refusals(timeline, beat)):  # A "no" gets no beat of its own.
         end = replace(end, refused=tuple(reasons), reasons=tuple(reasons.items()))
-    if beat.kind == "found.mistake":
+    if beat.kind == "found.mistake" and all(it.fault != WRONG_COMMIT for it in end.rows):
         rows = (replace(it, remark=tr("makes the mistake")) if it.name == beat.node else it for it in end.rows)
         start = end = replace(end, rows=tuple(rows))
-    return with_own_commits(Act(start, _with_deletions(start, end), act.flights), beat, timeline)
+    return with_commit_news(Act(start, _with_deletions(start, end), act.flights), beat, timeline)
 
 
 def _other_copies(timeline: Timeline, beat: Beat, flight: Flight) -> Iterator[Flight]:
@@ -83,6 +84,8 @@ def with_values(last: Beat, act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 def _with_remarks(picture: Picture, timeline: Timeline) -> Picture:
     """Label each node with the committed entry that it lacks. During an election, or without logs, prefer its vote."""
+    if any(it.fault == WRONG_COMMIT for it in picture.rows):  # No other node must have this node's entry.
+        return picture
     has_votes = not picture.has_logs or any(it.role == "candidate" for it in picture.rows)
     highest_term = max(it.term or 0 for it in picture.rows)
     elections = {(it.node, it.term) for it in timeline.events(0) if isinstance(it, BecameCandidate)}

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Final, Literal
+from typing import Literal
 
 from msgspec import Struct
 
 from raftlab.language import tr
 from raftlab.session.player import Player
-
-ABOUT_FILLED: Final = tr("Here, an entry is filled only if its node thinks that it is committed.")
-"""In a lesson, a commit fills the entry on all nodes. So the room says this beside each picture of a run with logs."""
 
 
 class Button(Struct, frozen=True):
@@ -42,6 +39,7 @@ class Panel(Struct, frozen=True):
     `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.
     `is_right` says whether the player's guess was right, if the box is about a guess.
     With `can_act`, the user can give commands to the cluster.
+    `problem` reminds the player of the game's problem, beside the picture of an experiment.
     `pictures_to_come` counts the pictures that the experiment's next moves will add. It is None if nobody knows them.
     """
 
@@ -59,6 +57,7 @@ class Panel(Struct, frozen=True):
     note: str = ""
     hint: str = ""
     harm: str = ""
+    problem: str = ""
     look: Literal["plain", "good", "bad", "verdict"] = "plain"
     is_right: bool | None = None
     pictures_to_come: int | None = 0

@@ -12,7 +12,7 @@ from raftlab.language import sentences, tr
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.definitions import Place
 from raftlab.session.room.experiments import OWN, Move, number_of, numbered_title, picture_count
-from raftlab.session.room.game_menus import guess_button, hint_button
+from raftlab.session.room.game_menus import guess_button, hint_button, problem_text
 from raftlab.session.room.panel import (
     Button,
     Panel,
@@ -37,6 +37,7 @@ def running_panel(game: Game) -> Panel:
     can_act = not (game.run.broken and is_explained)
     about = experiment.about if can_act else ""
     panel = Panel("running", numbered_title(experiment), _task(game, experiment), note=about, can_act=can_act)
+    panel = replace(panel, problem=problem_text(game))
     panel = _with_next_step(game, panel, experiment, left)
     to_come = None
     if not game.is_own_experiment:

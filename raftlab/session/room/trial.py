@@ -9,14 +9,13 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.model import LEADER
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
 from raftlab.explore.result import ABOUT_STATES
 from raftlab.explore.two_runs import two_runs, without_mistake
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.acts.director import Act
-from raftlab.scene.details.commits import with_own_commits
-from raftlab.scene.picture import WRONG_COMMIT, Picture, Row
+from raftlab.scene.details.commits import with_commit_news
+from raftlab.scene.picture import Picture
 from raftlab.scene.show import Show
 from raftlab.scene.story import Beat, tell
 from raftlab.session.lane import Lane
@@ -78,8 +77,7 @@ class Trial:
         bad, good = self._players = [Player(Lane(it), Show(tell(it))) for it in runs]
         for player in self._players:
             player.show.add_detail(_with_other_broken_links)
-            player.show.add_detail(with_own_commits if needs_clocks(self._variant) else with_labels)
-        bad.show.add_detail(_with_wrong_commits)
+            player.show.add_detail(with_commit_news if needs_clocks(self._variant) else with_labels)
         if self._rule.goes_on:
             won = [beat for beat in bad.show.beats if beat.kind.endswith(".win")][-1]
             won.reason = sentences(won.reason, self._rule.goes_on)
@@ -233,28 +231,9 @@ def _with_lost_entries(earlier: Picture, act: Act, beat: Beat, _: object) -> Act
     if beat.kind != "broken":
         return act
     kept = {(row.name, it.index, it.term) for row in act.end.rows for it in row.log}
-    committed = ((row.name, it) for row in earlier.rows for it in row.log if it.state in ("committed", "untold"))
+    committed = ((row.name, it) for row in earlier.rows for it in row.log if it.state == "committed")
     lost = tuple((name, it.crossed_out()) for name, it in committed if (name, it.index, it.term) not in kept)
     return replace(act, start=replace(act.start, deleted=lost), end=replace(act.end, deleted=lost))
-
-
-def _with_wrong_commits(act: Act, _: Beat, timeline: Timeline) -> Act:
-    """Label each node with a filled entry that no leader has committed."""
-    commits = (at for at in timeline.postings("CommitAdvanced") if at <= act.end.position)
-    leaders = (timeline.state(at).nodes[str(timeline.event(at).node)] for at in commits)
-    real = {
-        (it.index, it.term)
-        for node in leaders
-        if node.role is LEADER
-        for it in node.log
-        if it.index <= node.commit_index
-    }
-
-    def labelled(row: Row) -> Row:
-        is_wrong = any(it.state == "committed" and (it.index, it.term) not in real for it in row.log)
-        return replace(row, fault=WRONG_COMMIT, remark="") if is_wrong and not row.fault else row
-
-    return replace(act, end=replace(act.end, rows=tuple(map(labelled, act.end.rows))))
 
 
 def _with_other_broken_links(act: Act, _: Beat, timeline: Timeline) -> Act:

@@ -63,7 +63,7 @@ class Home(Page):
 
     def __init__(self, browser: Browser) -> None:
         self._player = _prepared.pop() if _prepared else _new_player()
-        self._stage, self._cards = Stage(browser), _cards(browser)
+        self._browser, self._stage, self._cards = browser, Stage(browser), _cards(browser)
         self._commands = len(_FIRST_COMMANDS_US)
         self._since_click = 0  # The page has given this many commands since the visitor's last click.
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
@@ -79,6 +79,8 @@ class Home(Page):
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._since_click else "off"
+        if self._has_clicked and self._browser.is_phone:  # On a low screen, the caption is below the edge.
+            words.attributes["data-reveal"] = "clicked"
         down = sum(row.status != "up" for row in scene.after.rows)
         hint = tr("Click or tap a crashed node to restart it.") if down else tr("Click or tap a node to crash it.")
         if 2 * down >= len(scene.after.rows):  # A caption says this, too, but the next caption replaces it.

@@ -14,11 +14,11 @@ from raftlab.session.menus import Menus
 from raftlab.session.player import Player
 from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
-from raftlab.session.room.panel import ABOUT_FILLED, has_entries, paragraphs
+from raftlab.session.room.panel import paragraphs
 from raftlab.web.acting import Acting
 from raftlab.web.elements import Child, Element, header, marked, menu, tag
 from raftlab.web.page import Address, Browser, Page
-from raftlab.web.prose import prose
+from raftlab.web.prose import inline, prose
 from raftlab.web.stage import Stage, caption
 
 
@@ -29,6 +29,8 @@ def open_page(browser: Browser, address: Address) -> Page:
         browser.kept["room"].game.restore(browser.storage.get("game", ""))
     room = browser.kept["room"]
     room.open(address.name)
+    if address.name == "game":
+        room.game.go_to(address.options.get("experiment", ""))
     return RoomPage(browser, room)
 
 
@@ -55,6 +57,11 @@ class RoomPage(Page):
         self._acting = _GameActing(room.game.cluster, room.game.give, room.game.hold)
         self._reminder = ""
 
+    def address(self) -> str | None:
+        if self.room.name != "game":
+            return None
+        return f"#/break/game?experiment={place}" if (place := self.room.game.place) else "#/break/game"
+
     def keys(self) -> tuple[str, ...]:
         return ("enter",) if self.room.panel().asks else ()
 
@@ -71,7 +78,10 @@ class RoomPage(Page):
     def _take(self, button: Button) -> None:
         self._acting.close()
         self._reminder = ""
+        was_in_list = not self.room.game.place
         self.room.take(button)
+        if was_in_list != (not self.room.game.place) and (address := self.address()):
+            self._browser.go(address, ())  # So the browser's Back button leads from an experiment to the list.
 
     def view(self) -> Element:
         if (saved := self.room.game.saved()) != self._browser.storage.get("game", ""):
@@ -136,6 +146,9 @@ class RoomPage(Page):
 
     def _playing(self, player: Player, panel: Panel) -> Element:
         scene = player.scene()
+        # A phone has no room to spare. All pictures of one beat keep the same size.
+        act = player.show.act(player.beat)
+        self._stage.has_rows_only = not any(it.bars or it.client for it in (act.start, act.end))
         picture = self._acting.picture(self._stage, player.scene) if panel.can_act else self._stage.view(player.scene)
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (
@@ -144,8 +157,9 @@ class RoomPage(Page):
             if it.look == "previous"
         )
         bar = tag("div.beat-bar", previous, _progress(player, scene, panel.pictures_to_come))
-        legend = tag("p.about-filled.muted", has_entries(player) and ABOUT_FILLED)
-        return tag("div.card.playing", caption(scene), tag("div.floor", picture), legend, bar)
+        return tag(
+            "div.card.playing", caption(scene), tag("div.floor", picture), tag("p.problem", inline(panel.problem)), bar
+        )
 
 
 def _progress(player: Player, scene: Scene, to_come: int | None) -> Child:
