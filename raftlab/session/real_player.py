@@ -84,7 +84,7 @@ class RealPlayer(Player):
         """Return the cluster's newest state, because a command acts on this state."""
         return self.live.state()
 
-    def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
+    def act(self, command: AnyCommand | None, most_events: int = 0, *, at_start: bool = False) -> None:
         if command is not None:
             is_behind = not self.on_last_beat or self._has_news(but="BecameCandidate")
             self.live.do(command)

@@ -154,6 +154,5 @@ def _drawn(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: boo
             shown = Picture(bars=(part,))
         shown = in_one_term(shown) if without_terms else shown
         shapes += Painting(theme, shown, shown, places).shapes()
-    return Frame(
-        [it for it in shapes if not it.key.endswith((" way", "columns", " commit text", " commit text end"))], []
-    )
+    left_out = (" way", "columns", " commit text")  # not translated
+    return Frame([it for it in shapes if not it.key.endswith(left_out)], [])

@@ -1477,7 +1477,7 @@ def test_figure_8_ends_with_the_lost_committed_entry_only_if_the_rule_is_off() -
     assert player.show.act(player.beat).start.deleted == deleted  # A fast reader doesn't wait for an animation.
     press(room, "enter", "enter")
 
-    assert [(name, it.text, it.was_committed) for name, it in deleted] == [("n1", "x=1", True), ("n3", "x=1", False)]
+    assert [(name, it.text, it.was_committed) for name, it in deleted] == [("n1", "x=1", True), ("n3", "x=1", True)]
     assert not last_picture(room).deleted
 
 

@@ -3,7 +3,6 @@
 import pytest
 
 from raftlab.scene.measure import width_of
-from tests.web.reader import Reader
 from tests.web.test_learn import at
 
 
@@ -52,7 +51,7 @@ def test_all_commit_indexes_share_one_row():
 def test_the_line_under_a_log_keeps_its_label_when_the_log_grows():
     shapes = on_phone("commit", "crash-it-now", is_solved=True)
 
-    assert [it[2] for key, it in shapes.items() if key.startswith("n2 commit text")] == ["commit", "index 1"]
+    assert shapes["n2 commit text"][2] == "commit index 1"
 
 
 def test_the_proof_has_indexes_above_its_entries_and_terms_inside_them():
@@ -102,7 +101,7 @@ def test_all_commit_indices_have_one_size_and_one_column_after_the_logs(step, is
 
 def test_a_wide_message_stays_inside_the_picture_on_a_phone():
     learner, lefts = at("why-logs", "tell-the-others", width=390, height=844), []
-    Reader.use(learner, "Watch")
+    learner.use("watch")
 
     for _ in range(100):
         learner.send({"tick": 100})

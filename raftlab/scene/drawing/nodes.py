@@ -74,7 +74,8 @@ def draw_beside(layout: Layout, row: Row, key: str, text: str, colour: str) -> l
         return []
     if row.role == "follower":  # A follower's log is directly at its right.
         x = layout.x(row) - layout.half_width(row) - 20
-        return [Text(f"{row.name} {key}", 1, x, layout.y[row.name] + 12, text, 34, colour, "end", bold=True)]
+        size = size_to_fit(text, 34, x - 8, bold=True)
+        return [Text(f"{row.name} {key}", 1, x, layout.y[row.name] + 12, text, size, colour, "end", bold=True)]
     x = layout.x(row) + layout.half_width(row) + 26
     y = layout.y[row.name] + (54 if row.name == layout.picture.rows[-1].name else -28)
     size = size_to_fit(text, 36, layout.places.log_x - 20 - x, bold=True)
