@@ -63,7 +63,7 @@ class Home(Page):
 
     def __init__(self, browser: Browser) -> None:
         self._player = _prepared.pop() if _prepared else _new_player()
-        self._stage, self._cards = Stage(browser), _cards(browser)
+        self._browser, self._stage, self._cards = browser, Stage(browser), _cards(browser)
         self._commands = len(_FIRST_COMMANDS_US)
         self._since_click = 0  # The page has given this many commands since the visitor's last click.
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
@@ -79,6 +79,8 @@ class Home(Page):
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._since_click else "off"
+        if self._has_clicked and self._browser.is_phone:  # On a low screen, the caption is below the edge.
+            words.attributes["data-reveal"] = "clicked"
         down = sum(row.status != "up" for row in scene.after.rows)
         hint = tr("Click or tap a crashed node to restart it.") if down else tr("Click or tap a node to crash it.")
         if 2 * down >= len(scene.after.rows):  # A caption says this, too, but the next caption replaces it.
@@ -148,9 +150,9 @@ class Home(Page):
             self._commands, self._since_click = self._commands + 1, self._since_click + 1
             self._give(_command(self._commands))
 
-    def _give(self, command: Crash | Restart | Propose) -> None:
+    def _give(self, command: Crash | Restart | Propose, *, at_start: bool = False) -> None:
         """Give a command, and explain its result to a visitor who has done no lesson yet."""
-        self._player.act(command)
+        self._player.act(command, at_start=at_start)
         self._player.show.simplify_commits()
         self._player.show.hide_terms()
 
@@ -163,7 +165,13 @@ class Home(Page):
         return tr("Restart {name}", name=row.name), partial(self._act, Restart(row.name))
 
     def _act(self, command: Crash | Restart) -> None:
-        self._give(command)
+        """Give the command. If the caption hasn't told the result of a count yet, the command comes before it.
+
+        Otherwise a leader's crash would seem to commit the entry that was waiting.
+        """
+        player, show = self._player, self._player.show
+        is_untold = show.lead_in(player.beat) and player.scene().sentence == show.lead_in(player.beat)
+        self._give(command, at_start=bool(is_untold) or show.is_inside_step(player.beat))
         self._is_playing, self._is_waiting, self._has_clicked, self._since_click = True, False, True, 0
 
 
