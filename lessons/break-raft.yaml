@@ -261,7 +261,6 @@ definitions:
   entry: A node stores each command as an **entry** in its **log**, a numbered list. The log is in the node's row.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When the leader hears that a majority has a new entry, it **commits** the entry, and tells the client “done”. Now the entry must never get lost.
-  dashed: Unlike in the lessons, an entry stays dashed until its own node knows of the commit.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
   step_down: A leader that **steps down** becomes a follower.
@@ -277,12 +276,12 @@ experiments:
       elect n1: "{term} Only a **leader** takes commands. So the nodes first elect one. Normally a timer starts an election. In this game, you do."
       cut n3: "{crown} {majority} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} {set}"
-      cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1."
+      cut n1: "{commit} The next step reconnects n3 and cuts off n1."
       elect n3: With all rules on, n2 refuses, because n3's empty log is **behind** n2's log.
     asides:
       1: &election "{candidate} {higher_term}"
       4: &copies "{entry} {follower}"
-      5: &commit "{commit} {dashed}"
+      5: &commit "{commit}"
       8: "n1's crown is grey now, because a newer leader exists. Two leaders are allowed if their terms differ. But look at the new leader's log."
     surprises:
       7: "**Something is wrong.** Compare the entries of n2 and n3. What has n2 overlooked?"
@@ -439,7 +438,7 @@ experiments:
     asides:
       0: "{term} {set} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
-      4: "{commit} {dashed}"
+      4: "{commit}"
       7: n2 can't commit `y=3` yet, because n1's answer hasn't arrived.
       8: n3 never got `x=2`, but n2 doesn't know that. To save time, n2 doesn't wait for an answer, and sends only the next entry, `y=3`. Raft allows this.
     surprises:
