@@ -61,6 +61,7 @@ class Facts:
                 term=self.win.term,
             ),
             _last_terms(self.next_term, self.highest_term),
+            self._only_candidate(),
             _never_reach(sorted(self.left_behind), self.next_term) if self.left_behind else "",
             tr("The highest commit index that a node ever reaches is {index}.", index=commit)
             if commit
@@ -70,6 +71,13 @@ class Facts:
             self._needs_snapshot(),
             self._long_commands(),
         )
+
+    def _only_candidate(self) -> str:
+        """If one node has started all elections in many terms without a winner, name this node. Or return ""."""
+        nodes = {it.node for it in self.starts if it.term >= self.next_term}
+        if len(nodes) != 1 or not self.left_behind:
+            return ""
+        return tr("Only {node} starts elections in these terms.", node=nodes.pop())
 
     def _long_commands(self) -> str:
         """Return sentences about commands that the recorder can have shortened. Or return ""."""

@@ -92,19 +92,19 @@ class Commits:
         is_harmless = sum(it.log.term_at(index) == entry.term for it in self._found.latest.values()) == size
         if is_harmless:
             words = stored(
-                "{node} commits this entry before it commits an entry from its own term {term}. This time the "
+                "{node} commits entry {index} before it commits an entry from its own term {term}. This time the "
                 "commit is safe, because all nodes have the entry. But that can be just luck."
             )
         elif index > leader.previous.commit + 1:
             words = stored(
-                "{node} commits this entry and all earlier entries, before it commits an entry from its own term "
+                "{node} commits entry {index} and all earlier entries, before it commits an entry from its own term "
                 "{term}."
             )
         else:
-            words = stored("{node} commits this entry before it commits an entry from its own term {term}.")
+            words = stored("{node} commits entry {index} before it commits an entry from its own term {term}.")
         text = stored("Leader {node} commits entry {index}, but the entry is from an older term.")
         text = leader.fill_in(text, index=index)
-        proofs = stores(leader, entry), proof(leader, "commit", words)
+        proofs = stores(leader, entry), proof(leader, "commit", words, index=index)
         self._found.add("Own Term", text, *proofs, needs=(Assumption.VOTERS,), index=index, is_harmless=is_harmless)
 
     def _check_majority(self, state: State, entry: Entry) -> None:

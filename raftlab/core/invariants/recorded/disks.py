@@ -48,10 +48,7 @@ class Disks:
             return  # Many implementations save snapshots in code that doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader is allowed to send unsaved entries (dissertation 10.2.1). See `check_commit`.
-        evidence = stored(
-            "The recording marks this state of {node} as not saved. This is a bug if {node} tells others "
-            "about the change before it saves."
-        )
+        evidence = stored("Here, {node} has not saved its change. It must save before it tells other nodes about it.")
         self._found.add("Saved Before Seen", _unsaved_change(state), proof(state, "unsaved", evidence))
 
     def check_commit(self, state: State) -> None:

@@ -355,8 +355,8 @@ def _deletes(state: State, entry: Entry) -> Proof:
 
 
 def _no_longer_has(state: State, field: str, index: int) -> Proof:
-    if state.log.last_index < index < (last := state.previous.log.last_index):
-        return proof(state, field, stored("{node} no longer has entries {index} to {last}."), index=index, last=last)
+    if state.log.last_index < index < state.previous.log.last_index:
+        return proof(state, field, stored("{node} no longer has this entry. The later entries are gone, too."))
     return proof(state, field, stored("{node} no longer has this entry."))
 
 
