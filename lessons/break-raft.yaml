@@ -172,7 +172,7 @@ rules:
     mistake: n1 commits `x=1` from term 1, although no majority has an entry of term 3.
     asides:
       0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes.
-      11: The Raft paper has these steps in another order. The order changes nothing, because no other node stores `x=2` before term 4.
+      11: In the Raft paper, the second leader stores its entry earlier. The result is the same.
       18: The run ends before the confirmations for `x=2` reach n2.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. No client has heard that `x=1` is done.
@@ -404,7 +404,7 @@ experiments:
     harm: *obeys
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
-    symptom: A node becomes the leader, although it hasn't won its latest election.
+    symptom: A node acts as the leader of a term, although another node has won this term's election.
     damage: [cut n3, write n1]
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.

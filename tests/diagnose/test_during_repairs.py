@@ -75,10 +75,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         (
             "databases-deleted-after-restore",
             "Don't start the nodes together",
-            "If you are sure, start the nodes together",
+            "Otherwise try the quick way: start the nodes together",
         ),
         ("restored-then-damaged", "Don't start the nodes together", "first start these nodes together"),
-        ("no-databases", "If you are sure, start the nodes together", "The files show a restore"),
+        ("no-databases", "Otherwise try the quick way: start the nodes together", "The files show a restore"),
         ("two-empty-cannot-join", "n2 also failed to start", "Also repair n2"),
         ("../member-changes/ghost-removed", "Also found: n1, n2 and n3 could not reach", "Also found: n2 could not"),
         ("../outages/stopall-34/n[12]*", "Also found: n1 could not reach", "Also found: n1 and n2 were down"),

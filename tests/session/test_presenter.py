@@ -1102,8 +1102,8 @@ def test_a_caption_about_an_empty_entry_begins_with_a_capital_letter() -> None:
     press(it, "1", "c")
 
     assert (
-        it.player.show.beats[0].reason
-        == "Entry 1 stays filled: it is committed, so it is safe. Now the scenario skips its partition."
+        it.player.show.beats[0].reason == "Entry 1 stays filled: it is committed, so it is safe. "
+        "After your action, the scenario makes no new partition."
     )
 
 

@@ -613,7 +613,7 @@ def test_figure_8_says_where_its_order_differs_from_the_paper() -> None:
     player.go(next(at for at, it in enumerate(story_of(room)) if it.startswith("n2 gets `x=2`")))
 
     assert "n2 still leads the older term 2." in player.show.beats[player.beat].reason
-    assert "The Raft paper has these steps in another order" in room.panel().note
+    assert "In the Raft paper, the second leader stores its entry earlier" in room.panel().note
 
 
 def test_the_reason_for_the_rule_of_2015_names_the_lists_of_its_run() -> None:
@@ -1736,7 +1736,7 @@ def test_the_picture_of_a_read_has_a_client_and_names_the_lost_heartbeats() -> N
 def test_the_problem_for_step_down_does_not_point_at_two_candidates() -> None:
     room = game_with("lead-on-in-higher-term")
 
-    assert "hasn't won its latest election" in room.panel().text
+    assert "another node has won this term's election" in room.panel().text
 
 
 def site_after_a_good_experiment() -> Reader:

@@ -557,7 +557,7 @@ def test_a_heartbeat_shows_whom_the_leader_reaches_before_it_steps_down() -> Non
 
 
 def test_a_caption_says_that_an_action_drops_the_partition_of_the_scenario() -> None:
-    assert "skips its partition" in scene_after("check-quorum", "n1 commits", "3 c").reason
+    assert "makes no new partition" in scene_after("check-quorum", "n1 commits", "3 c").reason
     assert "skips" not in scene_after("check-quorum", "cut off", "3 c").reason
 
 

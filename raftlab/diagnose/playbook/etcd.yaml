@@ -264,7 +264,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
-    - text: "{?copy_can_run}Stop the clients until the repair is done. Then save a snapshot of each running node. Use a different file for each node."
+    - text: "{?copy_can_run}Stop the clients, and start them only after the last step. Save a snapshot of each running node, as a backup. Use a different file for each node."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
       reason: "If two processes use {owner}'s ID, each of them can lack confirmed writes."
@@ -317,7 +317,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?was_restored}If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?!was_restored}If you rebuild the cluster, try this quick way first: move `member/snap` away on {with_bad_database}. Are you sure that nobody has ever restored this cluster? If not, go to the next step now. If you are sure, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. If somebody has perhaps restored this cluster in the past, go to the next step now. Otherwise try the quick way: start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       wipes: true
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
@@ -511,7 +511,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Give raftlab the complete log files of all nodes.
   empty-disk: &lost-data
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
-    - text: "{?start.restored}If you still have {node}'s data directory from just before the restore, start {node} with it, and skip the next steps."
+    - text: "{?start.restored}If you still have {node}'s data directory from just before the restore, and it isn't damaged, start {node} with it. If {node} then works, skip the next steps."
     - text: "{?!start.restored}{?!voted_empty}{?!directory_flag}Check {node}'s `--data-dir`, and whether its disk is mounted. If you find its newest data, start {node} with this data, and skip the next steps."
     - &repair
       - text: "{?cannot_commit}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount, and start {misplaced}."
@@ -1113,7 +1113,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`."
-    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. This report has separate advice for that."
+    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. The steps for a rebuild are further below."
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."

@@ -109,7 +109,7 @@ def _about_terms(layout: Layout) -> list[Shape]:
     picture, places = layout.picture, layout.places
     if not (places.bars_on_top and layout.has_pills) or picture.without_terms or picture.has_ballots or picture.check:
         return []
-    words = tr("The number beside a name or a command is its term.")
+    words = tr("A small number is the term of that node or entry.")
     size = size_to_fit(words, 34, places.right - places.margin)
     return [Text("about terms", 1, places.margin, places.bottom + 52, words, size, layout.theme.muted)]
 

@@ -73,7 +73,7 @@ def skipped_command(earlier: Timeline, action: int) -> str:
     skipped = {type(it.command) for it in later if isinstance(it, CommandGiven) and it.scripted}
     if TransferLeadership in skipped:
         return tr("After your action, the scenario skips its leadership transfer.")
-    return tr("Now the scenario skips its partition.") if Partition in skipped else ""
+    return tr("After your action, the scenario makes no new partition.") if Partition in skipped else ""
 
 
 def _voters_state(timeline: Timeline, commits: Commits, position: int) -> tuple[Config, bool]:
