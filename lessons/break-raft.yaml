@@ -171,8 +171,8 @@ rules:
     why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. (In many real systems, a new leader creates an empty entry for this purpose. Here it doesn't.)
     mistake: n1 commits `x=1` from term 1, although no majority has an entry of term 3.
     asides:
-      0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes.
-      11: In the Raft paper, the second leader stores its entry earlier. The result is the same.
+      0: This run is like Figure 8 of the Raft paper, but with 3 nodes, no crashes, and a slightly different order.
+      13: This vote decides the run. n3 has `x=1`, and n2 doesn't. But a voter first compares the terms of the last entries.
       18: The run ends before the confirmations for `x=2` reach n2.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. No client has heard that `x=1` is done.

@@ -367,11 +367,11 @@ def at_the_end(variant: str, guess: str) -> Room:
     [
         ("vote-without-comparing", "1", "can't happen"),
         ("vote-without-comparing", "2", "You were right"),
-        ("vote-without-comparing", "4", "can happen, too"),
+        ("vote-without-comparing", "4", "can happen in another run"),
         ("vote-without-comparing", "5", "This run shows a different problem"),
         ("read-at-once", "3", "can't happen"),
         ("read-at-once", "6", "doesn't always stay correct"),
-        ("forget-vote-at-restart", "2", "can happen, too"),
+        ("forget-vote-at-restart", "2", "can happen in another run"),
         ("stand-without-raising-term", "2", "wins term 0 again"),
         ("commit-past-message", "2", "can't happen"),
         ("commit-past-message", "3", "can't happen"),
@@ -430,7 +430,7 @@ def test_the_room_credits_two_leaders_if_a_node_answers_before_it_saves() -> Non
     assert trial is not None
     trial._guess, trial._broken = "Election Safety", "Leader Completeness"  # The room's own search is too slow here.
 
-    assert "can happen, too" in trial._judged("")
+    assert "can happen in another run" in trial._judged("")
 
 
 @pytest.mark.parametrize("variant", content().rules)
@@ -605,7 +605,7 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
     assert player.show.timeline.state(player.show.beats[-1].position).nodes["n2"].log.last_term == 2
 
 
-def test_figure_8_says_where_its_order_differs_from_the_paper() -> None:
+def test_figure_8_explains_the_vote_that_decides() -> None:
     room = at_the_end("figure-8", "2")
     player = room.panel().player
     assert player is not None
@@ -613,7 +613,9 @@ def test_figure_8_says_where_its_order_differs_from_the_paper() -> None:
     player.go(next(at for at, it in enumerate(story_of(room)) if it.startswith("n2 gets `x=2`")))
 
     assert "n2 still leads the older term 2." in player.show.beats[player.beat].reason
-    assert "In the Raft paper, the second leader stores its entry earlier" in room.panel().note
+    player.go(player.beat + 2)
+    assert "n3 votes for n2" in player.show.beats[player.beat].reason
+    assert "This vote decides the run." in room.panel().note
 
 
 def test_the_reason_for_the_rule_of_2015_names_the_lists_of_its_run() -> None:

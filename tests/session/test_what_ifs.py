@@ -469,7 +469,7 @@ def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down()
             "slow-disk",
             "372 entries",
             "1 / > > > x",
-            "n2's vote requests never reached n1. Our nodes ask once per term, so n2 won't win term 2.",
+            "n2's vote requests never reached n1. In raftlab, a candidate asks only once. So n2 won't win term 2.",
         ),
     ],
 )
@@ -557,8 +557,9 @@ def test_a_heartbeat_shows_whom_the_leader_reaches_before_it_steps_down() -> Non
 
 
 def test_a_caption_says_that_an_action_drops_the_partition_of_the_scenario() -> None:
-    assert "makes no new partition" in scene_after("check-quorum", "n1 commits", "3 c").reason
-    assert "skips" not in scene_after("check-quorum", "cut off", "3 c").reason
+    assert "no longer cuts or repairs" in scene_after("check-quorum", "n1 commits", "3 c").reason
+    assert "no longer cuts or repairs" in scene_after("check-quorum", "cut off", "3 c").reason
+    assert "no longer cuts" not in scene_after("check-quorum", "delete", "3 c").reason
 
 
 def test_a_transfer_leaves_no_gap_in_the_commands() -> None:

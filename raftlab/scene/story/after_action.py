@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.commands import Partition, Propose, TransferLeadership
+from raftlab.core.commands import Heal, Partition, Propose, TransferLeadership
 from raftlab.core.configuration import config_at
 from raftlab.core.events import ClientAnswered, ClientAsked, CommandGiven
 from raftlab.core.quorum import is_quorum
@@ -68,12 +68,13 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
 
 
 def skipped_command(earlier: Timeline, action: int) -> str:
-    """If the `earlier` run's script has a transfer or a partition after the user's `action`, say that it won't run."""
+    """If the `earlier` run's script has a transfer, a cut or a repair after the `action`, say that it won't run."""
     later = (earlier.event(at) for at in earlier.postings("CommandGiven") if at > action)
     skipped = {type(it.command) for it in later if isinstance(it, CommandGiven) and it.scripted}
     if TransferLeadership in skipped:
         return tr("After your action, the scenario skips its leadership transfer.")
-    return tr("After your action, the scenario makes no new partition.") if Partition in skipped else ""
+    text = tr("After your action, the scenario no longer cuts or repairs the network.")
+    return text if skipped & {Partition, Heal} else ""
 
 
 def _voters_state(timeline: Timeline, commits: Commits, position: int) -> tuple[Config, bool]:

@@ -206,7 +206,9 @@ class Trial:
             verdict = sentences(tr("**That can't happen here.**"), safe.why)
         else:  # A test checks that each other prediction can come true.
             example = examples.get(f"{self._variant}, {guess}") or examples[f"{self._rule.protects}, {guess}"]
-            verdict = tr("**That can happen, too, in another run.** An example: {example}", example=example)
+            verdict = tr(
+                "**Not in this run, but that can happen in another run.** An example: {example}", example=example
+            )
         symptom = content().symptoms.get(self._broken, "")
         return paragraphs(
             sentences(prediction, verdict), sentences(tr("**This run shows a different problem.**"), symptom, name)
