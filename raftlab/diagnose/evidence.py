@@ -316,6 +316,9 @@ class Evidence:
         """Return whether an error can be later than it seems. Only a broken connection shows when Go has crashed."""
         if sign.name == "down":  # A stop can get its time from such an error.
             errors = (it for it in self.history.all("line", sign.node, sign.at_us, sign.at_us) if it.logged.fatal)
+            start = self.history.first("flags", sign.node, sign.at_us, sign.at_us)
+            if sign.unseen and start and start.position >= sign.position:
+                return False  # The error comes from the next process.
             return not (sign.is_signal or sign.observer) and any(map(self.is_untimed, errors))
         if not (self.history.is_etcd and _GO_CRASH.match(sign.logged.text)):
             return bool(UNTIMED.search(sign.logged.error))
@@ -339,6 +342,8 @@ class Evidence:
 
     def step(self, text: str, sign: Sign, at_us: int) -> ProofStep:
         """Return a step with this text, and with the file and line that prove the event `sign`."""
+        if signal := sign.marks.get("signal"):  # The steps about a slow shutdown say when the node gets its signal.
+            sign, at_us = signal, signal.at_us
         proof = sign.position if sign.proof is None else sign.proof
         origin = None if self.is_live else self.timeline.origin(proof)
         # In a trace file, line 1 is the header, so event 0 is in line 2.

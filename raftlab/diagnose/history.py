@@ -138,6 +138,11 @@ class ClusterHistory:
         """Return the "down" period of each of these nodes that doesn't run at this time."""
         return [it for node in nodes if (it := self.period("down", node, at_us))]
 
+    def has_begun_to_stop(self, node: str, at_us: int) -> bool:
+        """Return whether the node is down at this time, or is in a slow shutdown."""
+        later = self.first("down", node, at_us)
+        return bool(self.period("down", node, at_us) or (later and later.has("signal") and later.start_us <= at_us))
+
     def not_down_at_the_end(self, nodes: Iterable[str]) -> list[str]:
         """Return those of these nodes that can still run at `end_us`."""
         return [it for it in nodes if not self.period("down", it, self.end_us)]

@@ -56,6 +56,7 @@ class Logged(Struct, frozen=True):
     bad_sum: str = ""  # A record has a wrong checksum.
     no_file: str = ""  # etcd finds no WAL file that fits its snapshot.
     database: str = ""  # The damage is in the database file.
+    in_bolt: str = ""  # A memory fault happens in the database library.
     behind: str = ""  # The database file is missing, or is older than the node's other data.
     hashes: str = ""  # The nodes have compared their data, and have found a difference.
     refuses: str = ""  # The node refuses a request because of the alarm CORRUPT.

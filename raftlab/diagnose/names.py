@@ -30,7 +30,7 @@ Mark = Literal[
     # These marks show how another node replaces the leader.
     "election", "new_leader", "step_down",
     # `inference` gives these marks to the periods "search" and "down".
-    "first_try", "lost_majority", "last_try", "work",
+    "first_try", "lost_majority", "last_try", "work", "signal",
     # `cases` adds these marks when it compares cases.
     "alone",  # A node begins to search for a leader during this trouble.
     "also_wakes", "before_also_wakes",  # A second node that hung logs its lines after and before the gap.
@@ -50,5 +50,6 @@ Mark = Literal[
     "restored_too", "rival", "second_win", "shut_out", "slow", "snapshot", "start_in_alarm", "start_with_old_data",
     "starts_alone", "still_logs", "still_slow", "timeout", "unblocked", "update", "vote_request", "voter_crash",
     "voter_signal", "wakes", "without_tls", "own_id", "costly", "empty_vote", "stuck", "arrival", "quiet_winner",
+    "slow_stop", "new_start",
 ]  # fmt: skip
 """A mark gives a name to an event that belongs to a case or to a period."""

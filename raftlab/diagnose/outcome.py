@@ -47,7 +47,7 @@ class CaseOutcome(Struct, frozen=True):
     """An outcome says how a case ended.
 
     With `WORKS_AGAIN`, `sign` proves the end, and `nodes` are the nodes that work again, perhaps with new IDs.
-    With `RECONNECTED`, `sign` is the new connection.
+    With `RECONNECTED`, `sign` is the new connection, and `nodes` has the owner of the certificate.
     With `REMOVED` and `PERHAPS_REPAIRED`, `sign` is a later start that was perhaps a repair, or None.
     In these two states, `nodes` are all nodes that started later.
     """
@@ -81,6 +81,8 @@ def outcome_of(case: Case, system: System) -> CaseOutcome:
         return CaseOutcome(State.REMOVED, start, nodes)
     if case.is_back or start:
         return CaseOutcome(State.PERHAPS_REPAIRED, start, nodes)
+    if connection := _connection_just_before_the_end(case):
+        return CaseOutcome(State.RECONNECTED, connection, (connection.node,))
     can_be_harmless = case.kind == "new-database" and not case.has("last_restored")
     if not until or case.has("corrected") or can_be_harmless:
         return CaseOutcome(State.NOTHING_TO_SAY)
@@ -106,6 +108,21 @@ def _connection_after_refusals(case: Case) -> Sign | None:
             return None
         found.append(connection)
     return max(found, key=lambda it: it.position)
+
+
+def _connection_just_before_the_end(case: Case) -> Sign | None:
+    """Return the last new connection, if the owner of a certificate without `clientAuth` is no longer refused.
+
+    If the files go on, the missing refusals prove more: see `RepairFacts.refusals_have_stopped`.
+    """
+    history, owner = case.history, case.marks.get("owner")
+    if case.kind != "key-usage" or not owner or case.connection.owners or history.end_us > case.last.at_us + SLACK:
+        return None
+    last_us = {it.node: it.at_us for it in case.signs}
+    found = [
+        it for node, at_us in last_us.items() if (it := history.first_about("connected", node, at_us, by=owner.node))
+    ]
+    return max(found, key=lambda it: it.position) if len(found) == len(last_us) else None
 
 
 def undoing(case: Case) -> tuple[Change, ...]:

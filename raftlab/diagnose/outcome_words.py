@@ -33,11 +33,11 @@ def how_all_ended(known: Evidence, cases: list[Case]) -> str:
     outcomes = [known.outcomes[it] for it in cases]
     if outcomes[-1].state is State.RECONNECTED:
         text = tr(
-            "At {time}, other nodes connect to {nodes} again. "
+            "At {time}, other nodes are connected to {nodes} again. "
             "Perhaps this trouble has ended, but the files end too soon to prove it."
         )
         time = known.time(max(it.sign.at_us for it in outcomes if it.sign))
-        return fill(text, {"time": time, "nodes": sorted({it.node for it in cases})})
+        return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
     starts = [start for it in cases if (start := later_start(it, known.outcomes[it]))]
     if not starts and not outcomes[-1].works_again:
         return _no_end(known, cases) if outcomes[-1].state is State.NO_SIGN_OF_AN_END else ""

@@ -104,7 +104,7 @@ def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:
     """
     history = known.history
     changes = (it for it in history.all("new-leader") if it.peer not in ("", it.node))
-    found = [it for it in changes if is_handover(history, it) and not history.period("down", it.peer, it.at_us)]
+    found = [it for it in changes if is_handover(history, it) and not history.has_begun_to_stop(it.peer, it.at_us)]
     if history.simulated or not found or (len(found) == 1 and found[0].at_us < trouble_us - JUST_BEFORE):
         return ""
     one = tr("At {time}, {old} transferred its leadership to {new}.")

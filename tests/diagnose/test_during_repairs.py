@@ -62,7 +62,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("one-brief-leader", "until n1 won at 16:03:04, no new leader lasted", "each new leader stepped down"),
         ("leader-stays-cut-off", "n2 was probably cut off", "running and not paused"),
         ("leader-stays-cut-off", "first: Test the connections between n2 and", "lost its majority"),
-        ("delay-like-clock-difference", "A network delay can also cause this warning", "Let the time service"),
+        ("delay-like-clock-difference", "The network or the nodes were probably slow", "clock"),
         ("damaged-wals-after-restore", "one directory of each node in the same command", "one directory at a time"),
         ("damaged-wals-after-restore", "Lines that begin with `#` don't run", "run the command for each of them"),
         ("damaged-wals-after-restore", "for example from before and after a restore", "each with its own keys"),

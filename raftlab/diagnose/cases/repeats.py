@@ -112,8 +112,10 @@ def _is_part_of(main: Case, case: Case, *, stops_once: bool) -> bool:
             return not case.election.was_cut_off
         case "one-way-network", "cut-off" if case.node == main.node:  # On a slow link, the same requests arrive later.
             return main.start_us - JUST_BEFORE <= case.start_us and case.end_us <= main.end_us
-        case "late-answers", "many-elections":
+        case "late-answers", "many-elections" | "votes-refused":
             return case.is_during(main, REPORT_DELAY)
+        case "late-answers", "clock-difference":  # etcd counts the network delay as a difference between the clocks.
+            return case.is_during(main, SAME_TROUBLE)
         case "returning-node", "many-elections" if main.has("failed"):
             # The old leader still looks for a new one. The failed connection is a better hint than the timeouts.
             follows_soon = 0 <= case.start_us - main.end_us < SAME_TROUBLE

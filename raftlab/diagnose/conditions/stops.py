@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from msgspec.structs import replace
+
 from raftlab.core.model import original_name
 from raftlab.core.quorum import majority
 from raftlab.diagnose.case import Case, is_handover
@@ -36,7 +38,7 @@ def done_by_raftlab(case: Case) -> bool:
 def add_transfer(case: Case) -> None:
     """Add that a leader tries to transfer its leadership when it shuts down, and add a success."""
     history = case.history
-    if case.mark("handover", history.first("handover", case.node, case.start_us, case.start_us + SLACK)):
+    if case.mark("handover", history.first("handover", case.node, case.start_us, case.first.at_us + SLACK)):
         new = history.first("new-leader", ANY_NODE, case.start_us, case.end_us)
         case.mark("next_leader", new if new and is_handover(history, new) else None)
 
@@ -69,13 +71,15 @@ def find_crash_of_all(case: Case) -> bool:
         return False
     case.end_us = max(it.end_us for it in downs)
     case.marks.pop("stop", None)  # An earlier stop of this node is a separate case.
+    if case.first.unseen and not case.first.observer and history.began_us(back) > case.start_us + SLACK:
+        case.mark("new_start", case.first)  # This start has failed, so the restart comes later.
     case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
     return True
 
 
 def find_time_without_majority(case: Case) -> bool:
     """Find the time after the node's stop in which the running voters are no majority."""
-    history = case.history
+    history, case.start_us = case.history, case.first.at_us
     downs = history.down_at(case.voters, case.start_us)
     if len(case.voters) < 2 or case.node not in case.voters or len(case.voters) - len(downs) >= case.majority:
         return False
@@ -83,6 +87,8 @@ def find_time_without_majority(case: Case) -> bool:
     start = _start_with_other_voters(case, needed.end_us)
     case.end_us = start.at_us if start else needed.end_us
     case.marks = {"first": case.first}
+    if case.mark("signal", case.first.marks.get("signal")):
+        case.marks["slow_stop"] = replace(case.first, marks={})
     case.mark("back", start or needed.marks.get("back"))
     case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
     first_stops = {it.node: it for it in reversed(_stops_of_voters(case))}

@@ -17,8 +17,12 @@ from raftlab.diagnose.windows import EVER, LAST_MOMENT, LOCK_WARNING, MOMENT, RE
 
 _RAFT_WORK: Final = ("election", "voted", "refused-lease", "follows", "leads")
 _SIGNS_OF_A_RUNNING_NODE: Final = ("election", "follows", "leads", "connected", "unreachable", "restarted")
+_CLOSES_CONNECTION: Final = re.compile("failed to read .* on stream .*context canceled")
+"""Matches the line in which etcd itself closes a connection to another node."""
 _LONGEST_SHUTDOWN: Final = 10 * SECOND
 """If a file begins less than this before its process ends, the line about a signal can be missing."""
+_QUICK_SHUTDOWN: Final = SECOND // 2
+"""If a node leaves Raft within this time after its signal, it counts as down from the signal on."""
 
 
 def downs(history: ClusterHistory, node: str, own: list[Sign]) -> list[Sign]:
@@ -66,7 +70,7 @@ def _end_at(history: ClusterHistory, sign: Sign, started_us: int) -> Sign | None
     """
     node, is_fatal = sign.node, sign.logged.fatal
     if sign.name == "signal":
-        return _down(history, node, sign, "signal")
+        return _down_after_signal(history, sign)
     if sign.name == "ended" and (history.is_own_raft or sign.position in history.commanded):
         return _down(history, node, sign, "sudden")
     first = history.first("line", node) or sign
@@ -89,6 +93,22 @@ def _end_at(history: ClusterHistory, sign: Sign, started_us: int) -> Sign | None
     would_show_signal = has_start or first.at_us < sign.at_us - _LONGEST_SHUTDOWN
     proof = _first_refusal(history, node, started_us, sign.at_us) or sign
     return _down(history, node, proof, "sudden" if would_show_signal else "unknown", unseen=True)
+
+
+def _down_after_signal(history: ClusterHistory, signal: Sign) -> Sign:
+    """Return a "down" period that begins when the node leaves Raft, or else at the signal.
+
+    etcd first waits for the open requests of its clients, often for 7 s. In this time, it still confirms entries.
+    After such a slow shutdown, the period has the mark "signal", and `start_us` is the time of the signal.
+    """
+    node, ended = signal.node, history.first("ended", signal.node, signal.at_us)
+    period = signal.at_us, ended.at_us if ended else EVER
+    own = (it for it in history.all("line", node, *period) if _CLOSES_CONNECTION.search(it.logged.text))
+    proofs = next(own, None), history.first_about("connection-broke", node, signal.at_us - MOMENT, period[1])
+    leaves = min(filter(None, proofs), key=lambda it: it.at_us, default=signal)
+    if leaves.at_us <= signal.at_us + _QUICK_SHUTDOWN:
+        return _down(history, node, signal, "signal")
+    return replace(_down(history, node, leaves, "signal"), start_us=signal.at_us, marks={"signal": signal})
 
 
 def _is_from_a_second_process(history: ClusterHistory, end: Sign, *, has_just_started: bool) -> bool:

@@ -1,7 +1,7 @@
 """Find the periods in which a picture shows a node as down or paused.
 
 `inference.stops` decides when a node is down for the findings. This module adjusts these times for pictures.
-For example, a node counts as down from its signal on, but a picture shows it running until its process ends.
+For example, a node can count as down from its signal on, but a picture shows it running until its process ends.
 """
 
 from __future__ import annotations

@@ -56,7 +56,7 @@ signs:
   disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', '(?P<write_fails>failed to save Raft hard state)…input/output error', 'no space left on device|(?P<read_only>read-only file system)|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']
   no-memory: ['cannot allocate memory|out of memory']
-  memory-fault: ['^fatal: fatal error: fault']
+  memory-fault: ['^fatal: (?P<error>fatal error: fault)(?P<in_bolt> \(in bolt\))?']
   aborted: ['^fatal: (?P<signal>SIG[A-Z]+): ']
   no-access: ['^fatal: error listing data dir: {directory…}', '^fatal: failed to list data directory \(dir: (?P<directory>.+?), error: ', '^fatal: …(error listing data dir|failed to list data dir|cannot (access|write to) \w+ directory|/member…(permission denied|operation not permitted|(is|not) a directory))']
   alarm-removed: ['alarm disarmed']
@@ -686,7 +686,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   request-failed: [{text: "Read the failed request in the log file. Find the client that sends this request."}]
   cleanup-fails: [{text: "Check {node}'s free disk space, and the size of its database.", command: "df -h; etcdctl --endpoints={client_url} endpoint status -w table"}]
   memory-fault:
-    - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
+    - text: "{?!in_bolt}Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps."
       reason: etcd's database library is called `bolt`. It can cause a memory fault if the database file is too short.
     - *copy
     - text: "If somebody has just moved or copied {node}'s data to its current place, check whether the original is complete. If so, start {node} with the original."
@@ -946,7 +946,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
-    - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
+    - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on.
+      stops: [voters]
+      risk: "Risk: while a node is cut off, the restart of another node can stop all writes for a while. If the cut-off node's old certificate and key are still valid, put them back first. If the node becomes healthy, keep them until after the last restart."
+      reason: etcd reads the CA file only at its start. So a node can stay cut off until you have restarted all other nodes.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
       stops: [voters]
       reason: If you use kubeadm, run `kubeadm certs renew all`.

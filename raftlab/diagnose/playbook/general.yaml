@@ -139,9 +139,12 @@ advice:
     - text: "Check each switch, firewall or proxy that all nodes use. Look for changes at {time} or shortly before."
     - *network
   broken-link:
-    - text: "Test the connection between {nodes}, in both directions."
+    - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
+    - &test-link
+      text: "{?!has_recovered}Test the connection between {nodes}, in both directions."
       command: *connect
       reason: "This command tests the connection to {node}. Run it on {first}. Then run it on {node}, with the address of {first}."
+    - {<<: *test-link, text: "{?has_recovered}If the trouble goes on or returns, test the connection between {nodes}, in both directions."}
   mute-leader: [*network]
   no-majority:
     - {<<: *hangs, text: "{?added}Check that {quiet}'s machine and its process are running."}

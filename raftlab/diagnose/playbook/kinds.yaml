@@ -799,8 +799,8 @@ no-memory:
   steps: {<<: *line-steps, new_leader: *leads}
 memory-fault:
   until: works-again
-  headline: "{node} crashed with a memory fault. A damaged database file can cause this."
-  together: "{nodes} crashed with memory faults. Damaged database files can cause this."
+  headline: ["{?in_bolt}{node} crashed while it read its database file. This file was probably damaged.", "{node} crashed with a memory fault. A damaged database file can cause this."]
+  together: ["{?in_bolt}{nodes} crashed while they read their database files. These files were probably damaged.", "{nodes} crashed with memory faults. Damaged database files can cause this."]
   effect: *start-fails
   steps: *fatal-steps
 no-access:
@@ -974,8 +974,10 @@ all-ended:
     - "The first node stopped at {time} or earlier."
   steps:
     first: &seen-to-end "{observer} loses its connection to {node}."
+    new_start: "{node} begins a new start. So its old process has ended before this time."
     back: "{node} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
+    alive: "{?unseen}{alive} is still running."
 majority-lost:
   only_restart: back
   traits: [needs-only-a-start, stops-writes, spares-the-node]
@@ -996,13 +998,14 @@ majority-lost:
     - "{?back_by_force}From about {time} on, nobody could write. {back} started its own cluster {length} later."
     - "{?back.restored}From about {time} on, nobody could write. {back} started from a restored snapshot {length} later."
     # A node can run without answering, and a node without a log file can be down. So a start doesn't prove the end.
-    - "{?stays_without_leader}{?back}From about {time} on, nobody could write for at least {length}. The files show no new leader."
+    - "{?stays_without_leader}{?back}From about {time} on, nobody could write. The files show no new leader after that."
     - "From about {time} on, nobody could write for at least {length}.{?back}"
     - "{?unseen}{?runs_again}This began at {time} or earlier. Since then, nobody can write. {alone} restarted, but found no majority."
     - "{?unseen}This began at {time} or earlier. Since then, nobody can write."
     - "{?runs_again}From about {time} on, nobody can write. {alone} restarted, but found no majority."
     - "From about {time} on, nobody can write."
   steps:
+    slow_stop: "{node} got a signal at {signal.time}, but stops only now. Without {down_first}, too few nodes are running."
     first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
     stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."

@@ -47,7 +47,7 @@ class DataFacts:
     def with_bad_database(self) -> list[str]:
         """The nodes that can't start because their database is damaged, missing or too old.
 
-        A memory fault counts too. Its advice first tells the user to rule out other causes.
+        A memory fault counts too. If its cause is unclear, its advice first tells the user to rule out other causes.
         """
         signs = self._history.all("damaged-files")
         page_errors = ("freepages", "invalid page", "invalid freelist")  # not translated

@@ -174,7 +174,7 @@ addnew-34:
 halftls-35:
 - n3 expected TLS, but got connections without TLS. n2 could not connect to it.
 shortdb-35:
-- n4 crashed with a memory fault. A damaged database file can cause this.
+- n4 crashed while it read its database file. This file was probably damaged.
 swap-34:
 - n2 and n3 had swapped their data directories or their addresses.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.

@@ -23,6 +23,10 @@ _GO_STOPS: Final = re.compile(
     rb"|SIG[A-Z]+: "
 )
 """Go itself prints these lines, and then ends the process."""
+_FAULT: Final = "fatal error: fault"  # not translated
+_CALL_IN_BOLT: Final = re.compile(rb"\S*/b?bolt\.")
+_FIRST_CALLS: Final = 14
+"""After a fault, this many lines show the innermost calls. Later lines can belong to other goroutines."""
 
 
 def take(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
@@ -47,6 +51,8 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
         if not (reason or wrapping.stamp):
             facts.lines[-1].fact.is_untimed = True
         return NOTHING_NEW if reason and _repeats_a_panic(facts, text) else reason
+    if _CALL_IN_BOLT.match(line):
+        _add_place_of_fault(facts, number)
     found = BARE_MATTERS.match(line) if wrapping.stamp else None
     if found is None:
         return NOT_RAFT if wrapping.stamp else NOT_ETCDS
@@ -54,6 +60,13 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
     if found["server"]:
         return _server(facts, number, text, "", wrapping)
     return _raft(facts, number, text, "", wrapping)
+
+
+def _add_place_of_fault(facts: FileFacts, number: int) -> None:
+    """If a fault comes just before this line, add to its text that it has happened in the database library."""
+    last = facts.lines[-1].fact if facts.lines else None
+    if last and last.args == (_FAULT,) and number <= last.line + _FIRST_CALLS:
+        last.args = (f"{_FAULT} (in bolt)",)  # not translated
 
 
 def _repeats_a_panic(facts: FileFacts, text: str) -> bool:
