@@ -1,8 +1,8 @@
 """Clients: which node they ask, and what they do when no answer comes (dissertation 6.1, 6.3).
 
 A client without a session sends each request only once. A client with a session sends one request at a time, and
-repeats it until it gets an answer. If a follower says which node leads, the client asks that node. If no answer comes
-in time, the client asks another node.
+repeats it until it gets an answer. If a follower says which node leads, the client asks that node. If a node knows
+no leader, the client asks the next node at once. If no answer comes in time, the client also asks the next node.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from raftlab.core.events import ClientAnswered, ClientAsked, RetryScheduled, Tur
 from raftlab.core.model import LEADER, UP
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster, Node, Request
+    from raftlab.core.model import Cluster
     from raftlab.sim.simulation import Simulation
 
 _MOST_HINTS = 3
@@ -74,22 +74,17 @@ def ask(
         else:
             step.rules.accept_proposal(step, text, client, sequence, retry_us is not None)
         step.finish()
-        hint = _redirection(cluster, node) if retry_us is not None and reads is None else None
-        if hint is None:
+        if retry_us is None or reads is not None or node.role is LEADER or cluster.parameters.forward_proposals:
             break
-        sent_by = sent_by or target
-        target, cause, next_us = hint, asked, None
+        following = node.leader or _node_after(cluster, node.name)
+        if following is None or following == node.name or cluster.nodes[following].status is not UP:
+            break
+        sent_by = (sent_by or target) if node.leader else None
+        target, cause, next_us = following, asked, None
     if retry_us is not None and any(it.sequence == sequence for it in cluster.clients[client].outstanding):
         due_us = now_us + retry_us
         simulation.emit(RetryScheduled(now_us, None, cause, None, client, due_us))
         simulation.retry_at(client, due_us)
-
-
-def _redirection(cluster: Cluster, node: Node) -> str | None:
-    """Return the running leader to which a node sends a client with its command, or None."""
-    if node.role is LEADER or cluster.parameters.forward_proposals or node.leader in (None, node.name):
-        return None
-    return node.leader if cluster.nodes[node.leader].status is UP else None
 
 
 def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
@@ -97,17 +92,17 @@ def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
     cluster = simulation.cluster
     for request in cluster.clients[client].outstanding:
         if request.retry_us is not None:
-            target = _another(cluster, request)
+            target = _node_after(cluster, request.asked)
             ask(
                 simulation, client, request.text, target, now_us, cause,
                 reads=request.reads, retry_us=request.retry_us, sequence=request.sequence,
             )  # fmt: skip
 
 
-def _another(cluster: Cluster, request: Request) -> str | None:
+def _node_after(cluster: Cluster, asked: str | None) -> str | None:
     """Choose the running node that comes after the one that the client asked last. Return None if no node runs."""
     running = sorted(node.name for node in cluster.nodes.values() if node.status is UP)
     if not running:
         return None
-    after = [name for name in running if request.asked is not None and name > request.asked]
+    after = [name for name in running if asked is not None and name > asked]
     return after[0] if after else running[0]

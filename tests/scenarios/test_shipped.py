@@ -235,12 +235,12 @@ def test_check_quorum() -> None:
 
     (down,) = run.all(e.BecameFollower, rule="check_quorum")
     assert down.node == "n1"
-    assert 2 < down.at_us / 1e6 < 2.4
-    assert set(run.leaders(2)) in ({"n3"}, {"n4"}, {"n5"})
-    assert run.all(e.ClientAnswered, 2.2, 4, outcome="ok")
-    # Without it, the old leader takes requests for as long as it is cut off.
-    alone = changed("check-quorum", check_quorum=False, pre_vote=False)
-    assert not alone.all(e.BecameFollower, 2, 2.45, node="n1")
+    assert run.leaders() == ["n1", "n2"]
+    assert [(it.node, it.outcome) for it in run.all(e.ClientAnswered)] == [("n1", "refused"), ("n2", "ok")]
+    # Without the rule, the old leader accepts the command, and never answers.
+    alone = changed("check-quorum", check_quorum=False)
+    assert not alone.all(e.BecameFollower, 1, node="n1")
+    assert [(it.node, it.outcome) for it in alone.all(e.ClientAnswered)] == [("n2", "ok")]
 
 
 def test_leadership_transfer() -> None:
@@ -250,7 +250,7 @@ def test_leadership_transfer() -> None:
     (leader,) = run.all(e.BecameLeader, 2)
     assert leader.node == "n3"
     assert leader.at_us < 2_100_000
-    assert run.committed(2.1, 4) == 19  # The client sends a command every 100 ms.
+    assert {it.commit_index for it in run.cluster.nodes.values()} == {12}
 
 
 def test_transfer_aborted() -> None:

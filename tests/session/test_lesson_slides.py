@@ -731,7 +731,7 @@ def test_a_hall_can_vote_on_the_commands_of_a_task() -> None:
 
     it.press("pagedown")
 
-    assert it.view().scene.question.options == ("`add x 1`", "`if x==1 then x=2`", "`if x==2 then x=2`", "`x=2`")
+    assert it.view().scene.question.options == ("`add x 1`", "`if x==1 then x=2`", "`if x==2 then x=2`")
     assert "Hands up for A!" in words_on(it.view())
 
 
@@ -748,3 +748,23 @@ def test_the_heartbeat_with_the_commit_index_stays_in_the_picture(caption: str) 
     at = next(at for at, it in enumerate(show.beats) if it.sentence.startswith(caption))
 
     assert [it.flight.text for it in show.scene(at, show.result_ms(at)).flying] == ["heartbeat"]
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "question"),
+    [
+        ("exactly-once", "safe-command", "Which command do you send?"),
+        ("uses", "take-the-lock", "Which command do you send?"),
+        ("uses", "token", "Which command do you send first?"),
+    ],
+)
+def test_the_bottom_line_of_a_vote_on_commands_says_only_what_comes_next(lesson: str, step: str, question: str) -> None:
+    it = step_of(lesson, step)
+    it.player.go(it.part.task.last_slide)
+    assert it.view().keys == (("PageDown", "start the vote"),)
+    assert it.view().scene.slide.sheet.reason == question
+
+    for _ in it.view().scene.question.options:
+        it.press("pagedown")
+        assert not it.view().keys
+        assert not any(covers(*pair) for pair in combinations(texts(it.view()), 2))

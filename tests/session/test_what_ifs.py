@@ -19,6 +19,7 @@ from raftlab.session.parts import recorded, scenario_part
 from raftlab.session.presenter import Presenter
 
 FAST_JOINT = "tests/data/stories/joint-fast.yaml"
+TWO_CUT_OFF = "tests/data/stories/two-nodes-cut-off.yaml"
 
 
 def presenter_after(name: str, caption: str, keys: str) -> Presenter:
@@ -464,7 +465,7 @@ def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down()
             "2 c > > > >",
             "Leader n3 reaches no majority, so it can't commit new entries.",
         ),
-        ("check-quorum", "n1 steps down", "x > >", "The client still has no result."),
+        (TWO_CUT_OFF, "n1 steps down", "x > >", "The client still has no result."),
         (
             "slow-disk",
             "372 entries",
@@ -506,7 +507,7 @@ def test_a_leader_says_why_it_refuses_a_command_during_a_transfer() -> None:
 
 
 def test_without_check_quorum_the_leader_steps_down_only_after_the_partition() -> None:
-    timeline = presenter_after("check-quorum", "", "o").player.show.timeline
+    timeline = presenter_after(TWO_CUT_OFF, "", "o").player.show.timeline
     beats = find_beats(timeline, 0, len(timeline)).beats
 
     assert [it.kind for it in beats if it.is_about("down.")] == ["down.term"]
@@ -529,11 +530,11 @@ def test_the_key_o_jumps_to_the_moment_before_the_rule_matters(name: str) -> Non
 def test_without_check_quorum_a_caption_says_that_the_leader_stays() -> None:
     scene = scene_after("check-quorum", "cut off", "o >")
 
-    assert scene.sentence == "n1 has no majority, but it stays the leader."
+    assert scene.reason == "n1 has no majority, but it stays the leader of term 1."
 
 
 def test_without_check_quorum_the_picture_has_room_for_all_deleted_entries() -> None:
-    scene = scene_after("check-quorum", "", "o > > > > > >")
+    scene = scene_after(TWO_CUT_OFF, "", "o >")
     frame = Drawing(DARK).frame(scene)
 
     assert len(scene.after.deleted) == 4
@@ -541,7 +542,7 @@ def test_without_check_quorum_the_picture_has_room_for_all_deleted_entries() -> 
 
 
 def test_nodes_that_delete_many_entries_each_delete_this_number() -> None:
-    scenario = open_scenario("check-quorum")
+    scenario = open_scenario(TWO_CUT_OFF)
     *script, heal = scenario.script
     longer = replace(scenario, script=(*script, replace(heal, at_us=4_000_000)), end_us=5_000_000)
     timeline = recorded(replace(longer, off=(scenario.without,))).timeline
@@ -551,15 +552,15 @@ def test_nodes_that_delete_many_entries_each_delete_this_number() -> None:
 
 
 def test_a_heartbeat_shows_whom_the_leader_reaches_before_it_steps_down() -> None:
-    scene = scene_after("check-quorum", "cut off", ">")
+    scene = scene_after(TWO_CUT_OFF, "cut off", ">")
 
     assert [(it.flight.text, it.flight.target) for it in scene.flying] == [("heartbeat", "n2")]
 
 
 def test_a_caption_says_that_an_action_drops_the_partition_of_the_scenario() -> None:
-    assert "no longer cuts or repairs" in scene_after("check-quorum", "n1 commits", "3 c").reason
-    assert "no longer cuts or repairs" in scene_after("check-quorum", "cut off", "3 c").reason
-    assert "no longer cuts" not in scene_after("check-quorum", "delete", "3 c").reason
+    assert "no longer cuts or repairs" in scene_after(TWO_CUT_OFF, "n1 commits", "3 c").reason
+    assert "no longer cuts or repairs" in scene_after(TWO_CUT_OFF, "cut off", "3 c").reason
+    assert "no longer cuts" not in scene_after(TWO_CUT_OFF, "delete", "3 c").reason
 
 
 def test_a_transfer_leaves_no_gap_in_the_commands() -> None:
@@ -573,3 +574,20 @@ def test_the_vote_request_to_the_leader_has_an_arrow() -> None:
     frame = Drawing(DARK).frame(scene_after("leadership-transfer", "n3 asks the others", ""))
 
     assert "rival n3 n1" in {it.key for it in frame.still + frame.moving}
+
+
+def test_the_summaries_of_check_quorum_have_the_measured_times_of_both_runs() -> None:
+    part = scenario_part("check-quorum")
+    shows = [it.open().show for it in (part, part.without)]
+    times = [[it.timeline.time_of(at) for at in it.timeline.postings("ClientAnswered")][-1] for it in shows]
+    asked_us = shows[0].timeline.time_of(next(iter(shows[0].timeline.postings("ClientAsked"))))
+    with_rule, without = (round((it - asked_us) / 1000) for it in times)
+
+    assert f"after {with_rule} ms, instead of {without} ms" in shows[0].beats[-1].reason
+    assert f"after {without} ms, instead of {with_rule} ms" in shows[1].beats[-1].reason
+
+
+def test_a_transfer_shows_no_count_of_a_majority_while_it_waits_for_the_chosen_node() -> None:
+    scene = scene_after("leadership-transfer", "n3 confirms", "")
+
+    assert not scene.after.bars

@@ -515,3 +515,9 @@ def test_a_forwarded_command_without_a_session_is_not_repeated() -> None:
 
 def test_the_simulation_has_an_effect_for_each_command() -> None:
     assert set(_HANDLERS) == set(get_args(AnyCommand))
+
+
+def test_if_a_node_knows_no_leader_the_client_asks_the_next_node_at_once() -> None:
+    played = play("{nodes: 3, until: 100ms, script: [{at: 10ms, propose: {text: x=1, node: n2, retry: 1s}}]}")
+
+    assert [(it.at_us, it.node) for it in played.all(e.ClientAsked)] == [(10_000, it) for it in ("n2", "n3", "n1")]

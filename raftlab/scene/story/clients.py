@@ -108,7 +108,7 @@ class Clients:
             draft = Draft(tr("{node} isn't the leader. It says that {leader} leads.", node=name, leader=leader))
             walk.note_once(self._beat("client.hint", event, draft, words, leader))
         elif event.outcome == "refused" and name:
-            text = tr("{node} knows no leader, so the client must wait.", node=name)
+            text = tr("{node} knows no leader, so it refuses the request.", node=name)
             if walk.client_asking("client.again", name):
                 again = walk.noted("client.again", ClientBeat)[-1]
                 again.draft = Draft(again.draft.sentence, text)

@@ -92,8 +92,9 @@ def _task_slides(page: Slide, goal: str, step: LessonStep) -> list[Slide]:
         return [_with_caption(page, goal)]
     right = next((step.offer.index(it) for it in _proposed(step) if it in step.offer), 0)
     vote = Question(tuple(f"`{it}`" for it in step.offer), right, is_answered_later=True)
-    asked = replace(_with_caption(page, goal, tr("Which command do you send first?")), question=vote)
-    return [asked, *(_with_caption(page, it) for it in _chosen_commands(step))]
+    chosen = _chosen_commands(step)
+    which = tr("Which command do you send first?") if len(chosen) > 1 else tr("Which command do you send?")
+    return [replace(_with_caption(page, goal, which), question=vote), *(_with_caption(page, it) for it in chosen)]
 
 
 def _question(play: LessonPlay) -> Question:

@@ -189,6 +189,9 @@ class Offers:
 
     def task_hints(self, task: Task) -> tuple[Key, ...]:
         player = self.player
+        if not player.has_acted and player.current_beat.question and player.beat == task.last_slide:
+            # During the vote, the call for hands needs the bottom line.
+            return () if player.scene().calls_for_hands else (("PageDown", tr("start the vote")),)
         solution_follows = player.at_end if player.has_acted else player.beat == task.last_slide
         go_on = ("PageDown", tr("show a solution")) if solution_follows else GO_ON
         own = [COMMAND_HINTS[it] for it in task.allowed if it in COMMAND_HINTS and player.can_act]
