@@ -657,7 +657,9 @@ def test_a_full_story_keeps_the_crashes_and_restarts_that_later_beats_need(
     assert set(faults) <= {it.sentence for it in tell(lane.timeline, "broken rules").beats}
 
 
-@pytest.mark.parametrize("name", ["tests/data/stories/two-nodes-cut-off.yaml", "tests/data/stories/retry-at-follower.yaml"])
+@pytest.mark.parametrize(
+    "name", ["tests/data/stories/two-nodes-cut-off.yaml", "tests/data/stories/retry-at-follower.yaml"]
+)
 def test_a_follower_names_the_leader_in_only_one_beat(name: str) -> None:
     assert [it.kind for it in show(name).beats if "says that" in it.sentence] == ["client.hint"]
 

@@ -591,3 +591,13 @@ def test_a_transfer_shows_no_count_of_a_majority_while_it_waits_for_the_chosen_n
     scene = scene_after("leadership-transfer", "n3 confirms", "")
 
     assert not scene.after.bars
+
+
+def test_a_waiting_entry_follows_an_old_leader_that_steps_down() -> None:
+    show = presenter_after(TWO_CUT_OFF, "", "o >").player.show
+    scenes = (show.scene(1, at_ms) for at_ms in range(0, show.duration_ms(1), 50))
+    scene = next(it for it in scenes if it.change == 1 and [opacity for _, opacity in it.fading] == [1, 1])
+    frame = Drawing(DARK).frame(scene)
+
+    one, other = (it for it in frame.moving if getattr(it, "text", "") == "x=5" and it.key.startswith("entry n3"))
+    assert one.x == pytest.approx(other.x)

@@ -82,7 +82,10 @@ class Drawing:
             if any(isinstance(it, Text) and it.key.endswith("remark") and it.x < nodes_x for it in still):
                 moving = [it for it in moving if not is_trail(it)]  # A trail would cross these words.
         for flight, opacity in scene.fading:  # If the receiver moves, the message must not jump after it.
-            moving += (faded(it, opacity) for it in draw_flying(self.painting(scene.before), Flying(flight, 1))[1])
+            shapes = draw_flying(self.painting(scene.before), Flying(flight, 1))[1]
+            if flight.replaces and opacity == 1:  # This entry waits for a while, so it glides with its receiver.
+                shapes = between(shapes, draw_flying(self.painting(scene.after), Flying(flight, 1))[1], scene.change)
+            moving += (faded(it, opacity) for it in shapes)
         for flight in scene.arrived:
             moving += draw_arrived(self.painting(scene.nearer), flight)
         moving.sort(key=is_trail, reverse=True)  # Trails go first, so that they cross no label.
