@@ -91,8 +91,8 @@ class Answer(Struct, frozen=True):
         """The first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
 
-    def after_panic(self) -> Answer:
-        """Return the answer without its only broken rule, if the test's panic can explain this rule.
+    def after_abort(self) -> Answer:
+        """Return the answer without its only broken rule, if the test's abort can explain this rule.
 
         A panic can come between a change and its save. Then `defer Unlock()` records the change as unsaved.
         This breaks no rule, because the node never answers.

@@ -1,7 +1,4 @@
-"""Find the useful parts in the output of a Go test: a panic, or the goroutines after a timeout.
-
-In a Python test, an exception such as `IndexError` counts as a panic.
-"""
+"""Find the useful parts in the output of a Go test: a panic, or the goroutines after a timeout."""
 
 from __future__ import annotations
 
@@ -14,6 +11,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from raftlab.language import tr, tr_count
+from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.processes import SHOWN_BYTES, SHOWN_LINES, last_lines
 
 _MEGABYTE: Final = 1 << 20
@@ -31,12 +29,6 @@ _PANIC: Final = re.compile(
     r"(?m)^((?:panic|fatal error): .*\n)(?:(?!panic: |fatal error: ).*\n){1,10000}?goroutine .*\n((?:.+\n?)+)"
 )
 """Matches the first line of a panic or a fatal error, and the calls of the first goroutine below it."""
-_MISTAKE: Final = r"(?P<name>(?:Attribute|Index|Key|Name|Type|UnboundLocal|ZeroDivision)Error)"
-_EXCEPTIONS: Final = (
-    re.compile(rf'(?m)^  File "(?P<file>.+)", line (?P<line>\d+), in .*\n(?:    .*\n)*{_MISTAKE}\b.*\Z'),
-    re.compile(rf"(?m)^(?P<file>.+\.py):(?P<line>\d+): {_MISTAKE}$"),
-)
-"""Match the last call of an exception, as Python prints it and as pytest prints it."""
 
 
 class Goroutine(NamedTuple):
@@ -115,25 +107,7 @@ def _without_go_calls(stack: str) -> str:
     return re.sub(r"(?m)^(testing\.|runtime\.|panic\().*\n.*\n?", "", stack)
 
 
-class Panic(NamedTuple):
-    """The facts about a panic or a fatal error of a Go test, or about an exception of a Python test."""
-
-    place: str  # the innermost call in the user's code, such as "raft.go:12", or ""
-    is_in_recorder: bool  # whether the recorder has asked for an index that doesn't exist
-    is_fatal: bool = False  # whether Go prints "fatal error", for example after a second `Unlock`
-    exception: str = ""  # the name of Python's exception
-
-    def sentence(self) -> str:
-        """Return a sentence that says where the user's code panics, or ""."""
-        if self.exception:
-            return tr("The test stops with `{exception}` at {place}.", exception=self.exception, place=self.place)
-        text = (
-            tr("The test stops with a fatal error at {place}.") if self.is_fatal else tr("The test panics at {place}.")
-        )
-        return self.place and text.format(place=self.place)
-
-
-def go_panic(output: Path) -> tuple[str, Panic | None]:
+def go_panic(output: Path) -> tuple[str, Abort | None]:
     """Return the first lines of a Go panic or "", and its facts. Go's own timeout has no facts."""
     text = _with_all_stacks(output)  # After a fatal error, Go prints the stack of each goroutine.
     found = _PANIC.search(text)
@@ -145,20 +119,9 @@ def go_panic(output: Path) -> tuple[str, Panic | None]:
     return start, panic_facts(start, own[0].place if own else "")
 
 
-def python_panic(output: str) -> Panic | None:
-    """Return the facts about the exception at the end of `output`, or None if a test's own file raises it.
-
-    There, an exception can be a normal failure: `leaders[0]` raises `IndexError` if there is no leader.
-    """
-    found = next(filter(None, (it.search(output.rstrip()) for it in _EXCEPTIONS)), None)
-    if not found or "test" in (name := Path(found["file"]).name):
-        return None
-    return Panic(f"{name}:{found['line']}", is_in_recorder=False, exception=found["name"])
-
-
-def panic_facts(start: str, place: str) -> Panic | None:
+def panic_facts(start: str, place: str) -> Abort | None:
     """Return the facts about the panic that begins with `start`. Return None for other output."""
     if start.startswith("fatal error: "):  # not translated
-        return Panic(place, is_in_recorder=False, is_fatal=True)
+        return Abort(place, is_in_recorder=False, is_fatal=True)
     is_in_recorder = bool(re.match(r"(?s)panic: runtime error: index out of range.*/raftlab\.go:", start))
-    return Panic(place, is_in_recorder) if re.match(r"panic: (?!test timed out)", start) else None
+    return Abort(place, is_in_recorder) if re.match(r"panic: (?!test timed out)", start) else None

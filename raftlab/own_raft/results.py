@@ -72,7 +72,7 @@ class SavedResults:
         if not saved.failed:  # In an unfinished check, a later run of this test could have failed.
             errors = (it.result_error for it in self._runs_in(Path(saved.stem).parent) if it.is_placeholder)
             saved = replace(saved, result_error=next(errors, ""))
-        answer = recorded.answer.after_panic() if recorded.answer and saved.panic else recorded.answer
+        answer = recorded.answer.after_abort() if recorded.answer and saved.abort else recorded.answer
         return replace(saved, answer=answer, recording_error=recorded.recording_error)
 
     def all_runs(self, place: Path, recorded: list[Run]) -> list[Run]:
@@ -128,7 +128,7 @@ def _read_results(path: Path) -> list[Run]:
             run.result_error, run.recording_error = run.error, ""
         run.stem = run.stem and str(path.parent / run.stem)
         if run.panic_place is not None:
-            run.panic = panic_facts(run.output, run.panic_place)
+            run.abort = panic_facts(run.output, run.panic_place)
         if run.answer and (run.went_wrong or not run.answer.files):
             run.answer = None  # raftlab never saves this. A forged answer could make us open any file.
     return list(listed)

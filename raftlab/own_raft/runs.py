@@ -18,10 +18,12 @@ from msgspec import Struct, field
 
 from raftlab.core.errors import TraceError
 from raftlab.language import tr, tr_as
+from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.answer import Answer, Finding, check
-from raftlab.own_raft.go_output import Panic, go_panic, go_timeout, python_panic
+from raftlab.own_raft.go_output import go_panic, go_timeout
 from raftlab.own_raft.notes import NO_LEADER
 from raftlab.own_raft.processes import Process, last_lines
+from raftlab.own_raft.python_output import python_exception
 from raftlab.own_raft.suites import Tests, reported_result
 from raftlab.signals import without_signals
 
@@ -43,7 +45,7 @@ class Run(Struct):
     stem: str = ""  # the path of the run's files, without their endings
     waits_for_lock: bool = False  # whether a goroutine in the user's code waited for a lock at the timeout
     mistake: str = ""  # `recording_error` without its file and line, if it names a line
-    panic: Panic | None = None
+    abort: Abort | None = field(default=None, name="panic")
     checksum: int | None = None  # In a result file, this identifies the recording. Older versions saved none.
 
     @property
@@ -68,9 +70,9 @@ class Run(Struct):
 
     @property
     def needs_facts(self) -> bool:
-        """Return whether the end of the recording can explain a failure. A panic ends a run at any moment."""
+        """Return whether the end of the recording can explain a failure. An abort ends a run at any moment."""
         if self.result:
-            return self.failed and not self.panic
+            return self.failed and not self.abort
         return bool(self.answer and self.answer.advice.before_facts(has_failed=False))
 
     def shows_facts(self, *, is_alone: bool) -> bool:
@@ -113,7 +115,7 @@ class Run(Struct):
         """Check the recording, and return this run."""
         try:
             answer = check(*files)
-            self.answer = answer.after_panic() if self.panic else answer
+            self.answer = answer.after_abort() if self.abort else answer
         except TraceError as error:
             self.recording_error, self.mistake = str(error), error.message if error.line else ""
         return self
@@ -209,7 +211,7 @@ def _finish(run: Run, result: str) -> Run:
     run.result, run.output = result, last_lines(Path(run.stem + OUTPUT))
     if result == "failed":
         text, panic = go_panic(Path(run.stem + OUTPUT))
-        run.output, run.panic = text or run.output, panic or python_panic(run.output)
+        run.output, run.abort = text or run.output, panic or python_exception(Path(run.stem + OUTPUT))
     if result == "timeout":
         run.output, goroutines = go_timeout(Path(run.stem + OUTPUT))
         run.waits_for_lock = any(it.waits_for_lock for it in goroutines)

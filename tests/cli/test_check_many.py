@@ -3,6 +3,7 @@
 import gzip
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -15,8 +16,8 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.cli.check.reports import print_groups
 from raftlab.core.errors import RaftlabError
+from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.folders import on_all_cores
-from raftlab.own_raft.go_output import Panic
 from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import Run, _finish, ranked
 from raftlab.own_raft.suites import find_tests, why_not_together
@@ -781,6 +782,24 @@ def test_an_exception_in_the_raft_replaces_the_hint_about_a_follower(output: str
     assert ("`nextIndex`" in text) == (file == "test_raft.py")
 
 
+@pytest.mark.parametrize(
+    ("file", "command", "is_named"),
+    [
+        ("raft.py", "raft.py", True),
+        ("latest_raft.py", "latest_raft.py", True),
+        ("raft.py", "-m pytest -p no:cacheprovider test_start.py", True),
+        ("raft_test.py", "raft_test.py", False),
+    ],
+)
+def test_an_exception_in_a_library_names_the_call_in_the_raft(file: str, command: str, is_named: bool) -> None:
+    Path(file).write_text("import random\nrandom.choice([])\n")
+    Path("test_start.py").write_text("def test_start():\n    import raft\n")
+
+    text = raftlab("check -- sh -c", f"{sys.executable} {command}").stdout
+
+    assert re.findall("The test stops with .*", text) == [f"The test stops with `IndexError` at {file}:2."] * is_named
+
+
 @pytest.mark.parametrize(("options", "score"), [("--strict", 0), ("", 1), ("--strict --test good", 2)])
 def test_strict_gives_no_point_if_all_recordings_show_only_starts(options, score) -> None:
     Path("idle").write_text(recording("a down=true; a boot=5 down=false"))
@@ -847,7 +866,7 @@ def test_other_files_hide_no_advice() -> None:
 
 def test_a_saved_panic_is_not_blamed_on_a_follower_that_stays_behind() -> None:
     Path("a.jsonl").write_text(recording(f"{STORED}; a commit=1; c term=1"))
-    write_results([Run("A", result="failed", output="panic: oops", stem="a", panic=Panic("", False))], Path())
+    write_results([Run("A", result="failed", output="panic: oops", stem="a", abort=Abort("", False))], Path())
 
     assert "nextIndex" not in raftlab("check a.jsonl").stdout
 

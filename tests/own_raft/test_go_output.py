@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.own_raft.go_output import Panic, go_panic, go_timeout, parse_goroutines
+from raftlab.own_raft.aborts import Abort
+from raftlab.own_raft.go_output import go_panic, go_timeout, parse_goroutines
 
 
 @pytest.mark.parametrize(
@@ -121,10 +122,10 @@ def test_long_stacks_are_cut_and_leave_out_the_calls_of_go_itself(output: Path) 
 @pytest.mark.parametrize(
     ("error", "file", "expected"),
     [
-        ("panic: runtime error: index out of range", "raftlab.go", Panic("", True)),
-        ("panic: runtime error: index out of range", "my_raftlab.go", Panic("my_raftlab.go:4", False)),
-        ("panic: oops", "raftlab.go", Panic("", False)),
-        ("fatal error: sync: Unlock of unlocked RWMutex", "raftlab.go", Panic("", False, is_fatal=True)),
+        ("panic: runtime error: index out of range", "raftlab.go", Abort("", True)),
+        ("panic: runtime error: index out of range", "my_raftlab.go", Abort("my_raftlab.go:4", False)),
+        ("panic: oops", "raftlab.go", Abort("", False)),
+        ("fatal error: sync: Unlock of unlocked RWMutex", "raftlab.go", Abort("", False, is_fatal=True)),
     ],
 )
 def test_only_a_wrong_index_in_the_recorder_counts_as_its_panic(output: Path, error, file, expected) -> None:

@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
-from raftlab.own_raft.go_output import Panic
+from raftlab.own_raft.aborts import Abort
 from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import RESULTS, Run
 from raftlab.session.debug.source_lines import line_of
@@ -157,7 +157,7 @@ def test_the_page_shows_the_saved_result_of_a_test(tmp_path, changes, result, pa
 
 @pytest.mark.parametrize("changes", [DOUBLE_VOTE, f"{STORED}; c term=1; c log=1 unsaved=true"])
 def test_no_rule_hides_a_panic(tmp_path, changes):
-    save(tmp_path, changes, result="failed", panic=Panic("raft.go:12", False))
+    save(tmp_path, changes, result="failed", abort=Abort("raft.go:12", False))
 
     text = dropped(tmp_path)
 
@@ -166,7 +166,7 @@ def test_no_rule_hides_a_panic(tmp_path, changes):
 
 
 def test_a_panic_opens_first_and_gets_no_advice_about_missing_progress(tmp_path):
-    save(tmp_path, BEHIND, result="failed", panic=Panic("raft.go:12", False))
+    save(tmp_path, BEHIND, result="failed", abort=Abort("raft.go:12", False))
     (tmp_path / "other.jsonl").write_text(recording(BEHIND))
 
     text = dropped(tmp_path)

@@ -214,7 +214,7 @@ def _wrong_answers(page: str) -> list[str]:
 def _exit(runs: list[Run], *, has_run_tests: bool, has_wrong_history: bool) -> None:
     """Exit with the code for the worst result. If all is well, return."""
     if has_run_tests and not any(it.answer or it.error for it in runs):
-        if any(it.panic and it.panic.is_in_recorder for it in runs):
+        if any(it.abort and it.abort.is_in_recorder for it in runs):
             raise RaftlabError(tr("the recorder panicked, so no rule was checked. Check your function `raftlab()`"))
         raise RaftlabError(FAILED_UNRECORDED if runs and all(it.failed for it in runs) else NOTHING_RECORDED)
     if any(it.first or it.failed for it in runs) or has_wrong_history:
@@ -301,9 +301,9 @@ def _explain(shown: Run, groups: dict[str, list[Run]], offers_page: bool) -> Non
     if len(groups) > 1 and (shown.first or shown.failed or shown.needs_facts or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
     is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
-    if shown.panic and shown.panic.place:
-        say(shown.panic.sentence(), "")
-    if shown.panic and shown.first:
+    if shown.abort and shown.abort.place:
+        say(shown.abort.sentence(), "")
+    if shown.abort and shown.first:
         print_failure(shown)
         say(*wrapped(tr("This run also breaks a rule. One bug can cause both problems.")), "")
     if shown.waits_for_lock and not shown.first:  # A deadlock also stops elections and commits, so it comes first.

@@ -169,7 +169,7 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
             *(("p", it) for it in rule.otherwise),
             *(("p", f"• {it}") for it in rule.checklist),
         ]
-    parts.append(("p", run.panic.sentence() if run.panic else ""))
+    parts.append(("p", run.abort.sentence() if run.abort else ""))
     if run.answer:
         with_facts = run.shows_facts(is_alone=False)
         main, remarks = run.answer.paragraphs(with_facts=with_facts, has_failed=run.failed)

@@ -133,7 +133,7 @@ def print_failure(run: Run) -> None:
             "the lock while it waits for a channel, an RPC or a lock."
         )
         say(*wrapped(advice), "")
-    if run.panic and run.panic.is_in_recorder:
+    if run.abort and run.abort.is_in_recorder:
         advice = tr(
             "The panic happens while the recorder reads your state. Check the indexes in your function `raftlab()`. "
             "`Entry(i)` must work for each `i` from `First` to `Last`. "

@@ -117,7 +117,7 @@ class Check(Page):
         tested = {it.file: it for it in answers if (run := saved.find(it.file)) and run.result}
         answers = [*tested.values(), *join_nodes([it for it in answers if it.file not in tested])]
         self._runs = {it.file: saved.add_to(Run(it.file, it)) for it in answers}
-        answers = [it.answer for it in self._runs.values() if it.answer]  # A panic can change an answer.
+        answers = [it.answer for it in self._runs.values() if it.answer]  # An abort can change an answer.
         self._answers = sorted(answers, key=lambda it: _rank(it, self._runs[it.file]))
 
     def _show_progress(self, path: str) -> None:
@@ -264,13 +264,13 @@ def _end_table(answer: Answer) -> Element:
 
 
 def _test_result(run: Run, folder: Path) -> Child:
-    """Return how the test has ended. Add its saved output after a panic, or after a failure without a broken rule."""
+    """Return how the test has ended. Add its saved output after an abort, or after a failure without a broken rule."""
     if run.result_error:  # The reader doesn't know the folder in which the browser keeps the files.
         return tag("p.remarks", marked(screen_text(run.result_error.replace(f"{folder}/", ""))))
     if run.result not in _RESULT_TEXTS:
         return None
-    text = sentences(_RESULT_TEXTS[run.result].format(test=run.test), run.panic.sentence() if run.panic else "")
-    shows_output = run.panic or (run.failed and not run.first)
+    text = sentences(_RESULT_TEXTS[run.result].format(test=run.test), run.abort.sentence() if run.abort else "")
+    shows_output = run.abort or (run.failed and not run.first)
     output = "\n".join(map(screen_text, run.output.expandtabs(4).splitlines())) if shows_output else ""
     return tag("div.test-result", tag("b", screen_text(text)), tag("pre", output) if output else None)
 
