@@ -6,7 +6,9 @@ player's scene. The player has no clock: the caller says how much time has passe
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, Propose
 from raftlab.core.errors import CommandError
@@ -23,6 +25,9 @@ if TYPE_CHECKING:
     from raftlab.scene.show import Show
     from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
+
+_KEPT_MS: Final = 1_200
+"""People get this much time to see a kept picture."""
 
 
 class UserAction(NamedTuple):
@@ -59,7 +64,8 @@ class Player:
     """Plays the beats of one cluster.
 
     `beat` is the number of the current beat, and `at_ms` is the time within this beat. If `playing` is true, the beats
-    play automatically. Otherwise the player stops at the result of each beat.
+    play automatically. Otherwise the player stops at the result of each beat. A negative `at_ms` means that the
+    beat waits, while the player shows the picture from `keep_picture`.
 
     With `is_live`, the user's own actions can bring up the questions of `show` (see `live_questions`).
     """
@@ -74,6 +80,7 @@ class Player:
         self._moves = False  # The current beat hasn't reached its result yet.
         self._by_key = True  # A key has started the current beat, and not the end of the previous beat.
         self._presses = 0  # The user has pressed "next" this many times at the current question.
+        self._kept: Scene | None = None
         self._before: list[_Branch] = []  # Each action starts a new run. These are the earlier runs, oldest first.
         self._ahead: list[_Branch] = []  # `back` has left these later runs. The nearest one is last.
 
@@ -187,12 +194,26 @@ class Player:
 
     def scene(self) -> Scene:
         """Return the current picture."""
+        if self._kept and self.keeps_picture:
+            return self._kept
         question = self.current_beat.question
         if question is None or self.playing:
             return self.show.scene(self.beat, self.at_ms, by_key=self._by_key)
         count = len(question.options)
         lit = self._presses - 1 if 0 < self._presses <= count else None
         return self.show.scene(self.beat, self.at_ms, by_key=self._by_key, lit=lit, is_revealed=self._presses > count)
+
+    def keep_picture(self, scene: Scene) -> None:
+        """If a beat has just begun, let it wait for a moment, and show `scene` instead. Any step ends this wait."""
+        if self.moving and self.at_ms == 0:
+            now = self.scene()  # The progress bar and the questions must belong to the current run.
+            self._kept = replace(scene, beat=now.beat, terms=now.terms, unplayed=now.unplayed, question=None)
+            self.at_ms = -_KEPT_MS
+
+    @property
+    def keeps_picture(self) -> bool:
+        """Return whether the current beat still waits after `keep_picture`."""
+        return self.at_ms < 0
 
     def state(self) -> Cluster:
         """Return the cluster after the current beat."""

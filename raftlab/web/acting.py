@@ -25,13 +25,12 @@ from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.stage import Stage, calm
 
 if TYPE_CHECKING:
+    from raftlab.session.player import Player
     from raftlab.tutor.steps import LessonStep
 
 _FIRST_BUTTONS: Final = ("crash", "restart", "cut", "heal")  # A repair comes directly after its fault.
 _MORE_KEY: Final = CLUSTER_KEYS["more"].key
 _LONGEST_TEXT: Final = 200
-_NEWS_MS: Final = 1_200
-"""If a click skips ahead to a commit or to a new leader, the reader sees this picture for this time."""
 _WAYS: Final = {
     None: tr("Method: as usual"),
     "joint": tr("Method: joint consensus"),
@@ -45,7 +44,7 @@ class Acting:
     `cluster` returns the state that is shown. `give` runs a command, or raises a RaftlabError. `hold` pauses the
     animation while the reader chooses, and `resume` ends this pause after a refusal.
     In a lesson, `step` returns the current step, which limits the commands.
-    While `is_waiting` is true, the page must call `tick`.
+    If the picture is animated, `player` returns its player.
     """
 
     def __init__(
@@ -55,29 +54,19 @@ class Acting:
         hold: Callable[[], object] = lambda: None,
         step: Callable[[], LessonStep] | None = None,
         resume: Callable[[], object] = lambda: None,
+        player: Callable[[], Player] | None = None,
     ) -> None:
         self.cluster, self._give, self._hold, self._step, self._resume = cluster, give, hold, step, resume
+        self._player = player
         self.question: Question | None = None
         self._asked = 0  # Each dialog gets a new number, so that the browser builds it again.
         self._refusals = 0  # Each refusal gets a new number, so that the browser moves the focus again.
         self._was_refused = False
-        self._clicked: AnyCommand | None = None  # This command waits for `_wait_ms`.
-        self._wait_ms = 0.0
+        self._last_click: AnyCommand | None = None
 
     def close(self) -> None:
-        """Close the open dialog, and forget a click that still waits."""
-        self.question, self._was_refused, self._clicked = None, False, None
-
-    @property
-    def is_waiting(self) -> bool:
-        """Return whether the command of a click waits."""
-        return self._clicked is not None
-
-    def tick(self, elapsed_ms: float) -> None:
-        """Give the command of a click when its waiting time is over."""
-        self._wait_ms -= elapsed_ms
-        if self._wait_ms <= 0:
-            self._give_clicked()
+        """Close the open dialog."""
+        self.question, self._was_refused = None, False
 
     # -- what `Menus` needs -------------------------------------------------------------------------------------------
 
@@ -107,14 +96,14 @@ class Acting:
 
     def picture(self, stage: Stage, scene: Callable[[], Scene], *, is_narrow: bool = False) -> Element:
         """Return the picture of the cluster, with nodes and links to click."""
-        link = partial(self._link, scene) if self.offers("link") and self.question is None else None
+        link = self._link if self.offers("link") and self.question is None else None
         sides = self.question.places if isinstance(self.question, Cut) else {}
         chosen = [name for name, side in sides.items() if side == 0]
-        return stage.view(scene, is_narrow=is_narrow, node=partial(self._node, scene), link=link, chosen=chosen)
+        return stage.view(scene, is_narrow=is_narrow, node=self._node, link=link, chosen=chosen)
 
-    def _node(self, scene: Callable[[], Scene], row: Row) -> tuple[str, Callable[[], object]] | None:
+    def _node(self, row: Row) -> tuple[str, Callable[[], object]] | None:
         """Return the label and the effect of a click on a node, or None if a click does nothing."""
-        name, question, click = row.name, self.question, partial(self._click, scene)
+        name, question = row.name, self.question
         if isinstance(question, Choice) and any(it.value == name and it.possible for it in question.options):
             return tr("Choose {name}", name=name), partial(question.then, name)
         if isinstance(question, Cut) and name in question.places:
@@ -124,35 +113,35 @@ class Acting:
         if question is not None:
             return None
         if row.status == "crashed" and self.offers("restart"):
-            return tr("Restart {name}", name=name), partial(click, Restart(name))
+            return tr("Restart {name}", name=name), partial(self._click, Restart(name))
         if row.status == "paused" and self.offers("resume"):
-            return tr("Let {name} run again", name=name), partial(click, Resume(name))
+            return tr("Let {name} run again", name=name), partial(self._click, Resume(name))
         if row.status != "crashed" and self.offers("crash"):
-            return tr("Crash {name}", name=name), partial(click, Crash(name))
+            return tr("Crash {name}", name=name), partial(self._click, Crash(name))
         if (row.status, row.role) == ("up", "follower") and self.offers("timer"):
-            return tr("Start an election on {name}", name=name), partial(click, SetTimer(name, 0))
+            return tr("Start an election on {name}", name=name), partial(self._click, SetTimer(name, 0))
         return None
 
-    def _link(self, scene: Callable[[], Scene], one: str, other: str, is_cut: bool) -> None:
-        self._click(scene, SetLink(one, other, both=True, cut=not is_cut))
+    def _link(self, one: str, other: str, is_cut: bool) -> None:
+        self._click(SetLink(one, other, both=True, cut=not is_cut))
 
-    def _click(self, scene: Callable[[], Scene], command: AnyCommand) -> None:
+    def _click(self, command: AnyCommand) -> None:
         """Give the command after the current step. If this step has a result that the picture lacks, show it first.
 
         Otherwise a leader's crash would seem to commit the entry that was waiting.
         """
-        if self._clicked != command:
-            self._give_clicked()
-        seen = _results(scene())
-        self._hold()
-        self._clicked, self._wait_ms = command, _NEWS_MS
-        if _results(scene()) <= seen:
-            self._give_clicked()
-
-    def _give_clicked(self) -> None:
-        command, self._clicked = self._clicked, None
-        if command is not None:
+        if self._player is None:
             self.give(command)
+            return
+        if self._player().keeps_picture and command == self._last_click:
+            return  # The reader can't see the effect of the first click yet.
+        seen = _results(self._player().scene())
+        self._hold()
+        step_end = self._player().scene()
+        self.give(command)
+        self._last_click = command
+        if _results(step_end) - seen:
+            self._player().keep_picture(step_end)
 
     # -- buttons and questions ----------------------------------------------------------------------------------------
 

@@ -204,6 +204,23 @@ def test_a_menu_in_a_lesson_opens_with_the_commit_that_has_already_happened():
     assert "Entry 2 (x=2, term 1) is marked as committed." in learner.view.text
 
 
+def test_a_click_in_a_lesson_shows_the_commit_before_the_crash():
+    learner = at("commit", "crash-it-now")
+    show, leader = learner.host.page._show, learner.play.session.state().leader().name
+    learner.give(Propose("x=2"), learner.play.session.state())
+    while "confirmations of `x=2`" not in show.players[0].scene().sentence:
+        learner.press("enter")
+
+    learner.use(f"Crash {leader}")
+    learner.send({"tick": 1000})
+
+    assert learner.play.session.state().leader() is None
+    assert "Entry 2 (x=2, term 1) is marked as committed." in learner.view.text
+    assert f"{leader} commits" in learner.view.text
+    learner.send({"tick": 1000})
+    assert f"{leader} crashes" in learner.view.text
+
+
 def test_two_clusters_side_by_side_have_rows_of_the_same_height():
     learner = at("split-votes", "narrow-or-wide", width=1366)
     learner.press("2", "enter")

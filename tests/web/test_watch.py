@@ -562,17 +562,52 @@ def test_a_phone_explains_the_terms_in_low_rows(count, is_explained):
     assert any(it.key == "about terms" for it in shapes) == is_explained
 
 
-def test_a_click_during_a_commit_shows_the_commit_before_the_crash():
+def crash_during_a_commit():
+    """Click on the leader n4 while its first entry still waits. Return the reader, the player and the beat."""
     reader = Reader("#/watch/leader-crash")
     player = reader.host.page._player
     player.go(next(at for at, it in enumerate(player.show.beats) if it.kind == "entry.commit") - 1)
     player.next()
     reader.send({"tick": 100})
-    leader = player.state().leader().name
+    beat = player.beat
+    reader.use("Crash n4")
+    return reader, player, beat
 
-    reader.use(f"Crash {leader}")
 
-    assert not player.has_acted
-    assert player.scene().after.row(leader).log[-1].state == "committed"
+def test_a_click_during_a_commit_shows_the_commit_before_the_crash():
+    reader, player, _ = crash_during_a_commit()
+
+    reader.send({"tick": 1000})
+
+    leader = player.scene().nearer.row("n4")
+    assert (leader.status, leader.log[-1].state) == ("up", "committed")
+    assert "n4 commits" in reader.view.text
     reader.wait()
-    assert f"{leader} crashes" in reader.view.text
+    assert "n4 crashes" in reader.view.text
+
+
+@pytest.mark.parametrize("then", ["home", "end", "Next", "Play", "Share", "Crash n4"])
+def test_a_click_during_a_commit_acts_at_this_commit_whatever_follows(then):
+    reader, player, beat = crash_during_a_commit()
+
+    reader.send({"key": then}) if then.islower() else reader.use(then)
+    reader.wait()
+
+    assert player.actions == [(beat, c.Crash("n4"))]
+    assert not reader.now["error"]
+
+
+def test_in_the_game_a_click_first_shows_the_election_that_it_skips():
+    reader = Reader("#/break/game")
+    reader.use("Your own experiment")
+    game = reader.host.page.room.game
+    reader.use("Start an election")
+    reader.use("n1")
+
+    reader.use("Crash n1")
+
+    assert game.run.commands[-1] == c.Crash("n1")
+    assert game.run.player.scene().nearer.row("n1").has_crown
+    assert "crashes" not in game.run.player.scene().sentence
+    reader.wait()
+    assert "n1 crashes" in reader.view.text

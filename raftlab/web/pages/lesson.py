@@ -55,6 +55,7 @@ class LessonPage(Page):
             self._show.hold,
             lambda: replace(play.step, allow=(*controls.allowed,)),
             self._show.resume,
+            player=lambda: self._show.players[play.session.focus],
         )
         self._stages = defaultdict[str, Stage](lambda: Stage(browser, fits=True))
         lessons = [it for group in course() for it in group.lessons]
@@ -79,11 +80,10 @@ class LessonPage(Page):
         return f"#/learn/{self._name}" + ("?step=last" if self.play.index == self.play.steps - 1 else "")
 
     def is_moving(self) -> bool:
-        return self._show.moving or self._acting.is_waiting
+        return self._show.moving
 
     def tick(self, elapsed_ms: float) -> None:
         self._show.tick(elapsed_ms)
-        self._acting.tick(elapsed_ms)
 
     def keys(self) -> Collection[str]:
         return self._keys()

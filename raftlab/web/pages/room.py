@@ -54,7 +54,9 @@ class RoomPage(Page):
 
     def __init__(self, browser: Browser, room: Room) -> None:
         self.room, self._browser, self._stage = room, browser, Stage(browser, fits=True)
-        self._acting = _GameActing(room.game.cluster, room.game.give, room.game.hold)
+        self._acting = _GameActing(
+            room.game.cluster, room.game.give, room.game.hold, player=lambda: room.game.run.player
+        )
         self._reminder = ""
 
     def address(self) -> str | None:
@@ -69,11 +71,10 @@ class RoomPage(Page):
         self._reminder = tr("Answer first: press `1` or `2`.")
 
     def is_moving(self) -> bool:
-        return self.room.is_moving() or self._acting.is_waiting
+        return self.room.is_moving()
 
     def tick(self, elapsed_ms: float) -> None:
         self.room.tick(elapsed_ms)
-        self._acting.tick(elapsed_ms)
 
     def _take(self, button: Button) -> None:
         self._acting.close()
@@ -148,7 +149,7 @@ class RoomPage(Page):
         scene = player.scene()
         # A phone has no room to spare. All pictures of one beat keep the same size.
         act = player.show.act(player.beat)
-        self._stage.has_rows_only = not any(it.bars or it.client for it in (act.start, act.end))
+        self._stage.has_rows_only = not any(it.bars or it.client for it in (act.start, act.end, scene.after))
         picture = self._acting.picture(self._stage, player.scene) if panel.can_act else self._stage.view(player.scene)
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (

@@ -29,7 +29,12 @@ class ScenarioPage(Page):
     def __init__(self, browser: Browser, address: Address) -> None:
         self._browser, self._name, self._stage = browser, address.name, Stage(browser)
         self._is_embedded = "embed" in address.options
-        self._acting = Acting(lambda: self._player.state(), lambda it: act_within_limits(self._player, it), self._hold)
+        self._acting = Acting(
+            lambda: self._player.state(),
+            lambda it: act_within_limits(self._player, it),
+            self._hold,
+            player=lambda: self._player,
+        )
         self._is_sharing, self._copied = False, ""
         self._chosen: int | None = None
         self._begin(address.options)
@@ -52,7 +57,7 @@ class ScenarioPage(Page):
     # -- what happens -------------------------------------------------------------------------------------------------
 
     def is_moving(self) -> bool:
-        return bool(self._replay.waiting) or self._player.moving or self._acting.is_waiting
+        return bool(self._replay.waiting) or self._player.moving
 
     def tick(self, elapsed_ms: float) -> None:
         player, beat = self._player, self._player.beat
@@ -62,7 +67,6 @@ class ScenarioPage(Page):
         player.tick(elapsed_ms)
         if player.beat != beat and player.scene().question:
             player.playing = False  # The animation waits until the reader answers.
-        self._acting.tick(elapsed_ms)
 
     def keys(self) -> Collection[str]:
         return ("home", "end")
