@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Final
 
 from msgspec import Struct
@@ -103,6 +104,12 @@ class Logged(Struct, frozen=True):
     chosen: str = ""  # The Raft group that the trace shows.
     news: str = ""  # The line of `group`.
     voted_for: str = ""  # The candidate that gets the node's vote in `group`.
+
+    @property
+    def tried_address(self) -> str:
+        """Return the IPv4 address and the port that a failed connection has tried, such as "10.0.0.2:2380", or ""."""
+        found = re.search(r"dial tcp ([\d.]+:\d+)", self.error)
+        return found[1] if found else ""
 
 
 NOTHING_LOGGED: Final = Logged()

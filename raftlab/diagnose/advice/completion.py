@@ -29,16 +29,28 @@ _SHARED_STEPS: Final = ("repeat-writes", "compare-hashes", "restart-watchers")
 
 def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
     """Return the findings with their final advice. Each pass sees the results of the earlier ones."""
-    findings = with_starts_for_a_majority(known, (with_third_voter(known, findings[0]), *findings[1:]))
-    main = with_removals(known, with_start_after_a_crash(known, findings))
+    main = with_third_voter(known, findings[0])
+    findings = with_starts_for_a_majority(known, (main, *findings[1:]))
+    main = with_start_after_a_crash(known, findings)
+    main = with_removals(known, main)
     others = [without_second_repair(it, main) for it in findings[1:]]
-    main = _with_leader_check(known, _with_earlier_error(known, main, others))
-    main = _with_old_keys(known, _with_rebuild(known, main, others))
+    main = _with_earlier_error(known, main, others)
+    main = _with_leader_check(known, main)
+    main = _with_rebuild(known, main, others)
+    main = _with_old_keys(known, main)
     main = _with_repeated_writes(known, main, others)
     # The later passes add no commands.
-    findings = tuple(with_right_tool(known, with_endpoints(known, it)) for it in (main, *others))
-    ordered = (with_other_voters_first(known, with_forced_start_warning(known, it), findings) for it in findings)
-    return tuple(_with_last_resort(known, with_safe_stops(known, it, findings), findings) for it in ordered)
+    findings = tuple(with_endpoints(known, it) for it in (main, *others))
+    findings = tuple(with_right_tool(known, it) for it in findings)
+    return tuple(_in_safe_order(known, it, findings) for it in findings)
+
+
+def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+    """Return one of the `findings` with its warnings, and with its steps in a safe order."""
+    finding = with_forced_start_warning(known, finding)
+    finding = with_other_voters_first(known, finding, findings)
+    finding = with_safe_stops(known, finding, findings)
+    return _with_last_resort(known, finding, findings)
 
 
 def _with_last_resort(known: Evidence, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
@@ -58,7 +70,11 @@ def _with_last_resort(known: Evidence, finding: Finding, findings: tuple[Finding
 
 
 def _shares_steps(findings: Iterable[Finding]) -> bool:
-    """Return whether this advice can jump to a step of a rebuild, or leave out its own copy of such a step."""
+    """Return whether these findings can need a step of another rebuild. Then that rebuild must stay visible.
+
+    The terminal hides a rebuild that is the last resort. But a step can tell the user to skip ahead to a later step.
+    And a finding leaves out its own `_SHARED_STEPS`, if the main finding has them.
+    """
     return any(it.purpose in _SHARED_STEPS or it.skips_through for one in findings for it in one.do_first)
 
 

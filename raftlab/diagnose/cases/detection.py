@@ -76,8 +76,9 @@ def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]], history: ClusterHisto
 
 def _is_new_trouble(history: ClusterHistory, last: Sign, sign: Sign) -> bool:
     """Return whether a long gap separates two signs. A NOSPACE alarm lasts through a gap, until somebody removes it."""
-    has_ended = sign.name != "no-space" or history.first("alarm-removed", start_us=last.at_us, end_us=sign.at_us)
-    return bool(has_ended) and sign.start_us > last.end_us + SAME_TROUBLE
+    if sign.name == "no-space" and not history.first("alarm-removed", start_us=last.at_us, end_us=sign.at_us):
+        return False
+    return sign.start_us > last.end_us + SAME_TROUBLE
 
 
 def _repeats(before: Case, kind: str, sign: Sign) -> bool:

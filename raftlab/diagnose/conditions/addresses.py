@@ -127,16 +127,16 @@ def find_other_address_in_flags(case: Case) -> bool:
     """Find a start of the node with another IP address or port than the one that the failed connection has tried."""
     starts = case.history.all("flags", case.node, end_us=case.marks["first"].at_us)
     own = re.fullmatch(IP_URL, starts[-1].logged.url) if starts else None
-    tried = re.search(r"dial tcp ([\d.]+:\d+)", case.logged.error)
-    if not (own and tried) or own[1] == tried[1]:
+    tried = case.logged.tried_address
+    if not (own and tried) or own[1] == tried:
         return False
-    case.addresses.url, case.addresses.address, case.addresses.tried_address = own[0], own[1], tried[1]
+    case.addresses.url, case.addresses.address, case.addresses.tried_address = own[0], own[1], tried
     case.mark("corrected", _address_correction(case, own[0]))
     # If the node never had the address from `member update`, this command is the cause, and not the node's start.
     update = _failing_update(case)
     if update and all(it.logged.url != update.logged.url for it in starts):
         return False
-    if not case.has("corrected") and _fails_after_its_return(case, tried[1]):
+    if not case.has("corrected") and _fails_after_its_return(case, tried):
         del case.marks["back"]  # The node has opened this connection itself. Its address is still wrong.
     return case.mark("flags", starts[-1])
 
@@ -197,13 +197,14 @@ def add_listen_address(case: Case) -> None:
     """Add the node's listen address, if other nodes try its old address or another port of this host."""
     settings = case.history.settings("listen-peer-urls", case.node, case.marks["first"].at_us)
     addresses = [it.logged.value for it in settings]
-    tried = re.search(r"dial tcp (?P<address>(?P<ip>[\d.]+):\d+)", case.logged.error)
-    if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried['address'])}", addresses[-1]):
-        earlier = next((it for it in addresses if tried["address"] in it), "")
-        case.addresses.other_port = not earlier and f"{tried['ip']}:" in re.findall(r"[\d.]+:", addresses[-1])
+    tried = case.logged.tried_address
+    if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried)}", addresses[-1]):
+        earlier = next((it for it in addresses if tried in it), "")
+        host = tried.partition(":")[0]
+        case.addresses.other_port = not earlier and f"{host}:" in re.findall(r"[\d.]+:", addresses[-1])
         case.addresses.new_address = addresses[-1] if earlier or case.addresses.other_port else ""
         scheme = re.match(r"https?://", earlier or addresses[-1])
-        case.addresses.old_address = (scheme[0] if scheme else "") + tried["address"]
+        case.addresses.old_address = (scheme[0] if scheme else "") + tried
         case.addresses.url = _as_peer_url(case, addresses[-1])
         last = case.history.settings("listen-peer-urls", case.node, case.history.end_us)[-1]
         if case.addresses.new_address == last.logged.value:

@@ -195,10 +195,14 @@ def _finds_closed_port(history: ClusterHistory, sign: Sign, node: str) -> bool:
 
 def _has_moved(history: ClusterHistory, refusal: Sign) -> bool:
     """Return whether the peer has started with another address than the refused one. Then it can still be running."""
-    if not (tried := re.search(r"dial tcp ([\d.]+(:\d+))", refusal.logged.error)):
+    if not (tried := refusal.logged.tried_address):
         return False
     flags = history.last("flags", refusal.peer, end_us=refusal.at_us)
-    own = flags and re.fullmatch(IP_URL, flags.logged.url)
+    advertised = flags and re.fullmatch(IP_URL, flags.logged.url)
+    if advertised and advertised[1] != tried:
+        return True
+    # A listen address is often 0.0.0.0, so compare only its port.
+    port = tried.partition(":")[2]
     settings = history.settings("listen-peer-urls", refusal.peer, refusal.at_us)
-    has_port = [tried[2] in re.findall(r":\d+", it.logged.value) for it in settings]
-    return bool(own and own[1] != tried[1]) or (any(has_port) and not has_port[-1])
+    with_this_port = [it for it in settings if port in re.findall(r":(\d+)", it.logged.value)]
+    return bool(with_this_port) and settings[-1] not in with_this_port

@@ -68,13 +68,16 @@ class Layout:
         self.has_wide_entries = self.has_large_entries and places.columns <= 2 and not self.groups
         if self.has_wide_entries:
             places = replace(places, column=(places.right - places.log_x) / 2)
-        self.theme, self.picture, self.later, self.places = theme, picture, later, places
+        self.theme, self.picture, self.later = theme, picture, later
         # If not all entries fit, we show the last ones, or those up to the last highlighted entry that fits.
         lit = picture.lit and max((picture.lit, *(it for it in picture.also_lit if it < picture.lit + places.columns)))
         last = lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
         end = picture.columns.index(last) + 1 if last in picture.columns else len(picture.columns)
         self.columns = picture.columns[max(0, end - places.columns) :][: places.columns]
-        self.commit_x = self._make_room_for_commits() if picture.has_commit_indices else places.right
+        if picture.has_commit_indices:  # If their labels don't fit after the logs, the logs move to the left.
+            places = _moved_left(places, max(0, self._logs_end_x(places) - (places.right - COMMIT_ROOM)))
+        self.places = places
+        self.commit_x = self._commit_label_x() if picture.has_commit_indices else places.right
         self.row_height, self.ys = self.places.rows(picture)
         self.y = {row.name: y for row, y in zip(picture.rows, self.ys, strict=True)}
         self.rows = {row.name: row for row in picture.rows}
@@ -90,15 +93,14 @@ class Layout:
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
         self.are_rows_close = self.gap < 58  # A label doesn't fit between two close rows.
 
-    def _make_room_for_commits(self) -> float:
-        """Return the x of the commit indices' labels. If they don't fit after the logs, move the logs to the left."""
-        places, rows = self.places, self.picture.rows
-        end = places.log_x + places.column * sum(it <= self.picture.last_index for it in self.columns)
-        latest = places.right - COMMIT_ROOM
-        if end > latest:
-            self.places = _moved_left(places, end - latest)
-        has_remarks = any(it.remark for it in rows if it.commit_index is not None)  # A remark comes first.
-        return 16 + (latest if has_remarks else min(end, latest))
+    def _logs_end_x(self, places: Places) -> float:
+        """Return the x at which the longest log ends."""
+        return places.log_x + places.column * sum(it <= self.picture.last_index for it in self.columns)
+
+    def _commit_label_x(self) -> float:
+        """Return the x of the commit indices' labels. They follow the logs, but a remark comes first."""
+        has_remarks = any(it.remark for it in self.picture.rows if it.commit_index is not None)
+        return 16 + (self.places.right - COMMIT_ROOM if has_remarks else self._logs_end_x(self.places))
 
     def _entry_sizes(self) -> tuple[float, float]:
         """Return the height of an entry, and the font size of its command."""

@@ -53,8 +53,8 @@ def all_experiments() -> list[Experiment]:
 
 
 def number_of(experiment: Experiment) -> int:
-    """Return the number of a prepared experiment, from 1."""
-    return content().experiments.index(experiment) + 1
+    """Return the number of an experiment, from 1. The player's own experiment is the last one."""
+    return all_experiments().index(experiment) + 1
 
 
 def numbered_title(experiment: Experiment) -> str:

@@ -115,20 +115,20 @@ class Game:
             self._is_in_experiment = screen is running_panel
 
     @property
-    def place(self) -> str:
-        """Return the number of the open experiment. Return "" if the player has last been in the list."""
-        experiment = OWN if self.is_own_experiment else self.experiment
-        return str(all_experiments().index(experiment) + 1) if self._is_in_experiment else ""
+    def open_experiment(self) -> Experiment | None:
+        """Return the experiment that is open. Return None if the player has last been in the list."""
+        if not self._is_in_experiment:
+            return None
+        return OWN if self.is_own_experiment else self.experiment
 
-    def go_to(self, place: str) -> None:
-        """Open the experiment with this number, unless it is already open. Any other text opens the list."""
-        if place == self.place:
+    def go_to(self, experiment: Experiment | None) -> None:
+        """Open this experiment, unless it is already open. None opens the list."""
+        if experiment is self.open_experiment:
             return
-        if self.place:
+        if self._is_in_experiment:
             self.leave_experiment()
-        for number, experiment in enumerate(all_experiments(), 1):
-            if str(number) == place:
-                self.choose(experiment)
+        if experiment is not None:
+            self.choose(experiment)
 
     def panel(self) -> Panel:
         """Return what the screen shows now."""

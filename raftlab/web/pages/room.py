@@ -13,6 +13,7 @@ from raftlab.scene.scene import Scene
 from raftlab.session.menus import Menus
 from raftlab.session.player import Player
 from raftlab.session.room import Button, Panel, Room
+from raftlab.session.room.experiments import all_experiments, number_of
 from raftlab.session.room.game import ALLOWED
 from raftlab.session.room.panel import paragraphs
 from raftlab.web.acting import Acting
@@ -30,7 +31,8 @@ def open_page(browser: Browser, address: Address) -> Page:
     room = browser.kept["room"]
     room.open(address.name)
     if address.name == "game":
-        room.game.go_to(address.options.get("experiment", ""))
+        numbered = {str(number_of(it)): it for it in all_experiments()}
+        room.game.go_to(numbered.get(address.options.get("experiment", "")))
     return RoomPage(browser, room)
 
 
@@ -62,7 +64,8 @@ class RoomPage(Page):
     def address(self) -> str | None:
         if self.room.name != "game":
             return None
-        return f"#/break/game?experiment={place}" if (place := self.room.game.place) else "#/break/game"
+        experiment = self.room.game.open_experiment
+        return "#/break/game" if experiment is None else f"#/break/game?experiment={number_of(experiment)}"
 
     def keys(self) -> tuple[str, ...]:
         return ("enter",) if self.room.panel().asks else ()
@@ -79,9 +82,9 @@ class RoomPage(Page):
     def _take(self, button: Button) -> None:
         self._acting.close()
         self._reminder = ""
-        was_in_list = not self.room.game.place
+        was_in_list = self.room.game.open_experiment is None
         self.room.take(button)
-        if was_in_list != (not self.room.game.place) and (address := self.address()):
+        if was_in_list != (self.room.game.open_experiment is None) and (address := self.address()):
             self._browser.go(address, ())  # So the browser's Back button leads from an experiment to the list.
 
     def view(self) -> Element:
