@@ -317,6 +317,22 @@ def test_an_update_is_blamed_if_the_node_never_had_this_address(earlier: int, ki
     assert diagnosed(tmp_path).findings[0].kind == kind
 
 
+@pytest.mark.parametrize(
+    ("line", "goes_on"),
+    [
+        ("health check for peer b could not connect: {}", False),
+        ("failed to reach the peerURL(x) of member b ({})", True),
+    ],
+)
+def test_after_a_connection_only_a_new_error_shows_a_wrong_address(line: str, goes_on: bool, tmp_path: Path) -> None:
+    start = "b zap info starting an etcd server name=b data-dir=d initial-advertise-peer-urls=http://10.0.0.2:1"
+    refused = "a W " + line.format("dial tcp 10.0.0.3:1: connection refused")
+    errors = f"@25000 {refused}; @30000 {refused}; @32000 a I peer b became active; @35000 {refused}; @60000 a W hello"
+    write_files(f"b follower 1; a follower 1; @9000 {start}; b starts 1 1 1 1; @12000 a learns b 2; {errors}", tmp_path)
+
+    assert ("no sign that this trouble has ended" in diagnosed(tmp_path).findings[0].effect) == goes_on
+
+
 def test_the_steps_for_a_changed_address_are_about_one_node(tmp_path: Path) -> None:
     errors = "9 a gets-error b dial tcp x:1: connection refused; 9 a gets-error c dial tcp y:1: connection refused"
     write_logs(f"healthy; 5 a updates b x; 7 a updates c y; {errors}; 20 a connects d", tmp_path / "logs")

@@ -91,6 +91,7 @@ def test_right_after_new_connections_the_user_checks_before_replacing_certificat
     [
         ("27 ab connects c; 30 ab EXPIRED", "Perhaps this trouble has ended"),
         ("27 ab connects c; 30 ab EXPIRED; 50 a warns hello", "At 02:00:27, c works with other nodes again."),
+        ("27 ab connects c; 30 ab EXPIRED; 40 b stops; 50 a warns hello", "no sign that this trouble has ended"),
         ("27 a connects c; 30 ab EXPIRED", "no sign that this trouble has ended"),
         ("27 ab connects c; 30 ab EXPIRED; 35 ab EXPIRED", "no sign that this trouble has ended"),
     ],
@@ -103,6 +104,21 @@ def test_only_a_new_connection_and_then_silence_end_a_certificate_error(rest: st
 
 def test_several_certificates_get_the_time_of_their_expiry() -> None:
     assert "The first one expired at 03:56:46 UTC." in diagnosed(LATE / "renewed-certificates").headline
+
+
+def test_the_headline_names_the_earlier_of_two_expiries(tmp_path: Path) -> None:
+    earlier = EXPIRED.replace(" c ", " b ").replace("02:00:10", "02:00:05")
+    write_logs(f"healthy; 20 a {earlier}; 20 a {EXPIRED}; 25 a {earlier}; 25 a {EXPIRED}", tmp_path / "logs")
+
+    assert "The first one expired at 02:00:05 UTC." in diagnosed(tmp_path / "logs").headline
+
+
+@pytest.mark.parametrize("is_removed", [True, False])
+def test_a_full_database_is_a_new_case_only_after_its_alarm_is_removed(is_removed: bool, tmp_path: Path) -> None:
+    alarm, between = "a warns alarm NOSPACE raised by peer a", "alarm disarmed" if is_removed else "hello"
+    write_logs(f"healthy; 20 {alarm}; 30 a warns {between}; 200 {alarm}", tmp_path / "logs")
+
+    assert f"etcd refuses writes from {'02:03:20' if is_removed else '02:00:20'} on." in said(tmp_path / "logs")
 
 
 def test_nobody_can_correct_the_address_of_the_second_voter() -> None:

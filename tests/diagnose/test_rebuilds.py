@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
@@ -10,6 +11,7 @@ from click.testing import CliRunner
 from raftlab.cli.diagnose import command
 from raftlab.diagnose import as_text
 from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
 
 ALL_RUNNING = ["addnew-34", "briefleaders-35", "delayed-34", "delayedprevote-34", "farapart-34", "timeout-34"]
 NO_LOST_DISK = [*ALL_RUNNING, "porttwo-35"]
@@ -82,3 +84,29 @@ def test_the_terminal_only_points_to_a_rebuild_that_is_the_last_resort(
     text = CliRunner().invoke(command, [str(OUTAGES / name), *options]).stdout
 
     assert ("snapshot restore" in text, "`--all-steps`" in text) == (has_steps, not has_steps)
+
+
+@pytest.mark.parametrize(
+    ("outage", "has_steps"),
+    [
+        ("10 c stops; 11 c restores; 12 c is-foreign-to a; 13 ab is-foreign-to c", False),
+        # The restored node leads, so it can have accepted writes.
+        ("10 c stops; 11 c restores; 11.5 c leads 2; 12 c is-foreign-to a; 13 ab is-foreign-to c", True),
+        # Another finding leaves out its own step for the lost writes.
+        ("10 c starts 2; 14 bc restores; 18 a is-foreign-to c", True),
+        # An earlier step jumps into the rebuild.
+        ("10 b warns alarm CORRUPT raised by peer b; 14 a stops; 22 b fails boom", True),
+    ],
+)
+def test_the_terminal_hides_no_step_that_saves_writes(outage: str, has_steps: bool, tmp_path: Path) -> None:
+    write_logs(f"healthy; {outage}", tmp_path / "logs")
+
+    text = CliRunner().invoke(command, [str(tmp_path / "logs")]).stdout
+
+    assert ("raftlab etcd writes" in text, "`--all-steps`" in text) == (has_steps, not has_steps)
+
+
+def test_after_a_rebuild_the_lost_writes_come_first() -> None:
+    main = diagnosed(OUTAGES.parent / "rebuilds" / "restored-after-empty-starts").findings[0]
+
+    assert main.place_of("repeat-writes") == 0

@@ -505,6 +505,13 @@ def test_a_leader_says_why_it_refuses_a_command_during_a_transfer() -> None:
     assert "because n1 is transferring its leadership" in scene_after("leadership-transfer", "n1 wants n3", "w").reason
 
 
+def test_a_paused_leader_does_not_refuse_a_command_during_a_transfer() -> None:
+    scene = scene_after("leadership-transfer", "n1 wants n3", "1 z w")
+
+    assert scene.sentence == "You send `z=12` to n1."
+    assert "refuses" not in scene.reason
+
+
 def test_without_check_quorum_the_leader_steps_down_only_after_the_partition() -> None:
     timeline = presenter_after("check-quorum", "", "o").player.show.timeline
     beats = find_beats(timeline, 0, len(timeline)).beats
@@ -538,6 +545,13 @@ def test_without_check_quorum_the_picture_has_room_for_all_deleted_entries() -> 
 
     assert len(scene.after.deleted) == 4
     assert {f"{name} deleted {cell.index}" for name, cell in scene.after.deleted} <= {it.key for it in frame.still}
+
+
+def test_nodes_that_delete_two_entries_name_them_without_each() -> None:
+    timeline = recorded(open_scenario("symmetric-partition")).timeline
+
+    told = [it.draft.sentence for it in find_beats(timeline, 0, len(timeline)).beats if it.is_about("log.drop")]
+    assert told == ["n1 and n2 delete `x=7` and `y=8`."]
 
 
 def test_nodes_that_delete_many_entries_each_delete_this_number() -> None:

@@ -214,3 +214,15 @@ def test_a_crash_of_the_leader_does_not_commit_its_waiting_entry(at_ms):
     player = reader.host.page._player
     assert player.current_beat.sentence == "Leader n4 crashes."
     assert player.show.act(0).end.row("n4").log[-1].state == ("committed" if was_told else "waiting")
+
+
+def test_a_crash_of_the_leader_does_not_commit_an_entry_that_waits_for_its_majority():
+    reader = Reader("")
+    player = reader.host.page._player
+    reader.use("Crash n1")
+    while "n4 waits until a majority" not in player.scene().sentence:
+        reader.send({"tick": 100})
+
+    reader.use("Crash n4")
+
+    assert player.show.act(0).end.row("n4").log[-1].state == "waiting"

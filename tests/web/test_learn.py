@@ -221,6 +221,16 @@ def test_a_click_in_a_lesson_shows_the_commit_before_the_crash():
     assert f"{leader} crashes" in learner.view.text
 
 
+def test_a_crashed_node_shows_no_commit_index():
+    learner = at("commit", "crash-it-now")
+    learner.use("Crash n2")
+    learner.see_all()
+
+    rows = learner.host.page._show.players[0].scene().after.rows
+
+    assert [it.name for it in rows if it.commit_index is not None] == ["n1", "n3"]
+
+
 def test_two_clusters_side_by_side_have_rows_of_the_same_height():
     learner = at("split-votes", "narrow-or-wide", width=1366)
     learner.press("2", "enter")

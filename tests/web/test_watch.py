@@ -590,7 +590,10 @@ def test_a_click_during_a_commit_shows_the_commit_before_the_crash():
 def test_a_click_during_a_commit_acts_at_this_commit_whatever_follows(then):
     reader, player, beat = crash_during_a_commit()
 
-    reader.send({"key": then}) if then.islower() else reader.use(then)
+    if then in ("home", "end"):
+        reader.send({"key": then})
+    else:
+        reader.use(then)
     reader.wait()
 
     assert player.actions == [(beat, c.Crash("n4"))]
