@@ -13,6 +13,7 @@ from raftlab.scene.scene import Scene
 from raftlab.session.menus import Menus
 from raftlab.session.player import Player
 from raftlab.session.room import Button, Panel, Room
+from raftlab.session.room.experiments import all_experiments, number_of
 from raftlab.session.room.game import ALLOWED
 from raftlab.session.room.panel import paragraphs
 from raftlab.web.acting import Acting
@@ -30,7 +31,8 @@ def open_page(browser: Browser, address: Address) -> Page:
     room = browser.kept["room"]
     room.open(address.name)
     if address.name == "game":
-        room.game.go_to(address.options.get("experiment", ""))
+        numbered = {str(number_of(it)): it for it in all_experiments()}
+        room.game.go_to(numbered.get(address.options.get("experiment", "")))
     return RoomPage(browser, room)
 
 
@@ -54,13 +56,16 @@ class RoomPage(Page):
 
     def __init__(self, browser: Browser, room: Room) -> None:
         self.room, self._browser, self._stage = room, browser, Stage(browser, fits=True)
-        self._acting = _GameActing(room.game.cluster, room.game.give, room.game.hold)
+        self._acting = _GameActing(
+            room.game.cluster, room.game.give, room.game.hold, player=lambda: room.game.run.player
+        )
         self._reminder = ""
 
     def address(self) -> str | None:
         if self.room.name != "game":
             return None
-        return f"#/break/game?experiment={place}" if (place := self.room.game.place) else "#/break/game"
+        experiment = self.room.game.open_experiment
+        return "#/break/game" if experiment is None else f"#/break/game?experiment={number_of(experiment)}"
 
     def keys(self) -> tuple[str, ...]:
         return ("enter",) if self.room.panel().asks else ()
@@ -69,18 +74,17 @@ class RoomPage(Page):
         self._reminder = tr("Answer first: press `1` or `2`.")
 
     def is_moving(self) -> bool:
-        return self.room.is_moving() or self._acting.is_waiting
+        return self.room.is_moving()
 
     def tick(self, elapsed_ms: float) -> None:
         self.room.tick(elapsed_ms)
-        self._acting.tick(elapsed_ms)
 
     def _take(self, button: Button) -> None:
         self._acting.close()
         self._reminder = ""
-        was_in_list = not self.room.game.place
+        was_in_list = self.room.game.open_experiment is None
         self.room.take(button)
-        if was_in_list != (not self.room.game.place) and (address := self.address()):
+        if was_in_list != (self.room.game.open_experiment is None) and (address := self.address()):
             self._browser.go(address, ())  # So the browser's Back button leads from an experiment to the list.
 
     def view(self) -> Element:
@@ -148,7 +152,7 @@ class RoomPage(Page):
         scene = player.scene()
         # A phone has no room to spare. All pictures of one beat keep the same size.
         act = player.show.act(player.beat)
-        self._stage.has_rows_only = not any(it.bars or it.client for it in (act.start, act.end))
+        self._stage.has_rows_only = not any(it.bars or it.client for it in (act.start, act.end, scene.after))
         picture = self._acting.picture(self._stage, player.scene) if panel.can_act else self._stage.view(player.scene)
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (
