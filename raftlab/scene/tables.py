@@ -188,7 +188,10 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     ages_us = {name: clock_us(position, name) - clock_us(sent, name) for name in cluster.nodes}
     full_us = max(limit_us, *(ages_us.get(name, 0) for name in table.names))
     yield from _times(table, cluster, lambda node: ages_us[node.name], full_us)
-    yield (Box(f"{round(limit_us / 1000)} ms", "bar", part=limit_us / full_us),)
+    if cluster.nodes[table.names[0]].lease_broken:
+        yield (Box(tr("given up"), "muted"),)
+    else:
+        yield (Box(f"{round(limit_us / 1000)} ms", "bar", part=limit_us / full_us),)
 
 
 def _disks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:

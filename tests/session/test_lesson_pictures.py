@@ -1688,6 +1688,12 @@ def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
     assert slow.part < limit.part < fast.part
 
 
+def test_a_lease_has_no_limit_after_a_handover_begins() -> None:
+    list(results(show := at("reads", 10)))
+
+    assert [it.text for it in show.tables(headings=True)[-1]] == ["lease ends", "given up"]
+
+
 def test_a_skipped_request_has_its_label_without_a_table_of_sessions() -> None:
     rows = (row for scene in last_scenes("exactly-once", 8) for row in scene.after.rows)
 
