@@ -2,7 +2,8 @@
 
 A client without a session sends each request only once. A client with a session sends one request at a time, and
 repeats it until it gets an answer. If a follower says which node leads, the client asks that node. If a node knows
-no leader, the client asks the next node at once. If no answer comes in time, the client also asks the next node.
+no leader, the client asks the next node at once. But the client asks no node twice in the same moment.
+If no answer comes in time, the client also asks the next node.
 """
 
 from __future__ import annotations
@@ -15,9 +16,6 @@ from raftlab.core.model import LEADER, UP
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.sim.simulation import Simulation
-
-_MOST_HINTS = 3
-"""A client asks at most this many nodes in a row. Otherwise two nodes could redirect it to each other for ever."""
 
 
 def next_request(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
@@ -60,7 +58,8 @@ def ask(
     leader = cluster.leader()
     target = name if name is not None else (None if leader is None else leader.name)
     sent_by: str | None = None
-    for _ in range(_MOST_HINTS):
+    refusing: set[str] = set()  # Two nodes could redirect the client to each other for ever.
+    while True:
         asked = simulation.emit(
             ClientAsked(now_us, target, cause, None, client, sequence, text, next_us, reads, retry_us, sent_by)
         )
@@ -77,7 +76,8 @@ def ask(
         if retry_us is None or reads is not None or node.role is LEADER or cluster.parameters.forward_proposals:
             break
         following = node.leader or _node_after(cluster, node.name)
-        if following is None or following == node.name or cluster.nodes[following].status is not UP:
+        refusing.add(node.name)
+        if following is None or following in refusing or cluster.nodes[following].status is not UP:
             break
         sent_by = (sent_by or target) if node.leader else None
         target, cause, next_us = following, asked, None

@@ -113,6 +113,28 @@ script:
     assert len(played.all(e.ClientAnswered, 2, outcome="ok")) == 1
 
 
+@pytest.mark.parametrize(
+    ("groups", "asked"),
+    [
+        ("[n1, n2], [n3, n4, n5]", ["n1", "n2", "n3", "n4"]),
+        ("[n1, n2], [n3, n4], [n5]", ["n1", "n2", "n3", "n4", "n5"]),
+    ],
+)
+def test_a_refused_client_asks_each_node_at_most_once_in_one_moment(groups: str, asked: list[str]) -> None:
+    played = play(f"""
+nodes: 5
+parameters: {{check-quorum: true}}
+until: 2500ms
+script:
+  - {{at: 0s, timer: {{node: n1, after: 20ms}}}}
+  - {{at: 1s, partition: [{groups}]}}
+  - {{at: 1010ms, timer: {{node: n5, after: 160ms}}}}
+  - {{at: 2s, propose: {{text: "x=1", node: n1, retry: 1s}}}}
+""")
+
+    assert [it.node for it in played.all(e.ClientAsked)] == asked
+
+
 def test_the_requests_of_a_client_count_from_1() -> None:
     played = play('nodes: 3\nuntil: 1s\nworkload: {every: 300ms, text: "x={n}"}')
 
