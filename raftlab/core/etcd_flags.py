@@ -17,7 +17,7 @@ ON_COMMAND_LINE: Final = (
     "peer-cert-allowed-hostname", "auth-token-ttl", "strict-reconfig-check", "unsafe-no-fsync", "key-file",
     "peer-key-file",
 )  # fmt: skip
-"""These flags appear only in log files that contain etcd's command line."""
+"""raftlab reads these flags only from etcd's command line, which some log files lack."""
 
 COMPARED: Final = frozenset({
     *SHARED, *ON_COMMAND_LINE, "name", "data-dir", "wal-dir", "listen-peer-urls", "listen-client-urls",

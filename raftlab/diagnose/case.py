@@ -214,8 +214,8 @@ class Case:
 
     def _mark_working_start(self) -> None:
         """After a fatal error, mark the first later start that doesn't fail as "back"."""
-        # A disk error can begin with a warning.
-        is_fatal = self.logged.fatal or (self.kind == "disk-error" and self.last.logged.fatal)
+        can_warn_first = self.kind in ("disk-error", "already-running")
+        is_fatal = self.logged.fatal or (can_warn_first and self.last.logged.fatal)
         for start in self.history.all("started", self.node, self.last.at_us + 1) if is_fatal else ():
             end = self.history.first("down", self.node, start.at_us, start.at_us + JUST_BEFORE)
             if not end or end.how != "fatal":

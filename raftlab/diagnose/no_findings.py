@@ -11,7 +11,7 @@ from raftlab.diagnose.finding import Diagnosis
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, transfer_remark, zone_remark
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import MOMENT, REPORT_DELAY
+from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
 from raftlab.language import sentences, tr
 
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files.")
@@ -87,9 +87,21 @@ def _doubt(known: Evidence, leader: Sign) -> str:
             "Check whether {peer} is running, and read its log file."
         )
         return fill(text, {"node": loss.node, "peer": loss.peer, "time": known.time(loss.at_us)})
+    if (signal := known.history.shutdown) and _can_hang(known.history, signal):
+        text = tr(
+            "{node} began to shut down, but the files don't show that it finished. "
+            "Check whether its process still runs. During a shutdown, {node} takes no new requests from clients."
+        )
+        return fill(text, {"node": signal.node})
     if known.timeline.cut_short:
         return tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")
     return ""
+
+
+def _can_hang(history: ClusterHistory, signal: Sign) -> bool:
+    """Return whether no node logs an effect of this signal, although the files of other nodes would show its end."""
+    has_left = history.about("connection-broke", signal.node, signal.at_us - SLACK)
+    return len(history.files) > 1 and not has_left and all(it.position <= signal.position for it in history.signs)
 
 
 def _who_leads(history: ClusterHistory, leader: Sign) -> str:

@@ -3,7 +3,8 @@
 Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
 "foreign-directory", "own-cluster-repaired" and "directories-before-restore" lack most of the repeated lines about
 different cluster IDs. "outage-then-restart" has another path for the program.
-"leader-cannot-send" has other paths for the data directories.
+"leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use" and
+"new-ca-on-two-nodes" have other paths.
 """
 
 from __future__ import annotations
@@ -24,6 +25,12 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
+        ("port-in-use", "first: Find the other process", "--max-request-bytes"),
+        ("port-in-use", "address already in use", "the same problem again"),
+        ("start-during-shutdown", "If no process uses the port now, start n1", "no leader"),
+        ("start-during-shutdown-repaired", "The trouble seems to be over", "Find the other process"),
+        ("shutdown-hangs", "n1 began to shut down, but the files don't show that it finished", "no trouble"),
+        ("new-ca-on-two-nodes", "08:19:35  n2 refuses n1's certificate", "n2's own CA file"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),
@@ -75,10 +82,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         (
             "databases-deleted-after-restore",
             "Don't start the nodes together",
-            "Otherwise try the quick way: start the nodes together",
+            "If you are sure, try the quick way: start the nodes together",
         ),
         ("restored-then-damaged", "Don't start the nodes together", "first start these nodes together"),
-        ("no-databases", "Otherwise try the quick way: start the nodes together", "The files show a restore"),
+        ("no-databases", "If you are sure, try the quick way: start the nodes together", "The files show a restore"),
         ("two-empty-cannot-join", "n2 also failed to start", "Also repair n2"),
         ("../member-changes/ghost-removed", "Also found: n1, n2 and n3 could not reach", "Also found: n2 could not"),
         ("../outages/stopall-34/n[12]*", "Also found: n1 could not reach", "Also found: n1 and n2 were down"),

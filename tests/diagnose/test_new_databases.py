@@ -56,7 +56,7 @@ def test_a_majority_that_is_still_down_comes_before_a_new_database(tmp_path: Pat
 @pytest.mark.parametrize(
     ("folder", "warning", "count"),
     [
-        ("two-damaged-databases", "perhaps restored this cluster.*nodes together", 1),
+        ("two-damaged-databases", "ever restored this cluster.*nodes together", 1),
         ("restored-then-damaged", "the files show a restore.*Don't start the nodes together", 1),
     ],
 )

@@ -187,7 +187,7 @@ REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status
         ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
         ("stale-survivor", "gives an error or revision 0.*WAL can still have.*status DB.*restore DB", "restore FILE"),
         ("stale-survivor", "alone for 10 s once more. If there is still no revision", "two steps|nodes together"),
-        ("hanging-starts", "n2 and n3 began to start.*n3 begins a new start.*directories are empty", "are down"),
+        ("hanging-starts", "n2 and n3 began to start.*n3 tries to restart.*directories are empty", "are down"),
         ("hanging-starts", "first: Check whether n2 and n3 hang", "or earlier. Too few|Start n2|Enough nodes ran"),
         ("rolled-back", "database can lack the last confirmed writes", "one at a time"),
         (

@@ -51,7 +51,7 @@ def test_a_broken_connection_of_the_next_process_does_not_delay_a_stop(tmp_path:
 def test_the_step_for_a_new_ca_names_its_risk_and_does_not_wait_for_ever(tmp_path: Path) -> None:
     write_logs("healthy; 20 ac gets-error b x509: certificate signed by unknown authority", tmp_path / "logs")
 
-    (step,) = (it for it in diagnosed(tmp_path / "logs").findings[0].do_first if "changing the CA" in it.text)
+    (step,) = (it for it in diagnosed(tmp_path / "logs").findings[0].do_first if "into the CA file" in it.text)
 
     assert "still unhealthy after 30 s, go on" in step.text
     assert "can stop all writes" in step.risk
@@ -111,10 +111,10 @@ def test_a_link_that_works_again_needs_no_test(more: str, first: str, tmp_path: 
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
-        ("short-databases", "04:26:47  n2 begins a new start.", "or later  n2 stops."),
+        ("short-databases", "04:26:47  n2 tries to restart.", "or later  n2 stops."),
         ("short-databases", "first: Copy the data directory of n2", "memory"),
         ("short-databases-repaired", "04:26:36  n2 is still running.", "memory"),
-        ("short-databases-repaired", "04:26:47  n2 begins a new start.", "memory"),
+        ("short-databases-repaired", "04:26:47  n2 tries to restart.", "memory"),
     ],
 )
 def test_a_start_that_crashes_shows_that_the_old_process_has_ended_earlier(folder: str, right: str, wrong: str) -> None:

@@ -45,11 +45,14 @@ def _subjects(kind: Kind, signs: list[Sign], history: ClusterHistory) -> list[st
     if kind.about != "odd-one":
         return [{"node": it.node, "peer": it.peer, "cluster": ""}[kind.about] for it in signs]
     # Both ends of a connection log errors. A node that logs errors about most nodes has the trouble itself.
+    # A restart can change which nodes it refuses, so count the errors of each process alone.
+    processes = [(it.node, len(history.all("started", it.node, end_us=it.at_us))) for it in signs]
     peers = defaultdict(set)
-    for sign in signs:
-        peers[sign.node].add(sign.peer)
+    for process, sign in zip(processes, signs, strict=True):
+        peers[process].add(sign.peer)
     voters = history.voters()
-    subjects = [it.node if is_most_of_cluster(len(peers[it.node]), voters) else it.peer for it in signs]
+    is_odd = {process: is_most_of_cluster(len(it), voters) for process, it in peers.items()}
+    subjects = [it.node if is_odd[process] else it.peer for process, it in zip(processes, signs, strict=True)]
     with_file = set(subjects).intersection(history.files)
     if len(set(subjects)) == 2 and len(with_file) == 1 and (name := with_file.pop()).startswith(UNNAMED):
         # Both names mean the same node. The others know it by an ID that its own log file doesn't show.

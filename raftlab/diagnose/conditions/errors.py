@@ -39,6 +39,8 @@ def add_failed_starts(case: Case) -> None:
     """Add how many starts failed at the same address, if more than one did."""
     starts = count_moments(it for it in case.signs if it.logged.fatal and it.logged.address == case.logged.address)
     case.stops.starts = starts if starts > 1 else 0
+    if count_moments(case.signs) == 1:  # One start can log the same error twice.
+        case.marks.pop("last", None)
 
 
 def add_end_of_the_wait(case: Case) -> None:

@@ -264,7 +264,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
-    - text: "{?copy_can_run}Stop the clients, and start them only after the last step. Save a snapshot of each running node, as a backup. Use a different file for each node."
+    - text: "{?copy_can_run}Stop the clients until the repair is done. Save a snapshot of each running node, as a backup. Use a different file for each node."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
       reason: "If two processes use {owner}'s ID, each of them can lack confirmed writes."
@@ -317,7 +317,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?was_restored}If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. If somebody has perhaps restored this cluster in the past, go to the next step now. Otherwise try the quick way: start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. Are you sure that nobody has ever restored this cluster? If not, go to the next step now. If you are sure, try the quick way: start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       wipes: true
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
@@ -946,9 +946,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
+    - text: "Are you changing the CA, and does a cut-off node already have its new certificate? Then put its old certificate and key back, if they are still valid. Install the new ones only after the next step."
     - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on.
       stops: [voters]
-      risk: "Risk: while a node is cut off, the restart of another node can stop all writes for a while. If the cut-off node's old certificate and key are still valid, put them back first. If the node becomes healthy, keep them until after the last restart."
+      risk: "Risk: while a node is cut off, the restart of another node can stop all writes for a while."
       reason: etcd reads the CA file only at its start. So a node can stay cut off until you have restarted all other nodes.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
       stops: [voters]
@@ -1131,7 +1132,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "{?!back}Find the other process that blocks {node} on its machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process yet. Perhaps it is an etcd node that the cluster needs.}
     - text: "{?!address}{?!back}If that process is an older, healthy copy of {node}, keep it, and stop the new one. If it is another program, such as a backup, end it. If {node} still waits for the lock, it then continues by itself. Otherwise start {node}."
       reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
-    - text: "{?address}{?!back}If that process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
+    - text: "{?address}{?!back}If no process uses the port now, start {node}. Perhaps its old process was still shutting down."
+      starts: [node]
+    - text: "{?address}{?!back}If the blocking process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
     - text: "{?address}{?is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       starts: [node]
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."

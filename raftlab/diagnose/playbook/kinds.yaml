@@ -974,7 +974,7 @@ all-ended:
     - "The first node stopped at {time} or earlier."
   steps:
     first: &seen-to-end "{observer} loses its connection to {node}."
-    new_start: "{node} begins a new start. So its old process has ended before this time."
+    new_start: "{node} tries to restart. So its old process has already ended."
     back: "{node} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
     alive: "{?unseen}{alive} is still running."
@@ -1006,12 +1006,12 @@ majority-lost:
     - "From about {time} on, nobody can write."
   steps:
     slow_stop: "{node} got a signal at {signal.time}, but stops only now. Without {down_first}, too few nodes are running."
-    first: ["{?first.is_new_start}{node} begins a new start. So its old process has ended before this time. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
-    stop: ["{?stop.is_new_start}{stop} begins a new start. So its old process has ended before this time.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
+    first: ["{?first.is_new_start}{node} tries to restart. So its old process has already ended. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
+    stop: ["{?stop.is_new_start}{stop} tries to restart. So its old process has already ended.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]
     back: ["{unblocked} is no longer blocked, and loads its data.", &seems-to-run "{?back.is_no_start}{back} seems to be running.", "{back} restarts."]
-    last_node: &last-stop ["{?last_node.is_new_start}{last_node} begins a new start. So its old process has ended before this time.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
+    last_node: &last-stop ["{?last_node.is_new_start}{last_node} tries to restart. So its old process has already ended.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   only_restart: back
   traits: [stops-writes, removal, explained]

@@ -73,7 +73,8 @@ def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
 
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit the end of a process that has shut down."""
-    builder.crash(member)
+    if not _is_beside_old_process(builder, member, fact):
+        builder.crash(member)
     return REPEATS
 
 
@@ -98,7 +99,9 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
     if can_need_repair and (directory_note := builder.directory_notes.pop(member.id, None)):
         builder.trace.emit(e.SourceNoted, member.name, text=directory_note)
     text = builder.readable(fact.text)
-    if fact.form == "fatal":
+    if fact.form == "fatal" and _is_beside_old_process(builder, member, fact):
+        member.emit(e.SourceNoted, text=f"fatal: {text}")  # not translated
+    elif fact.form == "fatal":
         if member.signal is not None and text.startswith(_EARLY_ERRORS):
             builder.crash(member, earlier=True)
         member.emit(e.SourceNoted, text=f"fatal: {text}")  # not translated
@@ -128,9 +131,32 @@ def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
     return found
 
 
+def early_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> set[Fact]:
+    """Return the facts of each start that finds its port in use, if the old process logs more lines after that."""
+    found: set[Fact] = set()
+    for facts in streams if failed else ():
+        start: list[Fact] = []
+        blocked: list[Fact] = []
+        for fact in facts:
+            if fact in failed or (start and fact.form in ("settings", "note", "process_ended")):
+                start.append(fact)
+            elif start and fact.form == "fatal" and "address already in use" in fact.text:  # not translated
+                start, blocked = [], [*blocked, *start, fact]
+            elif fact.form not in ("settings", "note"):
+                if fact.form not in ("process_started", "new_raft", "fatal"):
+                    found.update(blocked)
+                start, blocked = [], []
+    return found
+
+
+def _is_beside_old_process(builder: Builder, member: Member, fact: Fact) -> bool:
+    """Return whether this line comes from a new process, while the old process still shuts down."""
+    return member.signal is not None and fact in builder.early_starts
+
+
 def _end_old_process(builder: Builder, member: Member, fact: Fact) -> None:
     """If a failed start begins with this line, and the node still counts as running, emit the old process's end."""
-    if member.up and fact in builder.failed_starts:
+    if member.up and fact in builder.failed_starts and not _is_beside_old_process(builder, member, fact):
         is_sudden = member.signal is None
         builder.crash(member, earlier=True)
         if is_sudden:

@@ -112,7 +112,9 @@ def _server(line: _ZapLine, text: str) -> str | None:
                 flags["initial-cluster-token"] = token
             timers = f"heartbeat = {line.text('heartbeat-interval')}", f"election = {line.text('election-timeout')}"
             risky = (it for it in timers if re.fullmatch(RISKY_TIMER, it))
-            args = (line.text("name"), _with_fields(text, flags), *risky, *settings(line.fields))
+            # Newer versions log a default for some of these flags. It would seem to differ from the command line.
+            fields = {key: it for key, it in line.fields.items() if key not in ON_COMMAND_LINE}
+            args = (line.text("name"), _with_fields(text, flags), *risky, *settings(fields))
             return line.add("process_started", args, token=flags.get("initial-cluster-token", ""))
         case "Running: ":
             given = {key: it if separator else "true" for key, separator, it in _FLAG.findall(line.text("args"))}

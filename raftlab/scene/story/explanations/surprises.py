@@ -148,10 +148,8 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
     if len(names) == 1:
         nodes = list_or_count([to for node, to in cut if node in names], _NAMED_NODES)
         cause = tr("{node}'s vote requests never reached {nodes}.", node=names[0], nodes=nodes)
-    result = tr(
-        "In raftlab, a candidate asks only once. So {nodes} won't win term {term}.", nodes=listed(names), term=term
-    )
-    return sentences(cause, result)
+    result = tr("In raftlab, a candidate asks only once in each term. So {nodes} won't win term {term}.")
+    return sentences(cause, result.format(nodes=listed(names), term=term))
 
 
 def _request_after_restart(before: Cluster, after: Cluster) -> str:
