@@ -254,7 +254,9 @@ def _drawn_like(row: Row, drawn: Row | None, old_role: str | None) -> Row:
     lost = {(it.index, it.term) for it in drawn.log if it.state == "lost"}
     log = tuple(it.crossed_out() if (it.index, it.term) in lost else it for it in row.log)
     if row.role == old_role != drawn.role:
-        row = replace(row, role=drawn.role, is_pre_candidate=drawn.is_pre_candidate)
+        row = replace(
+            row, role=drawn.role, is_pre_candidate=drawn.is_pre_candidate, is_passed_candidate=drawn.is_passed_candidate
+        )
     return replace(row, is_dim=drawn.is_dim, log=log)
 
 

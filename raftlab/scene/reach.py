@@ -69,6 +69,14 @@ def has_stopped_leading(cluster: Cluster, name: str) -> bool:
     return node is not None and (node.status in (CRASHED, REMOVED) or node.role not in (LEADER, UNKNOWN))
 
 
+def is_outdated(cluster: Cluster, name: str) -> bool:
+    """Return whether a majority of the voters has a higher term than this node."""
+    term = cluster.nodes[name].current_term or 0
+    return is_quorum(
+        configuration(cluster), [it.name for it in cluster.nodes.values() if (it.current_term or 0) > term]
+    )
+
+
 def commits_lists_first(cluster: Cluster) -> bool:
     """Return whether the nodes use a new list of voters only after its commit, as in etcd."""
     return cluster.parameters.config_on == "apply" or "config-from-commit" in cluster.off

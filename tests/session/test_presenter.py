@@ -1103,7 +1103,7 @@ def test_a_caption_about_an_empty_entry_begins_with_a_capital_letter() -> None:
 
     assert (
         it.player.show.beats[0].reason == "Entry 1 stays filled: it is committed, so it is safe. "
-        "After your action, the scenario no longer cuts or repairs the network."
+        "You took over, so the scenario skips its planned network changes."
     )
 
 
@@ -1131,7 +1131,7 @@ def test_a_scenario_explains_the_old_term_of_a_candidate_after_a_repair() -> Non
     repair, _, start, refusal, *_ = it.player.show.beats
     assert (
         repair.reason == "n5's vote requests never reached n1 and n2. "
-        "In raftlab, a candidate asks only once. So n5 won't win term 13."
+        "In raftlab, a candidate asks only once in each term. So n5 won't win term 13."
     )
     assert start.reason == "n2 hasn't heard of term 13, so it starts only term 2."
     assert refusal.kind == "elect.no"

@@ -2339,7 +2339,7 @@ def test_the_problem_stays_visible_during_an_experiment() -> None:
 
     reader.use("Two candidates")
 
-    assert "The problem: A client reads an old value." in reader.view.text
+    assert "Look for this problem: A client reads an old value." in reader.view.text
 
 
 def test_the_browser_goes_back_from_an_experiment_to_the_list() -> None:

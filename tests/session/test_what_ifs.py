@@ -470,7 +470,8 @@ def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down()
             "slow-disk",
             "372 entries",
             "1 / > > > x",
-            "n2's vote requests never reached n1. In raftlab, a candidate asks only once. So n2 won't win term 2.",
+            "n2's vote requests never reached n1. "
+            "In raftlab, a candidate asks only once in each term. So n2 won't win term 2.",
         ),
     ],
 )
@@ -572,8 +573,8 @@ def test_a_heartbeat_shows_whom_the_leader_reaches_before_it_steps_down() -> Non
 
 
 def test_a_caption_says_that_an_action_drops_the_partition_of_the_scenario() -> None:
-    assert "no longer cuts or repairs" in scene_after(TWO_CUT_OFF, "n1 commits", "3 c").reason
-    assert "no longer cuts or repairs" in scene_after(TWO_CUT_OFF, "cut off", "3 c").reason
+    assert "skips its planned network changes" in scene_after(TWO_CUT_OFF, "n1 commits", "3 c").reason
+    assert "skips its planned network changes" in scene_after(TWO_CUT_OFF, "cut off", "3 c").reason
     assert "no longer cuts" not in scene_after(TWO_CUT_OFF, "delete", "3 c").reason
 
 
@@ -615,3 +616,15 @@ def test_a_waiting_entry_follows_an_old_leader_that_steps_down() -> None:
 
     one, other = (it for it in frame.moving if getattr(it, "text", "") == "x=5" and it.key.startswith("entry n3"))
     assert one.x == pytest.approx(other.x)
+
+
+def test_a_leader_is_an_old_leader_if_a_majority_has_a_higher_term() -> None:
+    beats = presenter_after("symmetric-partition", "n4 commits `y=4`", "4 c").player.show.beats
+
+    assert beats[-1].sentence == "n1 is an old leader. It hasn't seen the higher term."
+
+
+def test_a_candidate_keeps_its_ring_while_two_other_candidates_split_the_votes() -> None:
+    picture = scene_after("tests/data/stories/third-candidate.yaml", "Each candidate needs", "").after
+
+    assert [it.name for it in picture.rows if it.shown_role == "candidate"] == ["n1", "n3", "n5"]

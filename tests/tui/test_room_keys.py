@@ -33,7 +33,7 @@ async def test_the_game_says_where_an_entry_shows_its_term(size: tuple[int, int]
 
         await pilot.press("escape", "6")
         assert "Each entry shows its term first" in words_on(app)
-        assert "The problem:" in " ".join(words_on(app).split())
+        assert "Look for this problem:" in " ".join(words_on(app).split())
 
 
 async def test_a_wide_window_shows_the_search_beside_the_buttons() -> None:

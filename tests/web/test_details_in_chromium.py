@@ -582,3 +582,14 @@ def test_on_a_phone_the_list_of_nodes_does_not_cover_the_logs(visit):
     top = page.locator(".dialog").bounding_box()["y"]
     picture = page.locator(".room").bounding_box()
     assert 0 <= picture["y"] <= top - picture["height"]
+
+
+def test_on_a_phone_the_strip_about_answers_does_not_show_below_the_button(visit):
+    page = at_step(visit, "figure-8", "empty-entry")
+    page.set_viewport_size({"width": 390, "height": 400})
+    page.wait_for_selector(".keyless")
+
+    page.evaluate("scrollTo(0, 0); new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+
+    assert page.locator("#to-task").is_visible()
+    assert page.evaluate("getComputedStyle(document.querySelector('.answers'), '::after').visibility") == "hidden"

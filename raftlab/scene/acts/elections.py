@@ -159,11 +159,12 @@ def show_split(director: Director, beat: SplitVote) -> Act:
 
 
 def _rivals_picture(director: Director, beat: SplitVote) -> Picture:
-    """Return the picture in which only these rivals look like candidates. Each has only its own vote."""
+    """Return the picture with these rivals in front, each with only its own vote. Other candidates keep their ring."""
     position, own_votes = director.after(beat.position), {node: [node] for node in beat.votes_by_candidate}
     picture = director.show(position, bars=_vote_bars(director.state(position), own_votes, beat.term))
-    earlier = {row.name: "follower" for row in picture.rows if row.role == "candidate"}
-    return with_roles(picture, earlier | dict.fromkeys(own_votes, "candidate"))
+    others = [row.name for row in picture.rows if row.role == "candidate" and row.name not in own_votes]
+    picture = with_changed_rows(picture, others, lambda row: replace(row, role="follower", is_passed_candidate=True))
+    return with_roles(picture, dict.fromkeys(own_votes, "candidate"))
 
 
 def _vote_bars(cluster: Cluster, votes: dict[str, list[str]], term: int) -> tuple[Bar, ...]:

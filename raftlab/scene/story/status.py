@@ -12,6 +12,7 @@ from raftlab.scene.reach import (
     config_of,
     conflicting_logs,
     has_majority,
+    is_outdated,
     longer_logs,
     members,
     reached,
@@ -40,7 +41,8 @@ def status(cluster: Cluster) -> str:
         return tr("{leader} leads term {current_term}.", leader=leader.name, current_term=leader.current_term)
     if voters == (leader.name,):
         return tr("{leader} leads. It is the only voter.", leader=leader.name)
-    if leader.name not in voters and any(cluster.nodes[it].current_term > leader.current_term for it in voters):
+    has_higher_term = any(cluster.nodes[it].current_term > leader.current_term for it in voters)
+    if has_higher_term and (leader.name not in voters or is_outdated(cluster, leader.name)):
         return tr("{leader} is an old leader. It hasn't seen the higher term.", leader=leader.name)
     return (
         _missing_voters(cluster, leader.name, voters)

@@ -29,7 +29,7 @@ def hint_button(game: Game) -> Button:
 
 
 def problem_text(game: Game) -> str:
-    return tr("**The problem:** {symptom}", symptom=game.findings.symptom)
+    return tr("**Look for this problem:** {symptom}", symptom=game.findings.symptom)
 
 
 def experiments_panel(game: Game) -> Panel:

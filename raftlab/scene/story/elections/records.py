@@ -15,7 +15,7 @@ from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.quorum import counted_voters, is_removed
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import both_shares, config_of, runs
+from raftlab.scene.reach import both_shares, config_of, is_outdated, runs
 from raftlab.scene.story.beat import Draft, Wording
 from raftlab.scene.story.beat_families import ElectionBeat, ElectionResult
 from raftlab.scene.story.elections.refusals import refusal_of
@@ -169,7 +169,7 @@ class Elections:
         if event.rule != "ask_first" and node.current_term == 1 and not self._had_leader():
             return tr("There is no leader yet.")
         leader = max(self.leader_terms, key=self.leader_terms.__getitem__, default=None)
-        is_cut_off = leader is not None and cluster.is_cut(leader, name)
+        is_cut_off = leader is not None and cluster.is_cut(leader, name) and not is_outdated(cluster, leader)
         if self.walk.timeline.header.is_live_etcd:  # Perhaps a user of `etcd up` doesn't know about timers.
             waited = tr("Each node waits a random time for a leader, and {node} has waited long enough.", node=name)
             return sentences(tr("It can't hear {leader}.", leader=leader), waited) if is_cut_off else waited
