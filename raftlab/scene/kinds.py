@@ -102,6 +102,7 @@ KINDS: Final = {
     # Clients
     "client.ask": Kind(clients.show_request, 8),
     "client.again": Kind(clients.show_request, 7),
+    "client.next": Kind(clients.show_request, 8),  # After a refusal, a person asks a leader at once.
     "client.told": Kind(clients.show_answer, 4),
     "client.hint": Kind(clients.show_refusal, 5),  # A follower names the leader.
     "client.wrong": Kind(clients.show_refusal, 7),  # This leader isn't running.

@@ -478,7 +478,7 @@ def test_redirects() -> None:
     assert [first.node, second.node] == ["n3", "n1"]
     assert run.all(e.ClientAnswered, before=0.6)[0].leader == "n1"
     assert run.all(e.RetryDue, 2, 3)
-    assert {it.sequence for it in run.all(e.ClientAnswered, outcome="ok")} >= set(range(1, 20))
+    assert [(it.client, it.node) for it in run.all(e.ClientAnswered, outcome="ok")] == [("Alice", "n1"), ("Bob", "n3")]
 
 
 def test_kv_transactions() -> None:

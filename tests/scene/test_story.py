@@ -386,11 +386,10 @@ def test_the_picture_names_the_client_of_the_sentence() -> None:
 
 
 def test_only_a_client_without_an_answer_cannot_know_what_has_happened() -> None:
-    refused, unheard = (
-        next(beat for beat in show(name).beats if beat.kind == "client.again") for name in ("redirects", "exactly-once")
-    )
+    stories = (tell(show("redirects").timeline, "clients and keys"), show("exactly-once"))
+    refused, unheard = (next(beat for beat in it.beats if beat.kind == "client.again") for it in stories)
 
-    assert refused.reason == "The client still has no result."
+    assert refused.reason == "Bob still has no result."
     assert unheard.reason == "Alice got no answer and can't know whether `add x 5` has worked."
 
 

@@ -132,7 +132,7 @@ def shapes_after(name: str, caption: str, keys: str) -> dict[str, Any]:
 
 
 def test_a_request_that_runs_three_times_is_not_said_to_run_twice() -> None:
-    scene = scene_after("exactly-once", "", "> > > > > > o 2 c > > > 1 r > > > > > > >")
+    scene = scene_after("exactly-once", "", "> > > > > > o 2 c > > > 1 r > > > > > > > >")
 
     assert scene.after.rows[2].memory_line == "x = 15"
     assert scene.sentence == "n3 applies the same request more than once."
@@ -598,7 +598,22 @@ def test_the_summaries_of_check_quorum_have_the_measured_times_of_both_runs() ->
     with_rule, without = (round((it - asked_us) / 1000) for it in times)
 
     assert f"after {with_rule} ms, instead of {without} ms" in shows[0].beats[-1].reason
+    assert open_scenario("check-quorum").teaches.endswith(shows[0].beats[-1].reason)
     assert f"after {without} ms, instead of {with_rule} ms" in shows[1].beats[-1].reason
+
+
+@pytest.mark.parametrize(
+    ("name", "caption", "keys", "is_offered"),
+    [
+        ("check-quorum", "answers Alice", ">", True),
+        ("check-quorum", "answers Alice", "", False),
+        ("redirects", "answers Bob", ">", False),
+    ],
+)
+def test_the_last_step_of_a_scenario_offers_the_run_without_its_rule(
+    name: str, caption: str, keys: str, is_offered: bool
+) -> None:
+    assert (("o", "rule off") in presenter_after(name, caption, keys).view().keys) == is_offered
 
 
 def test_a_transfer_shows_no_count_of_a_majority_while_it_waits_for_the_chosen_node() -> None:

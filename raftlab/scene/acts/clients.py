@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.language import tr_as
 from raftlab.scene.acts.director import Act, Flight, majority_bars
 from raftlab.scene.acts.general import client_of
 from raftlab.scene.acts.messages import ROUND_TRIP_MS, answer_flights
@@ -39,7 +40,12 @@ def _show_client(director: Director, beat: ClientBeat, position: int, *, to_clie
         return Act(picture, picture)
     client = client_of(beat.client, beat.words, node, has_answer=beat.is_about("read.answer", "client.told"))
     picture, text = director.show(position, about=(node,), client=client), beat.label.replace("`", "")
-    return Act(picture, picture, (Flight("value", node, node, shortened(text), back=to_client),) if text else ())
+    if not text:
+        return Act(picture, picture)
+    if to_client and beat.is_about("client."):  # The client doesn't know the answer before it arrives.
+        client = replace(client, words=tr_as("client", "waits"))
+    flight = Flight("value", node, node, shortened(text), back=to_client)
+    return Act(replace(picture, client=client), picture, (flight,))
 
 
 def show_ask_leader(director: Director, beat: Exchange) -> Act:

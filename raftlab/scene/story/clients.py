@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
-from raftlab.language import tr, tr_as, tr_count
+from raftlab.core.model import LEADER
+from raftlab.language import listed, tr, tr_as, tr_count
+from raftlab.scene.picture import NO
 from raftlab.scene.reach import runs
 from raftlab.scene.story.beat import Draft
 from raftlab.scene.story.beat_families import ClientBeat
@@ -32,14 +34,20 @@ class Clients:
         # These requests were refused. Or they are older than the story, so we don't know what has happened to them.
         clients = walk.cluster.clients.items()
         self._failed = {(name, it.sequence) for name, client in clients for it in client.outstanding if it.retry_us}
+        self._asked_at_once: list[str] = []  # the nodes that got the newest request in the same moment
         self.handlers: Handlers = {e.ClientAsked: self.ask, e.ClientAnswered: self.answer, e.WatchNotified: self.notify}
 
     def ask(self, event: e.ClientAsked) -> None:
-        """Add a beat for the first request of a person such as Alice, and for the first request that is sent again."""
+        """Add a beat for a person's first request, for a person who finds the leader, and for the first retry."""
         if event.reads:
             return
         before = self._asked.get((event.client, event.sequence))
         self._asked[event.client, event.sequence] = event
+        if before and before.at_us == event.at_us and event.node:
+            self._note_next_node(event, event.node)
+            self._asked_at_once.append(event.node)
+            return
+        self._asked_at_once = [event.node] if event.node else []
         if before is None and (event.client, event.sequence) not in self._failed:
             self._note_first_request(event)
         elif before is None or (event.retry_us and event.at_us - before.at_us >= event.retry_us):
@@ -49,8 +57,7 @@ class Clients:
         walk, client, name = self.walk, event.client, event.node
         if not (name and is_person(client)) or any(it.client == client for it in walk.noted("client.ask", ClientBeat)):
             return
-        is_short = len(event.text) <= _LONGEST_COMMAND
-        what = f"`{event.text}`" if is_short else tr("a request")
+        what = _request_label(event)
         leader = self._sent_on_to(event)
         draft = Draft(
             tr("{client} sends {what} to {node}.", client=client, what=what, node=name),
@@ -58,6 +65,24 @@ class Clients:
         )
         words = tr_as("client", "asks")
         walk.note(ClientBeat("client.ask", *walk.now, node=name, client=client, words=words, label=what, draft=draft))
+
+    def _note_next_node(self, event: e.ClientAsked, name: str) -> None:
+        """Add a beat if a person reaches a leader, just after other nodes have refused the request."""
+        refusing = self._asked_at_once
+        if not (refusing and is_person(event.client) and self.walk.cluster.nodes[name].role is LEADER):
+            return
+        what = _request_label(event)
+        draft = Draft(
+            tr("{client} sends {what} to {node}.", client=event.client, what=what, node=name),
+            tr_count(
+                "{nodes} has just refused this request, because it isn't a leader.",
+                "{nodes} have just refused this request, because they aren't leaders.",
+                len(refusing),
+                nodes=listed(refusing),
+            ),
+        )
+        beat = self._beat("client.next", event, draft, tr("asks again"), what)
+        self.walk.note_once_per_situation(beat, event.client)
 
     def _note_retry(self, event: e.ClientAsked) -> None:
         client, what = client_title(event.client), f"`{event.text}`"
@@ -94,26 +119,27 @@ class Clients:
             self.walk.note(self._beat("client.told", event, draft, tr("has the answer"), label))
 
     def _note_refusal(self, event: e.ClientAnswered) -> None:
-        """Add a beat for the first refusal of each kind."""
+        """Add a beat for the first refusal of each kind. Each client with a name gets its own redirect."""
         walk, name, leader = self.walk, event.node, event.leader
         if event.outcome == "refused" and leader:
-            words = tr("must ask {leader}", leader=leader)
+            words, label = tr("must ask {leader}", leader=leader), tr("ask {leader}", leader=leader)
             if not runs(walk.cluster, leader):
                 draft = Draft(
                     tr("{node} says that {leader} leads, but {leader} isn't running.", node=name, leader=leader),
                     tr("The client must ask again until it reaches a working leader."),
                 )
-                walk.note_once(self._beat("client.wrong", event, draft, words, leader))
+                walk.note_once(self._beat("client.wrong", event, draft, words, label))
                 return
             draft = Draft(tr("{node} isn't the leader. It says that {leader} leads.", node=name, leader=leader))
-            walk.note_once(self._beat("client.hint", event, draft, words, leader))
+            if all(it.client != client_title(event.client) for it in walk.noted("client.hint", ClientBeat)):
+                walk.note(self._beat("client.hint", event, draft, words, label))
         elif event.outcome == "refused" and name:
             text = tr("{node} knows no leader, so it refuses the request.", node=name)
             if walk.client_asking("client.again", name):
                 again = walk.noted("client.again", ClientBeat)[-1]
                 again.draft = Draft(again.draft.sentence, text)
             else:
-                walk.note_once(self._beat("client.lost", event, Draft(text), tr("is refused")))
+                walk.note_once(self._beat("client.lost", event, Draft(text), tr("is refused"), NO))
         elif event.outcome == "nobody" and name:
             draft = Draft(tr("{node} isn't running, so the client gets no answer.", node=name))
             walk.note_once(self._beat("client.down", event, draft, tr("gets no answer")))
@@ -134,6 +160,10 @@ class Clients:
         """Return a beat about the client and the node of the current event."""
         node, client = event.node or "", client_title(event.client)
         return ClientBeat(kind, *self.walk.now, node=node, client=client, words=words, label=label, draft=draft)
+
+
+def _request_label(event: e.ClientAsked) -> str:
+    return f"`{event.text}`" if len(event.text) <= _LONGEST_COMMAND else tr("a request")
 
 
 def _answer_label(event: e.ClientAnswered) -> str:

@@ -20,8 +20,8 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     is_new_picture = player.at_ms >= show.transition_ms(number) / 2
     picture_changes = act.start != act.end
     shows_new_end = picture_changes and player.scene().nearer == act.end
-    # An author's beat shows its result at once, and so does the picture of a client that has its answer.
-    has_result = beat.kind in ("custom", "read.answer", "client.told") or shows_new_end
+    # An author's beat shows its result at once, and so does the picture of an answer to a read.
+    has_result = beat.kind in ("custom", "read.answer") or shows_new_end
     if (is_new_picture and has_result) or player.at_ms >= show.result_ms(number):
         return result_position(show, number)
     before = result_position(show, number - 1) if number else first

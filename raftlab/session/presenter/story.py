@@ -32,6 +32,7 @@ _HELP: Final = tr("Press a node's number, and then a command's key. To cut off s
 _IN_YOUR_HEAD: Final = tr("Think about how to solve this task. Then you will see a solution.")
 _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
+_RULE_OFF: Final = ("o", tr("rule off"))
 
 
 class Story(Layer):
@@ -193,7 +194,7 @@ class Story(Layer):
         if presenter.part_with_rule:
             hints = (("o", tr("rule on")), *hints)
         elif presenter.part.without is not None:
-            hints = (("o", tr("rule off")), *hints)
+            hints = (_RULE_OFF, *hints)
         if not player.can_act:
             return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
         commands = (it for it in (*COMMAND_HINTS.values(), UNDO) if player.lane.can_fork or it not in (ELECT, UNDO))
@@ -215,6 +216,12 @@ class Story(Layer):
         hints = presenter.offers.task_hints(task)
         return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
 
+    def _offers_comparison(self) -> bool:
+        """Return whether a scenario has ended, and `o` can show it without its rule."""
+        presenter, player = self.presenter, self.presenter.player
+        is_lecture = bool(presenter.rules)  # A lecture's notes say when to press this key.
+        return bool(presenter.part.without) and player.at_end and not (player.has_acted or is_lecture)
+
     def _beat_view(self, scene: Scene) -> LectureScreen:
         offers, reply, rule = self.presenter.offers, self.presenter.reply, self.presenter.part.rule
         hints: tuple[Key, ...] = ()
@@ -231,6 +238,8 @@ class Story(Layer):
         elif offers.has_shown_effects() and not offers.next_question():
             hints = tuple(dict.fromkeys((*hints, *offers.next_action_hints())))
         is_what_if = self.presenter.player.has_acted
+        if self._offers_comparison():
+            hints = (*hints, _RULE_OFF)
         if is_what_if and self.presenter.part.is_live:  # A question or the rule follows, and gets an empty mark.
             scene = replace(scene, terms=(*scene.terms, 0))
         heading = tr("What if? (The Home key returns to the story.)") if is_what_if else ""
