@@ -39,12 +39,14 @@ class Table(Struct, frozen=True):
 
     If a client gets no answer within `timeout_us`, its row shows a timeout.
     A full timer bar shows the time `full_us`. If `full_us` is 0, a full bar shows the longest election timeout.
+    A table with `comes_later` would give away an answer, so it appears only when the step has a verdict.
     """
 
     kind: str
     names: tuple[str, ...]
     timeout_us: int | None = None
     full_us: int = 0
+    comes_later: bool = False
 
     def rows(self, timeline: Timeline, position: int, *, heading: bool = False) -> Rows:
         """Return the rows of the table after the event at `position`."""
@@ -53,7 +55,7 @@ class Table(Struct, frozen=True):
         if self.kind == "round-trips":  # A name such as "n1 in Paris" has a translation.
             names = [tr(it) for it in self.names]
         elif self.kind == "sessions":  # The table of the clients has a row with the client's name.
-            names = [tr("last request of {client}", client=it) for it in names]
+            names = [tr("last applied request of {client}", client=it) for it in names]
         elif self.kind == "remembers" and not heading:
             names = [tr("disk of {node}:", node=it) for it in names]
         elif self.kind == "clocks" and heading:
@@ -78,8 +80,16 @@ def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple
         last = machine.last_result(client)
         return _NONE if last is None else f"#{last.sequence}"
 
+    def with_result(machine: Machine, client: str) -> str:
+        last, request = machine.last_result(client), last_request(machine, client)
+        if last is None or last.answer is None or last.outcome != "ok":
+            return request
+        return tr("{request} (result {result})", request=request, result=last.answer)
+
+    cluster = timeline.state(position)
     for client in table.names:
-        yield _on_each_node(timeline.state(position), client, last_request)
+        (whole,), (short,) = (_on_each_node(cluster, client, read) for read in (with_result, last_request))
+        yield (Box(whole.text, whole.look, short_text=short.text),)
 
 
 def of_each_node(
@@ -286,7 +296,10 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
         shown = [it for it in requests if it.first.client == name][-row_count:]
         if rows_above >= len(shown):
             is_second = rows_above == 1 and row_count == 2
-            yield (Box(tr("no second request yet") if is_second else tr("no request yet"), "muted"),)
+            text = tr("no second request yet") if is_second else tr("no request yet")
+            if name == "you":  # After "you", people expect a verb.
+                text = tr("haven't sent a second request yet") if is_second else tr("haven't sent a request yet")
+            yield (Box(text, "muted"),)
             continue
         request = shown[rows_above]
         command = tr("read {key}", key=request.last.text) if request.last.reads else request.last.text

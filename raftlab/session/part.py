@@ -27,13 +27,14 @@ class Task(Struct, frozen=True):
         entries: The key `w` writes these entries first, because the lesson's texts can name them.
         last_slide: The solution begins after this slide.
         is_solved: This function returns whether a run has reached the goal up to a position.
+            It is None if one run isn't enough to tell this.
     """
 
     allowed: tuple[str, ...]
     needed: frozenset[str] | None
     entries: tuple[str, ...]
     last_slide: int
-    is_solved: Callable[[Timeline, int], bool]
+    is_solved: Callable[[Timeline, int], bool] | None
 
 
 class Part(Struct):

@@ -149,6 +149,11 @@ class Player:
         """Return the user's actions that have led to this run, oldest first."""
         return [it.action for it in self._before]
 
+    @property
+    def prepared_show(self) -> Show:
+        """Return the show that the user saw before the first action."""
+        return self._before[0].show if self._before else self.show
+
     def used_commands(self) -> set[str]:
         """Return the commands that are in a log now, that the script sends, or that the user has sent."""
         timelines = [*(it.lane.timeline for it in self._before[:1]), self.lane.timeline]
@@ -175,7 +180,8 @@ class Player:
     def has_modified_label(self, beat: int) -> bool:
         """Return whether a beat says that a rule is off. Before a lecture's question, this would reveal the answer."""
         is_secret = self.show.is_lecture and any(it.question for it in self.show.beats[beat:])
-        normal = {"no-sessions"} if isinstance(self.show, SlideShow) else set()  # In lessons, sessions are an extra.
+        # In lessons, sessions are an extra.
+        normal = {"no-sessions"} if isinstance(self.prepared_show, SlideShow) else set()
         return bool(set(self.lane.timeline.header.modified) - normal) and not is_secret
 
     def _seen(self) -> list[Beat]:
@@ -377,7 +383,7 @@ class Player:
         # A question asks what happens to a request while some nodes are down. Skip it if the user has tried that.
         tried = {crashed_count(it.show, it.seen[-1]) for it in self._before if isinstance(it.action.command, Propose)}
         self.lane, self.show = lane, effects.show(earlier.show, [it for it in self._questions if it.down not in tried])
-        if style := self._before[0].show.style:
+        if style := self.prepared_show.style:
             style(self.show)
         self._begin(0, by_key=True)
 

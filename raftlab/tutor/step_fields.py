@@ -102,11 +102,18 @@ class StepFields:
 
     def tables(self) -> tuple[Table, ...]:
         """Read the tables that the step shows below the cluster."""
-        found = self["tables"].fields((), (*TABLES, "timeout")) if "tables" in self else {}
+        found = self["tables"].fields((), (*TABLES, "timeout", "later")) if "tables" in self else {}
         if found and not self.clusters:
             self["tables"].wrong(tr("tables need a cluster: name a cluster in 'show'"))
         timeout_us = found.pop("timeout").duration(_LEAST_TIMEOUT_US) if "timeout" in found else None
-        return tuple(Table(kind, names.texts(), timeout_us) for kind, names in found.items())
+        later = found.pop("later").items() if "later" in found else ()
+        for item in later:
+            if item.text() not in found:
+                item.wrong(tr("this step has no table {name!r}: add it, or remove it from 'later'", name=item.text()))
+        hidden = {it.text() for it in later}
+        return tuple(
+            Table(kind, names.texts(), timeout_us, comes_later=kind in hidden) for kind, names in found.items()
+        )
 
     def names(self, name: str) -> tuple[str, ...]:
         """Read a list of names from the YAML key `name`. Report a name that is not valid or appears twice."""

@@ -574,6 +574,14 @@ def test_a_transfer_shows_the_missing_entry_before_the_hand_over() -> None:
     assert [(it.text, it.stays) for it in flights if it.text in dict(wanted)] == wanted
 
 
+def test_a_transfer_points_at_the_follower_that_catches_up() -> None:
+    show = scenario_part("leadership-transfer").open().show
+    stores, confirms = (show.scene(at, 60_000) for at, it in enumerate(show.beats) if "entry 11." in it.sentence)
+
+    assert stores.after.marked.compared == ("n3",)
+    assert [(it.flight.source, it.flight.target) for it in confirms.flying] == [("n3", "n1")]
+
+
 def test_a_pale_pre_candidate_keeps_a_readable_badge() -> None:
     picture = Picture(rows=(Row("n1", "candidate", term=1, is_pre_candidate=True, is_dim=True),))
 
@@ -585,7 +593,10 @@ def test_a_solution_names_its_command_and_then_each_result() -> None:
     it = step_of("exactly-once", "safe-command")
 
     assert [(it.sentence, it.reason) for it in it.player.show.sheets[it.part.task.last_slide + 1 :][:3]] == [
-        ("We will send `if x==1 then x=2` twice.", ""),
+        (
+            "The answer is B. We will send `if x==1 then x=2` twice.",
+            "If an entry's box is too small, it shows only the part after `then`.",
+        ),
         ("n1 commits entry 2.", "The condition `x==1` is true (✓). `x` becomes `2`."),
         ("n1 commits entry 3.", "The condition `x==1` is false (✗). Nothing changes."),
     ]
@@ -667,7 +678,47 @@ def test_the_last_row_can_read_a_request_number_and_the_list_of_a_node() -> None
     it.player.go_to_end()
 
     assert min(it.size for it in texts(it.view()) if it.text == "#1") >= 30
-    assert "last request of Alice n1: down" in words_on(it.view())
+    words = " ".join(words_on(it.view()).split())
+    assert "last applied request of Alice n1: down n2: #1 (result 1) n3: #1 (result 1)" in words
+
+
+def test_the_list_from_a_snapshot_appears_only_after_the_question() -> None:
+    it = step_of("exactly-once", "exam-snapshot")
+    show = it.player.show
+    assert "The list on each node" not in words_on(LectureScreen(question_of(show)))
+
+    it.player.go(next(at for at, beat in enumerate(show.beats) if "The snapshot has saved" in beat.reason))
+
+    assert "last applied request of Alice n1: #2" in words_on(it.view())
+
+
+def after_cutting_off(number: str) -> Presenter:
+    """Return the last picture after a teacher has cut off a node, to make Alice's command run twice."""
+    it = step_of("exactly-once", "accident")
+    it.press(number)
+    it.press("/")
+    it.player.go_to_end()
+    return it
+
+
+def test_a_lesson_without_sessions_isnt_modified_raft_after_a_teachers_action() -> None:
+    assert not after_cutting_off("1").view().is_modified
+
+
+def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
+    it = after_cutting_off("1")
+    assert it.view().scene.slide.values.of_node == {"n1": "0", "n2": "2", "n3": "2"}
+    assert "got 2" in words_on(it.view())
+
+    it.player.go(0)
+
+    assert it.view().scene.slide.values.of_node == {"n1": "0", "n2": "0", "n3": "0"}
+    assert "has waited" in words_on(it.view())
+
+
+@pytest.mark.parametrize(("number", "has_failed"), [("1", False), ("2", True)])
+def test_a_teacher_hears_that_a_try_hasnt_reached_the_goal(number: str, has_failed: bool) -> None:
+    assert ("You haven't reached the goal" in words_on(after_cutting_off(number).view())) == has_failed
 
 
 @pytest.mark.parametrize(("scene", "beat", "keys"), [(11, 3, "w"), (12, 8, "3/")])

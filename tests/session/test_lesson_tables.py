@@ -74,7 +74,9 @@ def words(show: LessonShow) -> str:
         ("clients: [you]", "{propose: if x==1 then x=2}", "condition false (20 ms)"),
         ("clients: [you]", "{propose: {text: x=1, node: n2}}", "x=1 → n2 refused (at once)"),
         ("clients: [you, you]", "{propose: x=1}, {wait: 50ms}, {read: {key: x}}", "(20 ms) you read x → n1 got 1"),
-        ("clients: [you, you]", "{wait: 1ms}", "you no request yet you no second request yet"),
+        ("clients: [you, you]", "{wait: 1ms}", "you haven't sent a request yet you haven't sent a second request yet"),
+        ("clients: [Bob, Bob]", "{wait: 1ms}", "Bob no request yet Bob no second request yet"),
+        ("sessions: [you]", "{propose: {text: add x 4, retry: 1s}}", "n3: #1 (result 4)"),
         ("clients: [you], timeout: 15ms", "{propose: x=1}", "timeout (15 ms)"),
     ],
 )
@@ -104,6 +106,11 @@ async def test_a_table_stays_when_a_long_text_fills_a_small_screen() -> None:
 def test_a_table_of_words_shows_each_page_and_keeps_its_rows() -> None:
     two, three = (it.sheet() for it in play("", "{wait: 1s}").boards[0].move("page", "3"))
     assert (two.sentence, three.cursor, three.rows[1][0].look) == ("Two", 1, "bad")
+
+
+def test_only_a_table_of_the_step_can_come_later() -> None:
+    with pytest.raises(LessonError, match="this step has no table 'sessions'"):
+        play("values: [x], later: [sessions]", "{wait: 1ms}")
 
 
 def test_a_cluster_can_only_be_like_one_above_it() -> None:

@@ -503,7 +503,15 @@ def test_the_cross_of_a_broken_link_is_away_from_a_request_that_arrives() -> Non
 
 
 def test_a_leader_says_why_it_refuses_a_command_during_a_transfer() -> None:
-    assert "because n1 is transferring its leadership" in scene_after("leadership-transfer", "n1 wants n3", "w").reason
+    scene = scene_after("leadership-transfer", "n1 wants n3", "w")
+
+    assert scene.reason == "n1 refuses the command, because n1 is transferring its leadership."
+
+
+def test_a_cancelled_transfer_names_the_command_that_the_leader_has_refused() -> None:
+    beats = presenter_after("leadership-transfer", "n1 wants n3", "3 c").player.show.beats
+
+    assert "n1 refused `x=12` during the transfer." in next(it for it in beats if it.kind == "transfer.end").reason
 
 
 def test_a_paused_leader_does_not_refuse_a_command_during_a_transfer() -> None:

@@ -7,10 +7,12 @@ from typing import TYPE_CHECKING, Any
 from msgspec import Struct
 from msgspec.structs import astuple, replace
 
+from raftlab.core.model import CRASHED
 from raftlab.core.widths import words_to_read
 from raftlab.scene.scene import Flying, Scene
 from raftlab.scene.sheet import Sheet, SheetShow
 from raftlab.scene.show import WORD_MS
+from raftlab.scene.tables import Table, of_each_node
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -42,6 +44,7 @@ class Slide(Struct, frozen=True):
         earlier: This sentence of the previous slide stays above the sheet's sentence, which needs it.
         is_bold: If true, the sentence is bold in the lesson. On the slide, it is golden.
         is_still: If true, the slide doesn't continue the animation of the slide before.
+        tables: The sheet's rows and the `values` come from these tables.
     """
 
     sheet: Sheet
@@ -58,6 +61,20 @@ class Slide(Struct, frozen=True):
     lead_in: str = ""
     earlier: str = ""
     values: Values | None = None
+    tables: tuple[Table, ...] = ()
+
+
+def with_tables(slide: Slide, timeline: Timeline, position: int, *, has_room_for_values: bool) -> Slide:
+    """Return the slide with the rows of its tables after the event at `position`. One key can become its `values`."""
+    tables, values = list(slide.tables), None
+    table = next((it for it in tables if it.kind == "values" and len(it.names) == 1), None)
+    if table and has_room_for_values:
+        tables.remove(table)
+        state, key = timeline.state(position), table.names[0]
+        found = of_each_node(state, key).items()  # Below "x is", the word "down" would look like a value.
+        values = Values(key, {name: text for name, text in found if state.nodes[name].status is not CRASHED})
+    rows = tuple(row for table in tables for row in table.rows(timeline, position, heading=True) if row)
+    return replace(slide, sheet=replace(slide.sheet, rows=rows), values=values)
 
 
 class SlideScene(Scene, frozen=True, kw_only=True):

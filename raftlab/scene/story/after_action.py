@@ -133,7 +133,8 @@ def with_unseen_answer(timeline: Timeline, beats: list[Beat], action: int, seen:
 
 def name_own_entry(beats: list[Beat], command: str) -> None:
     """Say that `command` is the user's, in the first caption that names it."""
-    if beat := next((it for it in beats if f"`{command}`" in it.sentence), None):
+    beat = next((it for it in beats if f"`{command}`" in it.sentence), None)
+    if beat and beat.kind != "custom":  # A custom beat already says "You send".
         yours = tr("`{command}` is the command that you have sent.", command=command)
         beat.wording.command_origin = sentences(yours, beat.wording.command_origin)
         beat.reason = sentences(yours, beat.reason)

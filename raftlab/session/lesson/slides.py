@@ -11,14 +11,13 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.commands import Propose
-from raftlab.core.model import CRASHED
 from raftlab.core.widths import words_to_read
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.acts.messages import HEARTBEAT
 from raftlab.scene.details.checks import with_check_answer
-from raftlab.scene.lecture.slides import Slide, Values
+from raftlab.scene.lecture.slides import Slide, with_tables
 from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.scene import LETTERS, STAYS_AT, Flying
@@ -26,7 +25,6 @@ from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import Question
 from raftlab.scene.story.beat_families import Deletion
-from raftlab.scene.tables import of_each_node
 from raftlab.session.lesson.outlook import outcome
 from raftlab.session.lesson.show import LessonShow
 from raftlab.session.lesson.shown_position import result_position
@@ -94,7 +92,13 @@ def _task_slides(page: Slide, goal: str, step: LessonStep) -> list[Slide]:
     vote = Question(tuple(f"`{it}`" for it in step.offer), right, is_answered_later=True)
     chosen = _chosen_commands(step)
     which = tr("Which command do you send first?") if len(chosen) > 1 else tr("Which command do you send?")
-    return [replace(_with_caption(page, goal, which), question=vote), *(_with_caption(page, it) for it in chosen)]
+    slides = [replace(_with_caption(page, goal, which), question=vote), *(_with_caption(page, it) for it in chosen)]
+    if chosen and _proposed(step)[0] in step.offer:
+        answer = sentences(tr("The answer is {answer}.", answer=LETTERS[right]), chosen[0])
+        has_condition = " then " in step.offer[right]  # not translated
+        reason = tr("If an entry's box is too small, it shows only the part after `then`.") if has_condition else ""
+        slides[1] = replace(_with_caption(page, answer, reason), answered=vote)
+    return slides
 
 
 def _question(play: LessonPlay) -> Question:
@@ -174,13 +178,13 @@ def _task(play: LessonPlay, last_slide: int) -> Task:
     # No key chooses from a list of commands, and `w` would give the answer away.
     needed = frozenset(map(word_of, given)) if begins_with_command and len(play.step.offer) <= 1 else None
     first = play.session.lanes[0].position if play.session.lanes else 0
-    return Task(play.step.allow, needed, _proposed(play.step), last_slide, partial(_reaches_goal, play.step, first))
+    can_judge = len(play.step.show) == 1 and not play.step.board and play.step.goal is not None
+    is_solved = partial(_reaches_goal, play.step, first) if can_judge else None
+    return Task(play.step.allow, needed, _proposed(play.step), last_slide, is_solved)
 
 
 def _reaches_goal(step: LessonStep, first: int, timeline: Timeline, last: int) -> bool:
     """Return whether the events after position `first` and up to `last` solve a task that has one cluster."""
-    if len(step.show) != 1 or step.board:
-        return False
     name, news = step.show[0], islice(timeline.events(first + 1), last - first)
     return outcome(step, {name: timeline.state(first)}, {name: news}, timeline.time_of(first)).is_solved
 
@@ -239,22 +243,19 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
     pictured = min(result_position(story, number), lane.position)  # A later beat can show the rest of a node's step.
-    act, values = story.act(number), None
-    tables = [it for it in tables_for(play, cluster) if it.kind != "commits"]  # The picture shows the commit indices.
+    act = story.act(number)
+    # The picture shows the commit indices.
+    tables = tuple(it for it in tables_for(play, cluster) if it.kind != "commits")
     has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
-    if has_room and (table := next((it for it in tables if it.kind == "values" and len(it.names) == 1), None)):
-        tables.remove(table)
-        state, key = story.timeline.state(pictured), table.names[0]
-        found = of_each_node(state, key).items()  # Below "x is", the word "down" would look like a value.
-        values = Values(key, {name: text for name, text in found if state.nodes[name].status is not CRASHED})
-    rows = tuple(row for table in tables for row in table.rows(story.timeline, pictured, heading=True) if row)
     title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else ""
     if isinstance(beat, Deletion) and act.end.check:  # The students must look at the conflict, and not at the check.
         act = replace(act, end=replace(act.end, check=None, lit=beat.index))
     elif act.flights and (check := act.end.check) and check.node == act.end.rows[-1].name:  # Its arrows have room.
         act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
-    sheet = Sheet(beat.sentence, beat.reason, rows, act=act)
-    return Slide(sheet, title, moment, lead_in=story.lead_in(number), values=values)
+    slide = Slide(
+        Sheet(beat.sentence, beat.reason, act=act), title, moment, lead_in=story.lead_in(number), tables=tables
+    )
+    return with_tables(slide, story.timeline, pictured, has_room_for_values=has_room)
 
 
 def _page(show: LessonShow) -> Slide:

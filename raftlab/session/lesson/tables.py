@@ -27,6 +27,7 @@ def tables_for(play: LessonPlay, cluster: int) -> list[Table]:
     return [
         replace(it, full_us=longest_us, names=tuple(name for name in it.names if name not in foreign))
         for it in play.step.tables
+        if play.verdict is not None or not it.comes_later
     ]
 
 
@@ -62,7 +63,7 @@ class StepTables:
 
     def rows(self, cluster: int, timeline: Timeline, position: int, *, headings: bool) -> Rows:
         """Return the rows for one cluster, after the event at `position`."""
-        arguments = (self._play.step.tables, timeline, position, headings)
+        arguments = (self._play.step.tables, self._play.verdict is None, timeline, position, headings)
         # The screen calls this method for every frame, so cache the rows.
         if cluster not in self._cache or self._cache[cluster][0] != arguments:
             tables = tables_for(self._play, cluster)

@@ -8,11 +8,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from msgspec.structs import replace
+from msgspec.structs import astuple, replace
 
 from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture.screens import Key, LectureScreen
+from raftlab.scene.lecture.slides import Slide, SlideScene, SlideShow, with_tables
+from raftlab.scene.picture import COLUMNS
+from raftlab.scene.sheet import Sheet
+from raftlab.session.lesson.shown_position import position_on_screen
 from raftlab.session.presenter.acting import PlannedCut, TeacherAction
 from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, ELECT, HELP, NEXT, UNDO, WRITE
 from raftlab.session.presenter.layer import Layer
@@ -23,6 +27,7 @@ from raftlab.session.real_player import RealPlayer
 if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
     from raftlab.session.part import Task
+    from raftlab.session.player import Player
 
 _NODE_FIRST: Final = tr(
     "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
@@ -32,6 +37,17 @@ _HELP: Final = tr("Press a node's number, and then a command's key. To cut off s
 _IN_YOUR_HEAD: Final = tr("Think about how to solve this task. Then you will see a solution.")
 _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
+
+
+def _with_tables_of(slide: Slide, scene: Scene, player: Player) -> Scene:
+    """Return the scene with the tables of the `slide` at which the teacher has acted. They follow the picture."""
+    if not slide.tables:
+        return scene
+    show, has_timers = player.show, any(it.kind == "timers" for it in slide.tables)
+    position = position_on_screen(player, show.first_of(0), has_timers=has_timers)
+    has_room = slide.values is not None and len(scene.after.columns) <= COLUMNS
+    empty = Slide(Sheet(), moment=(show.timeline, position), tables=slide.tables)
+    return SlideScene(*astuple(scene), slide=with_tables(empty, show.timeline, position, has_room_for_values=has_room))
 
 
 class Story(Layer):
@@ -158,7 +174,10 @@ class Story(Layer):
     def scene(self) -> Scene:
         """Return the player's picture. It keeps the terms that the students saw before the teacher's actions."""
         player = self.presenter.player
-        return replace(player.scene(), earlier_terms=player.earlier_terms)
+        scene = replace(player.scene(), earlier_terms=player.earlier_terms)
+        if player.has_acted and isinstance(prepared := player.prepared_show, SlideShow):
+            return _with_tables_of(prepared.slides[player.actions[0].beat], scene, player)
+        return scene
 
     def scene_without_diagram(self) -> Scene:
         """Return the picture in which the teacher chooses nodes. A diagram could hide them."""
@@ -209,9 +228,12 @@ class Story(Layer):
 
     def _task_view(self, scene: Scene, task: Task) -> LectureScreen:
         presenter, player = self.presenter, self.presenter.player
-        if player.has_acted and player.at_end and task.is_solved(player.lane.timeline, player.lane.position):
-            scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
         heading = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD
+        if player.has_acted and player.at_end and task.is_solved:
+            if task.is_solved(player.lane.timeline, player.lane.position):
+                scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
+            else:
+                heading = tr("You haven't reached the goal yet. (The Home key undoes your actions.)")
         hints = presenter.offers.task_hints(task)
         return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
 

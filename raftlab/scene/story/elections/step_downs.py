@@ -8,10 +8,10 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import AppendEntriesReply, HeartbeatReply, InstallSnapshotReply
 from raftlab.core.model import FOLLOWER, LEADER
-from raftlab.language import tr
+from raftlab.language import listed, tr
 from raftlab.scene.story.beat import Beat, Draft, Wording
 from raftlab.scene.story.beat_families import Exchange, StepDown
-from raftlab.trace.looking_back import causing_arrival
+from raftlab.trace.looking_back import Past, causing_arrival
 
 if TYPE_CHECKING:
     from raftlab.scene.story.elections.records import Elections
@@ -99,11 +99,24 @@ class StepDowns:
             draft = Draft(text, because.format(node=name, target=target))
             walk.note(Exchange("transfer", *walk.now, node=name, other=target, draft=draft))
             return
-        because = tr("{node} accepts new commands again.", node=name)
+        text = tr("{node} cancels the leadership transfer.", node=name)
         if event.cause is not None and isinstance(walk.timeline.event(event.cause), e.TimerFired):
-            because = tr("{node} has waited too long for a new leader. Now it accepts new commands again.", node=name)
-        draft = Draft(tr("{node} cancels the leadership transfer.", node=name), because)
-        walk.note(Beat("transfer.end", *walk.now, node=name, draft=draft))
+            text = tr("{node} cancels the leadership transfer: it takes too long.", node=name)
+        because = tr("{node} accepts new commands again.", node=name)
+        if refused := _refused_commands(Past(walk.timeline, walk.now[0]), name):  # They leave a gap in the picture.
+            what = listed(refused) if len(refused) <= 3 else tr("{count} commands", count=len(refused))
+            because = tr("{node} refused {what} during the transfer. Now it accepts new commands again.")
+            because = because.format(node=name, what=what)
+        walk.note(Beat("transfer.end", *walk.now, node=name, draft=Draft(text, because)))
+
+
+def _refused_commands(past: Past, leader: str) -> list[str]:
+    """Return the commands that a leader has refused since its last transfer began, in backticks, the oldest first."""
+    start = next((at for at, _ in past.back(e.TransferStarted, node=leader)), past.position)
+    answers = (it for _, it in past.back(e.ClientAnswered, node=leader, since=start))
+    refused = {(it.client, it.sequence) for it in answers if it.outcome == "transferring"}
+    texts = {(it.client, it.sequence): it.text for _, it in past.back(e.ClientAsked, since=start)}
+    return [f"`{text}`" for request, text in reversed(texts.items()) if request in refused]
 
 
 def _draft(beat: StepDown, *, is_answer: bool) -> Draft:
