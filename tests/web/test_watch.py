@@ -145,11 +145,11 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader("#/watch/figure-8?step=99")
-    assert "an entry from this leader's term" in reader.view.text
+    assert "an entry of its own term" in reader.view.text
     reader.use("Change the seed")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
-    assert "an entry from this leader's term" not in reader.view.text
+    assert "an entry of its own term" not in reader.view.text
     reader.use("Break a rule")
     reader.use("Count only in your own term")
     assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
