@@ -131,9 +131,9 @@ def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
     return found
 
 
-def early_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> set[Fact]:
-    """Return the facts of each start that finds its port in use, if the old process logs more lines after that."""
-    found: set[Fact] = set()
+def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> dict[Fact, bool]:
+    """Return the facts of each start that finds its port in use. A value says whether the old process logs more."""
+    found: dict[Fact, bool] = {}
     for facts in streams if failed else ():
         start: list[Fact] = []
         blocked: list[Fact] = []
@@ -141,17 +141,18 @@ def early_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> set[Fa
             if fact in failed or (start and fact.form in ("settings", "note", "process_ended")):
                 start.append(fact)
             elif start and fact.form == "fatal" and "address already in use" in fact.text:  # not translated
+                found |= dict.fromkeys((*start, fact), False)
                 start, blocked = [], [*blocked, *start, fact]
             elif fact.form not in ("settings", "note"):
-                if fact.form not in ("process_started", "new_raft", "fatal"):
-                    found.update(blocked)
+                found |= dict.fromkeys(blocked, fact.form not in ("process_started", "new_raft", "fatal"))
                 start, blocked = [], []
     return found
 
 
 def _is_beside_old_process(builder: Builder, member: Member, fact: Fact) -> bool:
-    """Return whether this line comes from a new process, while the old process still shuts down."""
-    return member.signal is not None and fact in builder.early_starts
+    """Return whether this line comes from a new process, although the old process can still be running."""
+    goes_on = builder.blocked_starts.get(fact)
+    return member.up and goes_on is not None and (goes_on or member.signal is None)
 
 
 def _end_old_process(builder: Builder, member: Member, fact: Fact) -> None:
