@@ -14,7 +14,7 @@ from raftlab.importers.etcd.line_values import RaftStart
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
@@ -38,7 +38,8 @@ _NO_FLAG: Final = re.compile("^--(?=etcd-version=|listen-peer-urls=[^/]+$)")
 def process_started(builder: Builder, member: Member, fact: Fact) -> str:
     """Handle the start of a process. If the node still counts as running, emit the end of its old process."""
     start_note, *values = fact.args[1:] or ("",)  # The name comes first. Older versions log only the name.
-    builder.crash(member, earlier=True)
+    if not _is_beside_old_process(builder, member, fact):
+        builder.crash(member, earlier=True)
     member.booting = True
     if member.introduced and start_note:
         member.emit(e.SourceNoted, text=start_note)
@@ -147,6 +148,17 @@ def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> dict
                 found |= dict.fromkeys(blocked, fact.form not in ("process_started", "new_raft", "fatal"))
                 start, blocked = [], []
     return found
+
+
+def locked_starts(streams: Sequence[Sequence[Fact]]) -> Iterator[Fact]:
+    """Yield the start of each process that waits for the lock on its database file."""
+    for facts in streams:
+        start = None
+        for fact in facts:
+            if fact.form in ("process_started", "new_raft"):
+                start = fact if fact.form == "process_started" else None
+            elif start and fact.form == "note" and fact.text.startswith("db file is flocked"):  # not translated
+                yield start
 
 
 def _is_beside_old_process(builder: Builder, member: Member, fact: Fact) -> bool:
