@@ -139,6 +139,7 @@ def _shortened(text: str) -> str:
     cause = text.rpartition(": ")[2]  # The cause of an error comes after the last colon. Keep all of it.
     # The two patterns drop the rest of a word that the cut has broken, unless this word is very long.
     end = cause if _SHORTEST_END <= len(cause) <= _LONGEST_END else re.sub(r"^\S{0,30} ", "", text[-_SHORTEST_END:])
+    end = re.sub(r"^.*, (?=error: )", "", end)  # The rest of an earlier field would say nothing.
     start = re.sub(r" \S{0,30}$", "", text[: _START_AND_END - max(_SHORTEST_END, len(end))])
     return f"{start} … {end}"
 

@@ -87,10 +87,10 @@ def _doubt(known: Evidence, leader: Sign) -> str:
             "Check whether {peer} is running, and read its log file."
         )
         return fill(text, {"node": loss.node, "peer": loss.peer, "time": known.time(loss.at_us)})
-    if (signal := known.history.shutdown) and _can_hang(known.history, signal):
+    if (signal := known.history.shutdown) and _seems_unfinished(known.history, signal):
         text = tr(
             "{node} began to shut down, but the files don't show that it finished. "
-            "Check whether its process still runs. During a shutdown, {node} takes no new requests from clients."
+            "Check whether its process still runs. During a shutdown, requests to {node} can fail."
         )
         return fill(text, {"node": signal.node})
     if known.timeline.cut_short:
@@ -98,8 +98,8 @@ def _doubt(known: Evidence, leader: Sign) -> str:
     return ""
 
 
-def _can_hang(history: ClusterHistory, signal: Sign) -> bool:
-    """Return whether no node logs an effect of this signal, although the files of other nodes would show its end."""
+def _seems_unfinished(history: ClusterHistory, signal: Sign) -> bool:
+    """Return whether the shutdown after this signal seems to go on. The other nodes would log its end."""
     has_left = history.about("connection-broke", signal.node, signal.at_us - SLACK)
     return len(history.files) > 1 and not has_left and all(it.position <= signal.position for it in history.signs)
 

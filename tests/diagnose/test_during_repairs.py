@@ -3,8 +3,8 @@
 Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
 "foreign-directory", "own-cluster-repaired" and "directories-before-restore" lack most of the repeated lines about
 different cluster IDs. "outage-then-restart" has another path for the program.
-"leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use" and
-"new-ca-on-two-nodes" have other paths.
+"leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use",
+"new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits" and "tls-versions" have other paths.
 """
 
 from __future__ import annotations
@@ -31,6 +31,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("start-during-shutdown-repaired", "The trouble seems to be over", "Find the other process"),
         ("shutdown-hangs", "n1 began to shut down, but the files don't show that it finished", "no trouble"),
         ("new-ca-on-two-nodes", "08:19:35  n2 refuses n1's certificate", "n2's own CA file"),
+        ("second-start-while-hanging", "end it with `kill -9`", "at least 6 times"),
+        ("tls-versions", "first: Compare `--tls-min-version`", "kubeadm"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),
@@ -158,3 +160,22 @@ def test_a_saved_trace_keeps_the_times_of_many_skipped_lines(tmp_path: Path) -> 
     timeline = open_traces([str(tmp_path / "trace.jsonl")]).timeline
     assert len(timeline.header.line_times_us["n2"]) == 20_000
     assert any(it < timeline.end_us for it in timeline.header.line_times_us["n2"])  # The times near events stay.
+
+
+@pytest.mark.parametrize("folder", ["second-start-while-hanging", "second-start-waits"])
+def test_a_blocked_second_start_is_no_crash_of_the_old_process(folder: str) -> None:
+    timeline = open_traces([str(OUTAGES.parent / "during-repairs" / folder)]).timeline
+
+    assert not timeline.postings("NodeCrashed")
+
+
+def test_a_node_is_not_down_while_its_shutdown_still_holds_the_port(tmp_path: Path) -> None:
+    for file in (OUTAGES.parent / "during-repairs" / "start-during-shutdown-repaired").iterdir():
+        with gzip.open(file, "rt") as lines:
+            early = [it for it in lines if it.partition('"ts":"')[2] < "2027-01-05T08:22:12"]
+        (tmp_path / file.stem).write_text("".join(early))
+
+    text = as_text(diagnosed(*sorted(tmp_path.glob("*.log"))), 900)
+
+    assert "n1 is down" not in text
+    assert "no leader" not in text

@@ -103,6 +103,11 @@ def find_cipher_error(case: Case) -> bool:
     return "handshake failure" in case.logged.error and case.mark("refusal", refusal)  # not translated
 
 
+def is_version_error(case: Case) -> bool:
+    """Check that the other end refuses the version of TLS."""
+    return "protocol version not supported" in case.logged.error  # not translated
+
+
 def gives_a_new_reason(case: Case) -> bool:
     """Check that the error says more than "bad certificate", or that no other line reports this refusal."""
     named = case.history.first("own-certificate", ANY_NODE, case.start_us - REPORT_DELAY, case.start_us + REPORT_DELAY)

@@ -95,16 +95,19 @@ def _end_at(history: ClusterHistory, sign: Sign, started_us: int) -> Sign | None
     return _down(history, node, proof, "sudden" if would_show_signal else "unknown", unseen=True)
 
 
-def _down_after_signal(history: ClusterHistory, signal: Sign) -> Sign:
+def _down_after_signal(history: ClusterHistory, signal: Sign) -> Sign | None:
     """Return a "down" period that begins when the node leaves Raft, or else at the signal.
 
     etcd first waits for the open requests of its clients, often for 7 s. In this time, it still confirms entries.
     After such a slow shutdown, the period has the mark "signal", and `start_us` is the time of the signal.
+    Return None if nothing shows an end, and the node's port is still in use: then the shutdown still goes on.
     """
     node, ended = signal.node, history.first("ended", signal.node, signal.at_us)
     period = signal.at_us, ended.at_us if ended else EVER
     own = (it for it in history.all("line", node, *period) if _CLOSES_CONNECTION.search(it.logged.text))
     proofs = next(own, None), history.first_about("connection-broke", node, signal.at_us - MOMENT, period[1])
+    if not (ended or any(proofs)) and any(it.logged.address for it in history.all("already-running", node, *period)):
+        return None
     leaves = min(filter(None, proofs), key=lambda it: it.at_us, default=signal)
     if leaves.at_us <= signal.at_us + _QUICK_SHUTDOWN:
         return _down(history, node, signal, "signal")

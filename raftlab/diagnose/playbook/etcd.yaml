@@ -317,7 +317,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?was_restored}If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. Are you sure that nobody has ever restored this cluster? If not, go to the next step now. If you are sure, try the quick way: start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. Are you sure that nobody has ever restored this cluster? If you aren't sure, go to the next step now. If you are sure, try the quick way: start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       wipes: true
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
@@ -867,11 +867,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?forced_out}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}{?!empty}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
+      reason: Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
     - text: "{?only_one}{?!forced_out}{?!old_side}{?!empty}Stop the clients until you have finished the repair."
       reason: While both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?!all_gone}{?!empty}Remove `--force-new-cluster` from {node}'s flags."
-      reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
+      reason: Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
     - &choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?!ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
@@ -930,7 +930,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
       reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: With this flag, each restart removes all other nodes again. You don't need to restart the node now.
+      reason: Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
     - text: Replace each certificate that has expired. Don't restart a running node until you have done this.
@@ -946,7 +946,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
-    - text: "Are you changing the CA, and does a cut-off node already have its new certificate? Then put its old certificate and key back, if they are still valid. Install the new ones only after the next step."
+    - text: "This step is only for a change of the CA. If a cut-off node already has its new certificate, put its old certificate and key back. They must still be valid. Install the new certificate and key after the next step."
     - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on.
       stops: [voters]
       risk: "Risk: while a node is cut off, the restart of another node can stop all writes for a while."
@@ -983,6 +983,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   no-shared-cipher:
     - text: "Compare `--cipher-suites` on {others}. Correct or remove this flag, and restart the changed nodes one by one."
       reason: The suites must also fit the certificates. For example, a suite with `ECDSA` in its name can't use an RSA key.
+  no-shared-version:
+    - text: "Compare `--tls-min-version` and `--tls-max-version` on {others}. Correct or remove these flags, and restart the changed nodes one by one."
+      reason: The variables `ETCD_TLS_MIN_VERSION` and `ETCD_TLS_MAX_VERSION` have the same effect.
   own-certificate: *certificates
   connection-rejected: &find-client
     - text: "{?refused}A program connects to {first}, but refuses {first}'s certificate. Check the certificate's dates, addresses and CA."
@@ -1135,6 +1138,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?address}{?!back}If no process uses the port now, start {node}. Perhaps its old process was still shutting down."
       starts: [node]
     - text: "{?address}{?!back}If the blocking process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
+      reason: "If the older copy hangs or doesn't answer, end it with `kill -9`. Then start {node} with its old data."
     - text: "{?address}{?is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       starts: [node]
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."

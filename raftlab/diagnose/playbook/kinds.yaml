@@ -568,13 +568,24 @@ no-shared-cipher:
   when: [find_cipher_error]
   headline: "TLS connections between {others} failed: the two ends found no cipher suite that both can use."
   steps: {first: "{first} connects to {peer}, and gets `{error}`.", refusal: "{refusal} refuses a connection: `{refusal.error}`."}
+no-shared-version:
+  includes: rolling-restart
+  traits: [refused-tls, refused-node]
+  until: works-again
+  symptom: true
+  sign: own-certificate
+  about: cluster
+  each: error
+  when: [is_version_error]
+  headline: "TLS connections between {others} failed: the two ends found no TLS version that both can use."
+  steps: {first: "{first} connects to {peer}, and gets `{error}`."}
 own-certificate:
   only_restart: start
   traits: [refused-tls, refused-node]
   includes: no-majority
   until: works-again
   symptom: true
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, no-shared-cipher]
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, no-shared-cipher, no-shared-version]
   headline: "{others} refused TLS connections from {node}."
   together: "{nodes} tried to open TLS connections, but the receiving nodes refused them."
   effect: "The files show this at {time}. Look for the reason in the log file of {peer}."
@@ -754,7 +765,7 @@ already-running:
     attempt: "{?stop.seen}{?!start}{node} tries to restart."
     stop: *stops
     back: ["{?!exits}{node} is no longer blocked, and loads its data.", "{?stop}{node} starts, this time without the error."]
-    last: *again
+    last: "{last} logs the same problem again."
 version-too-old:
   until: works-again
   add: [add_unused_id]
@@ -974,7 +985,7 @@ all-ended:
     - "The first node stopped at {time} or earlier."
   steps:
     first: &seen-to-end "{observer} loses its connection to {node}."
-    new_start: "{node} tries to restart. So its old process has already ended."
+    new_start: "{node} tries to restart. So its old process has probably ended."
     back: "{node} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
     alive: "{?unseen}{alive} is still running."
@@ -1006,12 +1017,12 @@ majority-lost:
     - "From about {time} on, nobody can write."
   steps:
     slow_stop: "{node} got a signal at {signal.time}, but stops only now. Without {down_first}, too few nodes are running."
-    first: ["{?first.is_new_start}{node} tries to restart. So its old process has already ended. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
-    stop: ["{?stop.is_new_start}{stop} tries to restart. So its old process has already ended.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
+    first: ["{?first.is_new_start}{node} tries to restart. So its old process has probably ended. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
+    stop: ["{?stop.is_new_start}{stop} tries to restart. So its old process has probably ended.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]
     back: ["{unblocked} is no longer blocked, and loads its data.", &seems-to-run "{?back.is_no_start}{back} seems to be running.", "{back} restarts."]
-    last_node: &last-stop ["{?last_node.is_new_start}{last_node} tries to restart. So its old process has already ended.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
+    last_node: &last-stop ["{?last_node.is_new_start}{last_node} tries to restart. So its old process has probably ended.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   only_restart: back
   traits: [stops-writes, removal, explained]
@@ -1488,7 +1499,7 @@ all-cut-off:
   each: sign
   when: [find_too_few_answers, find_parts_without_majority]
   add: [add_other_candidates, add_time_without_any_leader]
-  unless: [node, all-cut-off, majority-lost, all-ended, cut, pause, no-shared-cipher]
+  unless: [node, all-cut-off, majority-lost, all-ended, cut, pause, no-shared-cipher, no-shared-version]
   headline:
     - "The network probably had a partition, and no group was a majority. The groups were {parts}."
     - "The {size} nodes got no answers from each other, although their processes were running."
@@ -1501,7 +1512,7 @@ no-majority:
   each: sign
   when: [keeps_asking, find_too_few_answers, some_hear_nothing, is_after_the_first_start, is_more_than_a_restart]
   add: [add_other_candidates, add_time_without_any_leader, add_voter_that_never_ran, add_silent_voter]
-  unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher]
+  unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats, no-shared-cipher, no-shared-version]
   headline:
     - "{?lost_majority}Leader {node} lost its majority: {silent} didn't answer."
     - "{?lost_majority}{node} lost its majority and stepped down."
@@ -1713,7 +1724,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   traits: [refuses-clients]
   about: cluster
   each: address
-  unless: &tls-causes [no-shared-cipher, certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
+  unless: &tls-causes [no-shared-cipher, no-shared-version, certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
   add: [add_refusing_client]
   headline:
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."

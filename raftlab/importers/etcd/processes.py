@@ -14,7 +14,7 @@ from raftlab.importers.etcd.line_values import RaftStart
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Sequence
 
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
@@ -27,6 +27,7 @@ _FIRST_ERRORS: Final = (
 """Only a process that has not yet logged its start can stop with these errors."""
 _EARLY_ERRORS: Final = ("listen tcp", "discovery failed")  # not translated
 """etcd can stop with these errors before or after it logs its start."""
+_IS_BLOCKED: Final = re.compile("address already in use|^db file is flocked")
 _FIRST_SETTINGS: Final = ("--etcd-version=", f"--{ON_COMMAND_LINE[0]}=")
 """A new process first logs its version or its command line. The facts of these lines begin like this."""
 _LONG_TIMEOUT: Final = re.compile(r"--election-timeout=([5-9]\d{3}|\d{5,})")
@@ -132,39 +133,30 @@ def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
     return found
 
 
-def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> dict[Fact, bool]:
-    """Return the facts of each start that finds its port in use. A value says whether the old process logs more."""
-    found: dict[Fact, bool] = {}
-    for facts in streams if failed else ():
-        start: list[Fact] = []
-        blocked: list[Fact] = []
-        for fact in facts:
-            if fact in failed or (start and fact.form in ("settings", "note", "process_ended")):
-                start.append(fact)
-            elif start and fact.form == "fatal" and "address already in use" in fact.text:  # not translated
-                found |= dict.fromkeys((*start, fact), False)
-                start, blocked = [], [*blocked, *start, fact]
-            elif fact.form not in ("settings", "note"):
-                found |= dict.fromkeys(blocked, fact.form not in ("process_started", "new_raft", "fatal"))
-                start, blocked = [], []
-    return found
+def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> set[Fact]:
+    """Return the facts of each start that finds its port in use, or its database file locked.
 
-
-def locked_starts(streams: Sequence[Sequence[Fact]]) -> Iterator[Fact]:
-    """Yield the start of each process that waits for the lock on its database file."""
+    Such a start doesn't prove that the old process has ended. `failed` is the result of `failed_starts`.
+    """
+    found: set[Fact] = set()
     for facts in streams:
-        start = None
+        start: list[Fact] = []  # the facts of a new process, until it starts Raft or fails
         for fact in facts:
-            if fact.form in ("process_started", "new_raft"):
-                start = fact if fact.form == "process_started" else None
-            elif start and fact.form == "note" and fact.text.startswith("db file is flocked"):  # not translated
-                yield start
+            if fact.form == "process_started" or fact in failed:
+                start = []
+            elif not start:
+                continue
+            start.append(fact)
+            if fact.form in ("note", "fatal") and _IS_BLOCKED.search(fact.text):
+                found.update(start)
+            if fact.form in ("new_raft", "fatal"):
+                start = []
+    return found
 
 
 def _is_beside_old_process(builder: Builder, member: Member, fact: Fact) -> bool:
     """Return whether this line comes from a new process, although the old process can still be running."""
-    goes_on = builder.blocked_starts.get(fact)
-    return member.up and goes_on is not None and (goes_on or member.signal is None)
+    return member.up and fact in builder.blocked_starts
 
 
 def _end_old_process(builder: Builder, member: Member, fact: Fact) -> None:

@@ -95,7 +95,6 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     builder.first_leaders = roles.first_leaders(ordered)
     builder.failed_starts = processes.failed_starts(ordered)
     builder.blocked_starts = processes.blocked_starts(ordered, builder.failed_starts)
-    builder.blocked_starts |= dict.fromkeys(processes.locked_starts(ordered), False)
     add_observer(builder, ordered)
     has_clock = any(stream.clock is not None and stream.facts for stream in streams)
     for wal in wals:
