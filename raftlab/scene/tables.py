@@ -88,7 +88,8 @@ def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple
 
     cluster = timeline.state(position)
     for client in table.names:
-        (whole,), (short,) = (_on_each_node(cluster, client, read) for read in (with_result, last_request))
+        (whole,) = _on_each_node(cluster, client, with_result)
+        (short,) = _on_each_node(cluster, client, last_request)
         yield (Box(whole.text, whole.look, short_text=short.text),)
 
 

@@ -15,6 +15,7 @@ from raftlab.session.player import Player
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from raftlab.session.lesson.outlook import Outcome
     from raftlab.trace import Timeline
 
 
@@ -26,7 +27,7 @@ class Task(Struct, frozen=True):
         needed: The lesson's solution gives these commands. It is None if the solution needs more than commands.
         entries: The key `w` writes these entries first, because the lesson's texts can name them.
         last_slide: The solution begins after this slide.
-        is_solved: This function returns whether a run has reached the goal up to a position.
+        outcome: This function returns whether a run has reached the goal, or has failed, up to a position.
             It is None if one run isn't enough to tell this.
     """
 
@@ -34,7 +35,7 @@ class Task(Struct, frozen=True):
     needed: frozenset[str] | None
     entries: tuple[str, ...]
     last_slide: int
-    is_solved: Callable[[Timeline, int], bool] | None
+    outcome: Callable[[Timeline, int], Outcome] | None
 
 
 class Part(Struct):

@@ -71,7 +71,7 @@ APART = "partition: [[n1, n2], [n3]]"
         (3, "", "100 disk: {node: n2, fsync: 1ms, jitter: 90ms}", "at least 1 ms", "takes 1 ms"),
         (
             3, "", "100 crash: n2|110 transfer: n2|111 timer: {node: n1, timer: transfer, after: 1ms}",
-            "it takes too long", "within an election timeout",
+            "after a timeout", "within an election timeout",
         ),
         (
             3, "read-mode: lease, check-quorum: true, noop-on-election: true", "100 propose: x=1|"

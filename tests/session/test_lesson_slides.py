@@ -595,7 +595,7 @@ def test_a_solution_names_its_command_and_then_each_result() -> None:
     assert [(it.sentence, it.reason) for it in it.player.show.sheets[it.part.task.last_slide + 1 :][:3]] == [
         (
             "The answer is B. We will send `if x==1 then x=2` twice.",
-            "If an entry's box is too small, it shows only the part after `then`.",
+            "In the next pictures, a small box shows only the part after `then`.",
         ),
         ("n1 commits entry 2.", "The condition `x==1` is true (✓). `x` becomes `2`."),
         ("n1 commits entry 3.", "The condition `x==1` is false (✗). Nothing changes."),
@@ -718,7 +718,28 @@ def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
 
 @pytest.mark.parametrize(("number", "has_failed"), [("1", False), ("2", True)])
 def test_a_teacher_hears_that_a_try_hasnt_reached_the_goal(number: str, has_failed: bool) -> None:
-    assert ("You haven't reached the goal" in words_on(after_cutting_off(number).view())) == has_failed
+    assert ("The Home key undoes" in words_on(after_cutting_off(number).view())) == has_failed
+
+
+def after_keys(lesson: str, step: str, keys: str) -> Presenter:
+    it = step_of(lesson, step)
+    for key in keys.split():
+        it.player.go_to_end() if key == "end" else it.press(key)
+    it.player.go_to_end()
+    return it
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "words"),
+    [
+        ("joint-consensus", "write-new", "1 /", "You have reached the goal."),
+        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "The task isn't solved yet."),
+        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "n1 still thinks that it leads"),
+        ("split-votes", "elect-n3", "1 e end 3 e", "This try has failed."),
+    ],
+)
+def test_the_verdict_about_a_teachers_try_fits_the_task(lesson: str, step: str, keys: str, words: str) -> None:
+    assert words in words_on(after_keys(lesson, step, keys).view())
 
 
 @pytest.mark.parametrize(("scene", "beat", "keys"), [(11, 3, "w"), (12, 8, "3/")])
@@ -819,3 +840,10 @@ def test_the_bottom_line_of_a_vote_on_commands_says_only_what_comes_next(lesson:
         it.press("pagedown")
         assert not it.view().keys
         assert not any(covers(*pair) for pair in combinations(texts(it.view()), 2))
+
+
+def test_an_action_before_a_question_does_not_show_the_table_with_the_answer() -> None:
+    it = after_keys("exactly-once", "exam-snapshot", "2 c")
+
+    assert it.player.has_acted
+    assert "last applied request" not in words_on(it.view())

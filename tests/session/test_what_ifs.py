@@ -583,7 +583,7 @@ def test_a_heartbeat_shows_whom_the_leader_reaches_before_it_steps_down() -> Non
 def test_a_caption_says_that_an_action_drops_the_partition_of_the_scenario() -> None:
     assert "skips its planned network changes" in scene_after(TWO_CUT_OFF, "n1 commits", "3 c").reason
     assert "skips its planned network changes" in scene_after(TWO_CUT_OFF, "cut off", "3 c").reason
-    assert "no longer cuts" not in scene_after(TWO_CUT_OFF, "delete", "3 c").reason
+    assert "skips its planned network changes" not in scene_after(TWO_CUT_OFF, "delete", "3 c").reason
 
 
 def test_a_transfer_leaves_no_gap_in_the_commands() -> None:
@@ -641,10 +641,10 @@ def test_a_waiting_entry_follows_an_old_leader_that_steps_down() -> None:
     assert one.x == pytest.approx(other.x)
 
 
-def test_a_leader_is_an_old_leader_if_a_majority_has_a_higher_term() -> None:
+def test_a_leader_only_thinks_that_it_leads_if_a_majority_has_a_higher_term() -> None:
     beats = presenter_after("symmetric-partition", "n4 commits `y=4`", "4 c").player.show.beats
 
-    assert beats[-1].sentence == "n1 is an old leader. It hasn't seen the higher term."
+    assert beats[-1].sentence == "n1 still thinks that it leads, but no majority follows."
 
 
 def test_a_candidate_keeps_its_ring_while_two_other_candidates_split_the_votes() -> None:

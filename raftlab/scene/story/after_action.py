@@ -73,7 +73,7 @@ def skipped_command(earlier: Timeline, action: int) -> str:
     skipped = {type(it.command) for it in later if isinstance(it, CommandGiven) and it.scripted}
     if TransferLeadership in skipped:
         return tr("After your action, the scenario skips its leadership transfer.")
-    text = tr("You took over, so the scenario skips its planned network changes.")
+    text = tr("You changed the run, so the scenario skips its planned network changes.")
     return text if skipped & {Partition, Heal} else ""
 
 

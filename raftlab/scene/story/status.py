@@ -41,9 +41,10 @@ def status(cluster: Cluster) -> str:
         return tr("{leader} leads term {current_term}.", leader=leader.name, current_term=leader.current_term)
     if voters == (leader.name,):
         return tr("{leader} leads. It is the only voter.", leader=leader.name)
-    has_higher_term = any(cluster.nodes[it].current_term > leader.current_term for it in voters)
-    if has_higher_term and (leader.name not in voters or is_outdated(cluster, leader.name)):
+    if leader.name not in voters and any(cluster.nodes[it].current_term > leader.current_term for it in voters):
         return tr("{leader} is an old leader. It hasn't seen the higher term.", leader=leader.name)
+    if is_outdated(cluster, leader.name):  # The first lessons show this sentence, too. They don't know terms.
+        return tr("{leader} still thinks that it leads, but no majority follows.", leader=leader.name)
     return (
         _missing_voters(cluster, leader.name, voters)
         or _different_logs(cluster, leader, voters)

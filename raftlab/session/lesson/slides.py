@@ -25,7 +25,7 @@ from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import Question
 from raftlab.scene.story.beat_families import Deletion
-from raftlab.session.lesson.outlook import outcome
+from raftlab.session.lesson.outlook import Outcome, outcome
 from raftlab.session.lesson.show import LessonShow
 from raftlab.session.lesson.shown_position import result_position
 from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
@@ -96,7 +96,7 @@ def _task_slides(page: Slide, goal: str, step: LessonStep) -> list[Slide]:
     if chosen and _proposed(step)[0] in step.offer:
         answer = sentences(tr("The answer is {answer}.", answer=LETTERS[right]), chosen[0])
         has_condition = " then " in step.offer[right]  # not translated
-        reason = tr("If an entry's box is too small, it shows only the part after `then`.") if has_condition else ""
+        reason = tr("In the next pictures, a small box shows only the part after `then`.") if has_condition else ""
         slides[1] = replace(_with_caption(page, answer, reason), answered=vote)
     return slides
 
@@ -179,14 +179,14 @@ def _task(play: LessonPlay, last_slide: int) -> Task:
     needed = frozenset(map(word_of, given)) if begins_with_command and len(play.step.offer) <= 1 else None
     first = play.session.lanes[0].position if play.session.lanes else 0
     can_judge = len(play.step.show) == 1 and not play.step.board and play.step.goal is not None
-    is_solved = partial(_reaches_goal, play.step, first) if can_judge else None
-    return Task(play.step.allow, needed, _proposed(play.step), last_slide, is_solved)
+    judge = partial(_outcome_of_try, play.step, first) if can_judge else None
+    return Task(play.step.allow, needed, _proposed(play.step), last_slide, judge)
 
 
-def _reaches_goal(step: LessonStep, first: int, timeline: Timeline, last: int) -> bool:
-    """Return whether the events after position `first` and up to `last` solve a task that has one cluster."""
+def _outcome_of_try(step: LessonStep, first: int, timeline: Timeline, last: int) -> Outcome:
+    """Return whether the events after position `first` and up to `last` solve or fail a task that has one cluster."""
     name, news = step.show[0], islice(timeline.events(first + 1), last - first)
-    return outcome(step, {name: timeline.state(first)}, {name: news}, timeline.time_of(first)).is_solved
+    return outcome(step, {name: timeline.state(first)}, {name: news}, timeline.time_of(first))
 
 
 def _text_slides(page: Slide, text: str, *, title: str) -> list[Slide]:

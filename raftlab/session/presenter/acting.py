@@ -56,10 +56,10 @@ class TeacherAction:
 
     def give(self, command: AnyCommand) -> None:
         player, reply = self._player, self._presenter.reply
-        if isinstance(command, Partition) and len(command.groups) == len(sides(player.state())) > 1:
+        groups = command.groups if isinstance(command, Partition) else ()
+        if len(groups) > 1 and {*map(frozenset, groups)} == {*map(frozenset, sides(player.state()))}:
             reply.message = tr("The network is already cut there.")
             return
-        groups = command.groups if isinstance(command, Partition) else ()
         if any(player.state().is_cut(*link) for group in groups for link in permutations(group, 2)):
             reply.message = tr("Your partition replaces the old cuts. The links inside each side work again.")
         try:

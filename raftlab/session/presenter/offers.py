@@ -9,7 +9,7 @@ from raftlab.core.commands import Crash, Partition, Propose, Restart
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import tr, tr_as
 from raftlab.scene.lecture.screens import Key
-from raftlab.scene.reach import has_majority, longer_logs, sides
+from raftlab.scene.reach import has_majority, longer_logs, members, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.status import why_request_waits
 from raftlab.session.presenter.keys import (
@@ -75,9 +75,12 @@ class Offers:
         return self.player.state().has_cut_link()
 
     def partition(self, nodes: Sequence[str]) -> Partition:
-        """Return the command that cuts off the `nodes`. Nodes that are already separated stay separated."""
-        groups = []
-        for side in sides(self.player.state()):
+        """Return the command that cuts off the `nodes`. Nodes that are already separated stay separated.
+
+        But in a lesson's task, the new cut replaces the old one, as the lesson's text says.
+        """
+        groups, cluster = [], self.player.state()
+        for side in [members(cluster)] if self.open_task() else sides(cluster):
             groups += [tuple(it for it in side if it in nodes), tuple(it for it in side if it not in nodes)]
         return Partition(tuple(group for group in groups if group))
 

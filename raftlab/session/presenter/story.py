@@ -230,19 +230,22 @@ class Story(Layer):
     def _task_view(self, scene: Scene, task: Task) -> LectureScreen:
         presenter, player = self.presenter, self.presenter.player
         heading = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD
-        if player.has_acted and player.at_end and task.is_solved:
-            if task.is_solved(player.lane.timeline, player.lane.position):
+        if player.has_acted and player.at_end and task.outcome:
+            outcome = task.outcome(player.lane.timeline, player.lane.position)
+            if outcome.is_solved:
                 scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
+            elif outcome.fails_at_us is not None:
+                heading = tr("This try has failed. (The Home key undoes your actions.)")
             else:
-                heading = tr("You haven't reached the goal yet. (The Home key undoes your actions.)")
+                heading = tr("The task isn't solved yet. (The Home key undoes your actions.)")
         hints = presenter.offers.task_hints(task)
         return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
 
     def _offers_comparison(self) -> bool:
         """Return whether a scenario has ended, and `o` can show it without its rule."""
         presenter, player = self.presenter, self.presenter.player
-        is_lecture = bool(presenter.rules)  # A lecture's notes say when to press this key.
-        return bool(presenter.part.without) and player.at_end and not (player.has_acted or is_lecture)
+        has_notes = bool(presenter.rules)  # A lecture's notes say when to press this key.
+        return bool(presenter.part.without) and player.at_end and not (player.has_acted or has_notes)
 
     def _beat_view(self, scene: Scene) -> LectureScreen:
         offers, reply, rule = self.presenter.offers, self.presenter.reply, self.presenter.part.rule

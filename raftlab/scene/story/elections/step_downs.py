@@ -101,7 +101,7 @@ class StepDowns:
             return
         text = tr("{node} cancels the leadership transfer.", node=name)
         if event.cause is not None and isinstance(walk.timeline.event(event.cause), e.TimerFired):
-            text = tr("{node} cancels the leadership transfer: it takes too long.", node=name)
+            text = tr("{node} cancels the leadership transfer after a timeout.", node=name)
         because = tr("{node} accepts new commands again.", node=name)
         if refused := _refused_commands(Past(walk.timeline, walk.now[0]), name):  # They leave a gap in the picture.
             what = listed(refused) if len(refused) <= 3 else tr("{count} commands", count=len(refused))
