@@ -148,7 +148,7 @@ class Builder:
         self.directory_notes: dict[str, str] = {}  # Such a note waits until its node has a problem to repair.
         self.first_leaders: dict[Fact, int] = {}  # See `roles.first_leaders`.
         self.failed_starts: set[Fact] = set()  # See `processes.failed_starts`.
-        self.blocked_starts: set[Fact] = set()  # See `processes.blocked_starts`.
+        self.blocked_starts: dict[Fact, bool] = {}  # See `processes.blocked_starts`.
         self.knows_commits = False
         self.observer: Observer | None = None
 

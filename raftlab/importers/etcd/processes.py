@@ -133,12 +133,13 @@ def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
     return found
 
 
-def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> set[Fact]:
+def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> dict[Fact, bool]:
     """Return the facts of each start that finds its port in use, or its database file locked.
 
     Such a start doesn't prove that the old process has ended. `failed` is the result of `failed_starts`.
+    A value is true if the new process logs its own end. Older versions of etcd never do this.
     """
-    found: set[Fact] = set()
+    found: dict[Fact, bool] = {}
     for facts in streams:
         start: list[Fact] = []  # the facts of a new process, until it starts Raft or fails
         for fact in facts:
@@ -148,7 +149,7 @@ def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> set[
                 continue
             start.append(fact)
             if fact.form in ("note", "fatal") and _IS_BLOCKED.search(fact.text):
-                found.update(start)
+                found |= dict.fromkeys(start, any(it.form == "process_ended" for it in start))
             if fact.form in ("new_raft", "fatal"):
                 start = []
     return found
@@ -156,7 +157,10 @@ def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> set[
 
 def _is_beside_old_process(builder: Builder, member: Member, fact: Fact) -> bool:
     """Return whether this line comes from a new process, although the old process can still be running."""
-    return member.up and fact in builder.blocked_starts
+    if not member.up or fact not in builder.blocked_starts:
+        return False
+    # After a signal, the old process has probably ended, unless this version of etcd would have logged that.
+    return member.signal is None or builder.blocked_starts[fact]
 
 
 def _end_old_process(builder: Builder, member: Member, fact: Fact) -> None:

@@ -63,9 +63,11 @@ def _founder_without(node: str, run: DiagnosedRun, now_us: int) -> str:
 def _about_process(row: Row, run: DiagnosedRun, view: DebugView) -> str:
     """Return a remark if somebody has started the node's process in an unusual way, or else ""."""
     if row.status == "up":
-        # A second process has failed, and the correction says that the first one still runs.
+        # A second process has failed. The trace or a correction says that the first one still runs.
         corrections = (it for it, where in run.corrections if view.position in where and it.node == row.name)
-        if any(isinstance(it, NodeObserved) for it in corrections):
+        blocked = run.history.last("already-running", row.name, end_us=view.now_us)
+        is_blocked = blocked and not run.history.first("started", row.name, blocked.at_us, view.now_us)
+        if is_blocked or any(isinstance(it, NodeObserved) for it in corrections):
             return tr("a new process can't start")
         if owner := run.history.id_owner(row.name, view.now_us):
             return tr("runs with {node}'s ID", node=owner)
