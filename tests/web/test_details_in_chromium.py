@@ -593,3 +593,17 @@ def test_on_a_phone_the_strip_about_answers_does_not_show_below_the_button(visit
 
     assert page.locator("#to-task").is_visible()
     assert page.evaluate("getComputedStyle(document.querySelector('.answers'), '::after').visibility") == "hidden"
+
+
+def test_on_a_small_phone_the_game_shows_its_question_and_both_answers(visit):
+    page = visit("#/break/game", 390, 664, reduced_motion="reduce")
+    page.get_by_text("A node that missed").click()
+    answers = page.locator("[data-look=answer]")
+    while not answers.count():
+        page.locator(".main").click()
+        page.wait_for_timeout(300)
+    page.evaluate("scrollTo(0, 0)")
+
+    yes, no = (it.bounding_box() for it in answers.all())
+    assert yes["y"] == no["y"] < 664 - yes["height"]
+    assert page.get_by_text("Predict:").bounding_box()["y"] < yes["y"] - 60
