@@ -735,6 +735,7 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
         ("joint-consensus", "write-new", "1 /", "You have reached the goal."),
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "The task isn't solved yet."),
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "n1 still thinks that it leads"),
+        ("exactly-once", "accident", "1 c", "The task doesn't allow one of your actions."),
         ("split-votes", "elect-n3", "1 e end 3 e", "This try has failed."),
     ],
 )

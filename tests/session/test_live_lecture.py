@@ -1298,7 +1298,7 @@ def test_a_waiting_reader_stays_in_the_picture_after_an_action() -> None:
         (13, 3, "1 c", "Dan must ask again"),
         (4, 3, "1 /", "No part of the network"),
         (2, 13, "5 c > > > > 4 c > > > >", "Too few nodes can vote"),
-        (2, 13, "5 c > > > > 2 / 4 z > >", "None is connected to enough running nodes to win."),
+        (2, 13, "5 c > > > > 2 / 4 z > >", "Too few nodes can answer them, so none can win."),
         (3, 5, "1 c > > > >", "The older entries are safe"),
         (2, 12, "3 r >", "The vote requests never reached n3."),
         (6, 5, "4 c > x > > >", "So n2 must become a follower"),

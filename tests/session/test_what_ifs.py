@@ -651,3 +651,9 @@ def test_a_candidate_keeps_its_ring_while_two_other_candidates_split_the_votes()
     picture = scene_after("tests/data/stories/third-candidate.yaml", "Each candidate needs", "").after
 
     assert [it.name for it in picture.rows if it.shown_role == "candidate"] == ["n1", "n3", "n5"]
+
+
+def test_a_redirect_stays_in_the_picture() -> None:
+    scene = scene_after("redirects", "n3 isn't the leader", "")
+
+    assert "ask n1" in [it.text for it in Drawing(DARK).frame(scene).moving if isinstance(it, Text)]

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import astuple, replace
 
+from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture.screens import Key, LectureScreen
@@ -232,7 +233,9 @@ class Story(Layer):
         heading = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD
         if player.has_acted and player.at_end and task.outcome:
             outcome = task.outcome(player.lane.timeline, player.lane.position)
-            if outcome.is_solved:
+            if any(it.command and word_of(it.command) not in task.allowed for it in player.actions):
+                heading = tr("The task doesn't allow one of your actions. (The Home key undoes them.)")
+            elif outcome.is_solved:
                 scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
             elif outcome.fails_at_us is not None:
                 heading = tr("This try has failed. (The Home key undoes your actions.)")

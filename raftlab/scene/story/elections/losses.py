@@ -180,7 +180,7 @@ def _outlook(timeline: Timeline, group: list[Election], position: int) -> str:
     """Return a text that says what can happen after a split vote that ends at `position`."""
     cluster = timeline.state(position)
     if not any(is_quorum(it.config, reached(cluster, it.node)) for it in group):
-        return tr("Each one has voted for itself. None is connected to enough running nodes to win.")
+        return tr("Each one has voted for itself. Too few nodes can answer them, so none can win.")
     if has_random_timers(timeline, group[0]):
         return tr("Each node has a random timer. When one runs out, a new election starts.")
     return tr("Later, the candidates can ask again in a new term.")
