@@ -4,7 +4,8 @@ Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a
 "foreign-directory", "own-cluster-repaired" and "directories-before-restore" lack most of the repeated lines about
 different cluster IDs. "outage-then-restart" has another path for the program.
 "leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use",
-"new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits" and "tls-versions" have other paths.
+"new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits", "tls-versions", "killed-then-locked",
+"killed-then-locked-repaired" and "late-mount-repaired" have other paths.
 """
 
 from __future__ import annotations
@@ -33,6 +34,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("new-ca-on-two-nodes", "08:19:35  n2 refuses n1's certificate", "n2's own CA file"),
         ("second-start-while-hanging", "end it with `kill -9`", "at least 6 times"),
         ("tls-versions", "first: Compare `--tls-min-version`", "kubeadm"),
+        ("killed-then-locked", "n2 is down. If one more node fails", "n2 was running"),
+        ("killed-then-locked-repaired", "n1 loses contact with n2", "ended between"),
+        ("late-mount-repaired", "first: Check whether somebody has already repaired", "to lack its old data"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

@@ -60,7 +60,7 @@ def add_the_old_cluster(case: Case) -> None:
     case.mark("last_start", max(first_starts.values(), key=lambda it: it.at_us))
     for name in case.general.other_voters:
         joins = history.first("follows", name, case.marks["new_leader"].at_us)
-        if joins and not any(it.restored for it in history.all("started", joins.peer, case.start_us, joins.at_us)):
+        if joins and not _can_have_old_data(case, joins):
             case.mark("joins", joins)
             case.mark("stuck", _still_times_out(history, joins))
     case.end_us = history.end_us
@@ -73,6 +73,13 @@ def add_the_old_cluster(case: Case) -> None:
         case.mark("high_revision", best)
         case.mark("low_revision", None if best is opened else opened)  # With empty logs, any node can win.
     case.lost_data.has_unknown_database = history.is_etcd and not (opened or case.lost_data.has_new_directory)
+
+
+def _can_have_old_data(case: Case, joins: Sign) -> bool:
+    """Return whether the leader of `joins` was restored, or has restarted with as many commits as its follower."""
+    starts = case.history.all("started", joins.peer, case.start_us, joins.at_us)
+    own = case.history.last("started", joins.node, end_us=joins.at_us)
+    return any(it.restored for it in starts) or bool(starts and own and starts[-1].commit >= own.commit > 0)
 
 
 def _still_times_out(history: ClusterHistory, joins: Sign) -> Sign | None:

@@ -64,6 +64,7 @@ class Member(KnownNode):
     up: bool = False
     booting: bool = False  # The process has started, but has had no leader and has started no election yet.
     removed: bool = False
+    is_lost: bool = False  # Another node's connection to this node has broken, and no new one has followed.
     signal: int | None = None  # the position of the event about the signal that stops the process
 
     # The log:

@@ -28,6 +28,10 @@ _FIRST_ERRORS: Final = (
 _EARLY_ERRORS: Final = ("listen tcp", "discovery failed")  # not translated
 """etcd can stop with these errors before or after it logs its start."""
 _IS_BLOCKED: Final = re.compile("address already in use|^db file is flocked")
+_CONNECTION: Final = re.compile(
+    r"failed to read (\w+) on stream.*(?:unexpected EOF|connection reset)|^peer became active \(peer-id: (\w+)"
+)
+"""The first group has the ID of a node whose connection breaks. The second group has the ID of a node that connects."""
 _FIRST_SETTINGS: Final = ("--etcd-version=", f"--{ON_COMMAND_LINE[0]}=")
 """A new process first logs its version or its command line. The facts of these lines begin like this."""
 _LONG_TIMEOUT: Final = re.compile(r"--election-timeout=([5-9]\d{3}|\d{5,})")
@@ -97,6 +101,9 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
 def note(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a line as a note. After a fatal error, also emit the end of the process."""
     _end_old_process(builder, member, fact)
+    found = _CONNECTION.search(fact.text) if builder.blocked_starts else None
+    if found and (peer := builder.members.get(found[1] or found[2])):
+        peer.is_lost = bool(found[1])
     can_need_repair = fact.form == "fatal" or fact.text.startswith("updated member")  # not translated
     if can_need_repair and (directory_note := builder.directory_notes.pop(member.id, None)):
         builder.trace.emit(e.SourceNoted, member.name, text=directory_note)
@@ -150,6 +157,8 @@ def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> dict
             start.append(fact)
             if fact.form in ("note", "fatal") and _IS_BLOCKED.search(fact.text):
                 found |= dict.fromkeys(start, any(it.form == "process_ended" for it in start))
+            if fact.form == "new_raft" and start[0] in found:  # The process has got the lock, so the old one has ended.
+                found = {key: it for key, it in found.items() if key not in start}
             if fact.form in ("new_raft", "fatal"):
                 start = []
     return found
@@ -157,7 +166,7 @@ def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> dict
 
 def _is_beside_old_process(builder: Builder, member: Member, fact: Fact) -> bool:
     """Return whether this line comes from a new process, although the old process can still be running."""
-    if not member.up or fact not in builder.blocked_starts:
+    if not member.up or member.is_lost or fact not in builder.blocked_starts:
         return False
     # After a signal, the old process has probably ended, unless this version of etcd would have logged that.
     return member.signal is None or builder.blocked_starts[fact]

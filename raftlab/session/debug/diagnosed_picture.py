@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import NodeObserved, SourceNoted
+from raftlab.diagnose.windows import LOCK_WARNING
 from raftlab.language import tr
 from raftlab.scene.moment import Moments
 
@@ -65,7 +66,7 @@ def _about_process(row: Row, run: DiagnosedRun, view: DebugView) -> str:
     if row.status == "up":
         # A second process has failed. The trace or a correction says that the first one still runs.
         corrections = (it for it, where in run.corrections if view.position in where and it.node == row.name)
-        blocked = run.history.last("already-running", row.name, end_us=view.now_us)
+        blocked = run.history.last("already-running", row.name, view.now_us - LOCK_WARNING, view.now_us)
         is_blocked = blocked and not run.history.first("started", row.name, blocked.at_us, view.now_us)
         if is_blocked or any(isinstance(it, NodeObserved) for it in corrections):
             return tr("a new process can't start")
