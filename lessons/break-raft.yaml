@@ -453,7 +453,7 @@ experiments:
     answer: n3 has a different entry 1, so it refuses the first message. n2's second message has both entries, so the logs become the same. n3 can delete `x=1`, because no leader has committed it.
     finds: append-without-comparing
     danger: Without the rule, the nodes can keep different data.
-    symptom: Two nodes have different commands at the same index, and no node repairs this.
+    symptom: Two nodes have different commands under the same entry number, and no node repairs this.
     own_hint: In your own experiment, give two leaders different first entries. Then repair the network, elect the third node, and send it a command.
     harm: n3 will answer “OK”, so n2 will believe that their logs match. But n3 keeps `x=1`, which the leader doesn't have.
     damage_notes:

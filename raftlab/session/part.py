@@ -27,6 +27,7 @@ class Task(Struct, frozen=True):
         needed: The lesson's solution gives these commands. It is None if the solution needs more than commands.
         entries: The key `w` writes these entries first, because the lesson's texts can name them.
         last_slide: The solution begins after this slide.
+        goal: This text names the goal.
         outcome: This function returns whether a run has reached the goal, or has failed, up to a position.
             It is None if one run isn't enough to tell this.
     """
@@ -35,6 +36,7 @@ class Task(Struct, frozen=True):
     needed: frozenset[str] | None
     entries: tuple[str, ...]
     last_slide: int
+    goal: str
     outcome: Callable[[Timeline, int], Outcome] | None
 
 

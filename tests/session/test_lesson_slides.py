@@ -718,7 +718,7 @@ def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
 
 @pytest.mark.parametrize(("number", "has_failed"), [("1", False), ("2", True)])
 def test_a_teacher_hears_that_a_try_hasnt_reached_the_goal(number: str, has_failed: bool) -> None:
-    assert ("The Home key undoes" in words_on(after_cutting_off(number).view())) == has_failed
+    assert ("Home undoes" in words_on(after_cutting_off(number).view())) == has_failed
 
 
 def after_keys(lesson: str, step: str, keys: str) -> Presenter:
@@ -734,9 +734,9 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
     [
         ("joint-consensus", "write-new", "1 /", "You have reached the goal."),
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "The task isn't solved yet."),
-        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "n1 still thinks that it leads"),
+        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "You have reached the goal. Goal: "),
         ("exactly-once", "accident", "1 c", "The task doesn't allow one of your actions."),
-        ("split-votes", "elect-n3", "1 e end 3 e", "This try has failed."),
+        ("split-votes", "elect-n3", "1 e end 3 e", "An earlier step made this try fail."),
     ],
 )
 def test_the_verdict_about_a_teachers_try_fits_the_task(lesson: str, step: str, keys: str, words: str) -> None:
@@ -848,3 +848,12 @@ def test_an_action_before_a_question_does_not_show_the_table_with_the_answer() -
 
     assert it.player.has_acted
     assert "last applied request" not in words_on(it.view())
+
+
+def test_the_preview_of_a_cut_does_not_write_over_the_text_of_a_slide() -> None:
+    it = step_of("quorum-math", "stop-it")
+    it.press("/")
+    it.press("4")
+
+    assert it.view().scene.slide.text
+    assert (it.view().scene.sentence, it.view().scene.reason) == ("We will cut off n4.", "")

@@ -644,7 +644,7 @@ def test_a_waiting_entry_follows_an_old_leader_that_steps_down() -> None:
 def test_a_leader_only_thinks_that_it_leads_if_a_majority_has_a_higher_term() -> None:
     beats = presenter_after("symmetric-partition", "n4 commits `y=4`", "4 c").player.show.beats
 
-    assert beats[-1].sentence == "n1 still thinks that it leads, but no majority follows."
+    assert beats[-1].sentence == "n1 still thinks that it leads, but it has lost its majority."
 
 
 def test_a_candidate_keeps_its_ring_while_two_other_candidates_split_the_votes() -> None:

@@ -135,10 +135,10 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     reader = Reader("#/watch/figure-8")
     reader.use("Play")
     reader.wait()
-    assert "only the last entries" not in reader.view.text
+    assert "a candidate with an older log" not in reader.view.text
     reader.use("No,")
     assert values(reader, "data-look") == ["wrong", "right"]
-    assert "only the last entries" in reader.view.text
+    assert "a candidate with an older log" in reader.view.text
     reader.use("Next")
     assert "Can it win" not in reader.view.text
 
@@ -614,3 +614,12 @@ def test_in_the_game_a_click_first_shows_the_election_that_it_skips():
     assert "crashes" not in game.run.player.scene().sentence
     reader.wait()
     assert "n1 crashes" in reader.view.text
+
+
+@pytest.mark.parametrize(("width", "is_shown"), [(390, False), (1400, True)])
+def test_a_redirect_stays_only_where_it_does_not_cover_the_client(width, is_shown):
+    reader = Reader("#/watch/redirects?step=3", width=width)
+
+    shapes = [it for name, layer in reader.now.items() if name.startswith("draw") for it in layer]
+    assert any("must ask n1" in it for it in shapes)
+    assert any("ask n1" in it for it in shapes) == is_shown

@@ -76,7 +76,8 @@ def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]
     """Return a flying message's box, and all its shapes with the trail. A message that stays gets a whole arrow."""
     flight = flying.flight
     way = way_of(layout, flight)
-    if way is None:
+    has_reached_client = flight.stays and flight.source == flight.target and flying.progress >= STAYS_AT
+    if way is None or (has_reached_client and layout.places.bars_on_top):  # In a narrow picture, it covers the client.
         return None, []
     if flight.is_slow:  # It waits in its receiver's row. Between two rows, it could be for either node.
         y = way.start_y + (way.end_y - way.start_y) / ease(STAYS_AT)

@@ -44,7 +44,7 @@ def status(cluster: Cluster) -> str:
     if leader.name not in voters and any(cluster.nodes[it].current_term > leader.current_term for it in voters):
         return tr("{leader} is an old leader. It hasn't seen the higher term.", leader=leader.name)
     if is_outdated(cluster, leader.name):  # The first lessons show this sentence, too. They don't know terms.
-        return tr("{leader} still thinks that it leads, but no majority follows.", leader=leader.name)
+        return tr("{leader} still thinks that it leads, but it has lost its majority.", leader=leader.name)
     return (
         _missing_voters(cluster, leader.name, voters)
         or _different_logs(cluster, leader, voters)

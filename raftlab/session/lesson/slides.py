@@ -62,9 +62,9 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if step is play.lesson.steps[0]:
         about = tr("In this lesson: {text}", text=plain(play.words.summary))  # It doesn't describe this picture.
         slides.insert(0, _with_caption(page, play.words.title, about))
-    task = _task(play, len(slides)) if step.allow else None
+    task = _task(play, len(slides), tr("Goal: {text}", text=title)) if step.allow else None
     if task:
-        slides += _task_slides(page, tr("Goal: {text}", text=title), step)
+        slides += _task_slides(page, task.goal, step)
     question = _question(play) if step.answer else None
     if question:
         if step.options and not slides[-1].text:
@@ -172,7 +172,7 @@ def _chosen_commands(step: LessonStep) -> list[str]:
     return [(twice if count == 2 else once).format(command=it) for it, count in Counter(_proposed(step)).items()]
 
 
-def _task(play: LessonPlay, last_slide: int) -> Task:
+def _task(play: LessonPlay, last_slide: int, goal: str) -> Task:
     given = [it.command for it in play.step.solution if isinstance(it, Give)]
     begins_with_command = all(isinstance(it, Give) for it in play.step.solution[:1])
     # No key chooses from a list of commands, and `w` would give the answer away.
@@ -180,7 +180,7 @@ def _task(play: LessonPlay, last_slide: int) -> Task:
     first = play.session.lanes[0].position if play.session.lanes else 0
     can_judge = len(play.step.show) == 1 and not play.step.board and play.step.goal is not None
     judge = partial(_outcome_of_try, play.step, first) if can_judge else None
-    return Task(play.step.allow, needed, _proposed(play.step), last_slide, judge)
+    return Task(play.step.allow, needed, _proposed(play.step), last_slide, goal, judge)
 
 
 def _outcome_of_try(step: LessonStep, first: int, timeline: Timeline, last: int) -> Outcome:

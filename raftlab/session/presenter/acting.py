@@ -12,6 +12,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.lecture.screens import Key, LectureScreen
+from raftlab.scene.lecture.slides import SlideScene
 from raftlab.scene.reach import can_elect, sides
 from raftlab.scene.story.beat_families import Commit
 from raftlab.session.presenter.layer import Layer
@@ -153,6 +154,8 @@ class PlannedCut(Layer):
             nodes, (digits, _) = listed(self._chosen), offers.digits_hint()
             sentence = tr("We will cut off {nodes}.", nodes=nodes)
             reason = tr("The picture will sort the nodes, so that each side stays together.")
+            if isinstance(scene, SlideScene) and scene.slide.text:  # The slide's text is in the place of the reason.
+                reason = ""
             hints = (("enter", tr("cut off {nodes}", nodes=nodes)), (digits, tr("add or remove a node")))
             return LectureScreen(replace(scene, sentence=sentence, reason=reason), keys=hints)
         hints = (("↑ ↓", tr("move the line")), offers.digits_hint(), ("enter", tr_as("action", "cut")))

@@ -234,13 +234,13 @@ class Story(Layer):
         if player.has_acted and player.at_end and task.outcome:
             outcome = task.outcome(player.lane.timeline, player.lane.position)
             if any(it.command and word_of(it.command) not in task.allowed for it in player.actions):
-                heading = tr("The task doesn't allow one of your actions. (The Home key undoes them.)")
+                heading = tr("The task doesn't allow one of your actions. (Home undoes your actions.)")
             elif outcome.is_solved:
-                scene = replace(scene, sentence=tr("You have reached the goal."), reason=scene.sentence)
+                scene = replace(scene, sentence=tr("You have reached the goal."), reason=task.goal)
             elif outcome.fails_at_us is not None:
-                heading = tr("This try has failed. (The Home key undoes your actions.)")
+                heading = tr("An earlier step made this try fail. (Home undoes your actions.)")
             else:
-                heading = tr("The task isn't solved yet. (The Home key undoes your actions.)")
+                heading = tr("The task isn't solved yet. (Home undoes your actions.)")
         hints = presenter.offers.task_hints(task)
         return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
 
