@@ -5,7 +5,7 @@ Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a
 different cluster IDs. "outage-then-restart" has another path for the program.
 "leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use",
 "new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits", "tls-versions", "killed-then-locked",
-"killed-then-locked-repaired" and "late-mount-repaired" have other paths.
+"killed-then-locked-repaired", "empty-cluster-restarted" and "late-mount-repaired" have other paths.
 """
 
 from __future__ import annotations
@@ -37,6 +37,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("killed-then-locked", "n2 is down. If one more node fails", "n2 was running"),
         ("killed-then-locked-repaired", "n1 loses contact with n2", "ended between"),
         ("late-mount-repaired", "first: Check whether somebody has already repaired", "to lack its old data"),
+        ("empty-cluster-restarted", "first: If n1 still runs, stop it at once", "already repaired"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

@@ -734,9 +734,9 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
     [
         ("joint-consensus", "write-new", "1 /", "You have reached the goal."),
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "The task isn't solved yet."),
-        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "You have reached the goal. Goal: "),
+        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "You have reached the goal. The goal was: "),
         ("exactly-once", "accident", "1 c", "The task doesn't allow one of your actions."),
-        ("split-votes", "elect-n3", "1 e end 3 e", "An earlier step made this try fail."),
+        ("split-votes", "elect-n3", "1 e end 3 e", "This try has already failed."),
     ],
 )
 def test_the_verdict_about_a_teachers_try_fits_the_task(lesson: str, step: str, keys: str, words: str) -> None:

@@ -76,10 +76,13 @@ def add_the_old_cluster(case: Case) -> None:
 
 
 def _can_have_old_data(case: Case, joins: Sign) -> bool:
-    """Return whether the leader of `joins` was restored, or has restarted with as many commits as its follower."""
+    """Return whether the leader of `joins` was restored, or has restarted with the commit index of its follower.
+
+    A higher commit index says nothing, because the new cluster commits entries, too.
+    """
     starts = case.history.all("started", joins.peer, case.start_us, joins.at_us)
     own = case.history.last("started", joins.node, end_us=joins.at_us)
-    return any(it.restored for it in starts) or bool(starts and own and starts[-1].commit >= own.commit > 0)
+    return any(it.restored for it in starts) or bool(starts and own and starts[-1].commit == own.commit > 0)
 
 
 def _still_times_out(history: ClusterHistory, joins: Sign) -> Sign | None:

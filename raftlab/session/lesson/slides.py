@@ -62,9 +62,9 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if step is play.lesson.steps[0]:
         about = tr("In this lesson: {text}", text=plain(play.words.summary))  # It doesn't describe this picture.
         slides.insert(0, _with_caption(page, play.words.title, about))
-    task = _task(play, len(slides), tr("Goal: {text}", text=title)) if step.allow else None
+    task = _task(play, len(slides), title) if step.allow else None
     if task:
-        slides += _task_slides(page, task.goal, step)
+        slides += _task_slides(page, tr("Goal: {text}", text=title), step)
     question = _question(play) if step.answer else None
     if question:
         if step.options and not slides[-1].text:

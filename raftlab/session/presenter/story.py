@@ -236,9 +236,10 @@ class Story(Layer):
             if any(it.command and word_of(it.command) not in task.allowed for it in player.actions):
                 heading = tr("The task doesn't allow one of your actions. (Home undoes your actions.)")
             elif outcome.is_solved:
-                scene = replace(scene, sentence=tr("You have reached the goal."), reason=task.goal)
+                reason = tr("The goal was: {text}", text=task.goal)
+                scene = replace(scene, sentence=tr("You have reached the goal."), reason=reason)
             elif outcome.fails_at_us is not None:
-                heading = tr("An earlier step made this try fail. (Home undoes your actions.)")
+                heading = tr("This try has already failed. (Home undoes your actions.)")
             else:
                 heading = tr("The task isn't solved yet. (Home undoes your actions.)")
         hints = presenter.offers.task_hints(task)
