@@ -718,7 +718,7 @@ def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
 
 @pytest.mark.parametrize(("number", "has_failed"), [("1", False), ("2", True)])
 def test_a_teacher_hears_that_a_try_hasnt_reached_the_goal(number: str, has_failed: bool) -> None:
-    assert ("Home undoes" in words_on(after_cutting_off(number).view())) == has_failed
+    assert ("The Home key undoes" in words_on(after_cutting_off(number).view())) == has_failed
 
 
 def after_keys(lesson: str, step: str, keys: str) -> Presenter:

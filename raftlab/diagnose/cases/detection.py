@@ -45,7 +45,7 @@ def _subjects(kind: Kind, signs: list[Sign], history: ClusterHistory) -> list[st
     if kind.about != "odd-one":
         return [{"node": it.node, "peer": it.peer, "cluster": ""}[kind.about] for it in signs]
     # Both ends of a connection log errors. A node that logs errors about most nodes has the trouble itself.
-    # A restart can change which nodes it refuses, so count the errors of each process alone.
+    # After a restart, a node can refuse other nodes than before. So count the errors of each process alone.
     processes = [(it.node, len(history.all("started", it.node, end_us=it.at_us))) for it in signs]
     peers = defaultdict(set)
     for process, sign in zip(processes, signs, strict=True):

@@ -867,11 +867,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?forced_out}Keep the data of {old_nodes}, even if etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "The data of {old_nodes} can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}{?!empty}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
+      reason: &forces-again Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
     - text: "{?only_one}{?!forced_out}{?!old_side}{?!empty}Stop the clients until you have finished the repair."
       reason: While both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?!all_gone}{?!empty}Remove `--force-new-cluster` from {node}'s flags."
-      reason: Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
+      reason: *forces-again
     - &choose-cluster
       text: "{?only_one}{?!old_side}{?!empty}{?!ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
@@ -930,7 +930,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
       reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: Also remove `ETCD_FORCE_NEW_CLUSTER` from the node's environment. With this setting, each restart removes all other nodes again. You don't need to restart the node now.
+      reason: *forces-again
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
   certificate-expired:
     - text: Replace each certificate that has expired. Don't restart a running node until you have done this.

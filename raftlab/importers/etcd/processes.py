@@ -28,6 +28,7 @@ _FIRST_ERRORS: Final = (
 _EARLY_ERRORS: Final = ("listen tcp", "discovery failed")  # not translated
 """etcd can stop with these errors before or after it logs its start."""
 _IS_BLOCKED: Final = re.compile("address already in use|^db file is flocked")
+"""Matches the lines in which a new process finds its port in use, or its database file locked."""
 _CONNECTION: Final = re.compile(
     r"failed to read (\w+) on stream.*(?:unexpected EOF|connection reset)|^peer became active \(peer-id: (\w+)"
 )
@@ -108,13 +109,13 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
     if can_need_repair and (directory_note := builder.directory_notes.pop(member.id, None)):
         builder.trace.emit(e.SourceNoted, member.name, text=directory_note)
     text = builder.readable(fact.text)
-    if fact.form == "fatal" and _is_beside_old_process(builder, member, fact):
-        member.emit(e.SourceNoted, text=f"fatal: {text}")  # not translated
-    elif fact.form == "fatal":
-        if member.signal is not None and text.startswith(_EARLY_ERRORS):
+    if fact.form == "fatal":
+        ends_node = not _is_beside_old_process(builder, member, fact)
+        if ends_node and member.signal is not None and text.startswith(_EARLY_ERRORS):
             builder.crash(member, earlier=True)
         member.emit(e.SourceNoted, text=f"fatal: {text}")  # not translated
-        builder.crash(member)
+        if ends_node:
+            builder.crash(member)
     elif member.booting:  # The node counts as running only when Raft starts.
         builder.trace.emit(e.SourceNoted, member.name, text=text)
     else:
@@ -157,7 +158,7 @@ def blocked_starts(streams: Sequence[Sequence[Fact]], failed: set[Fact]) -> dict
             start.append(fact)
             if fact.form in ("note", "fatal") and _IS_BLOCKED.search(fact.text):
                 found |= dict.fromkeys(start, any(it.form == "process_ended" for it in start))
-            if fact.form == "new_raft" and start[0] in found:  # The process has got the lock, so the old one has ended.
+            if fact.form == "new_raft" and start[0] in found:  # The lock is free, so the old process has ended.
                 found = {key: it for key, it in found.items() if key not in start}
             if fact.form in ("new_raft", "fatal"):
                 start = []

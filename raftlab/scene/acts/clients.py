@@ -44,7 +44,7 @@ def _show_client(director: Director, beat: ClientBeat, position: int, *, to_clie
         return Act(picture, picture)
     if to_client and beat.is_about("client."):  # The client doesn't know the answer before it arrives.
         client = replace(client, words=tr_as("client", "waits"))
-    is_refusal = beat.is_about("client.hint", "client.wrong", "client.lost")  # Nothing else shows it afterwards.
+    is_refusal = beat.is_about("client.hint", "client.wrong", "client.lost")  # Only this message shows the refusal.
     flight = Flight("value", node, node, shortened(text), back=to_client, stays=is_refusal)
     return Act(replace(picture, client=client), picture, (flight,))
 

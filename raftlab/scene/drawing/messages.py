@@ -77,7 +77,7 @@ def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]
     flight = flying.flight
     way = way_of(layout, flight)
     has_reached_client = flight.stays and flight.source == flight.target and flying.progress >= STAYS_AT
-    if way is None or (has_reached_client and layout.places.bars_on_top):  # In a narrow picture, it covers the client.
+    if way is None or (has_reached_client and layout.places.bars_on_top):  # The box would cover the client.
         return None, []
     if flight.is_slow:  # It waits in its receiver's row. Between two rows, it could be for either node.
         y = way.start_y + (way.end_y - way.start_y) / ease(STAYS_AT)

@@ -43,7 +43,7 @@ def status(cluster: Cluster) -> str:
         return tr("{leader} leads. It is the only voter.", leader=leader.name)
     if leader.name not in voters and any(cluster.nodes[it].current_term > leader.current_term for it in voters):
         return tr("{leader} is an old leader. It hasn't seen the higher term.", leader=leader.name)
-    if is_outdated(cluster, leader.name):  # The first lessons show this sentence, too. They don't know terms.
+    if is_outdated(cluster, leader.name):  # This sentence names no term, because lessons 1 to 3 show it, too.
         return tr("{leader} still thinks that it leads, but it has lost its majority.", leader=leader.name)
     return (
         _missing_voters(cluster, leader.name, voters)

@@ -38,6 +38,7 @@ _HELP: Final = tr("Press a node's number, and then a command's key. To cut off s
 _IN_YOUR_HEAD: Final = tr("Think about how to solve this task. Then you will see a solution.")
 _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
+_HOW_TO_UNDO: Final = tr("The Home key undoes your actions.")
 _RULE_OFF: Final = ("o", tr("rule off"))
 
 
@@ -234,14 +235,14 @@ class Story(Layer):
         if player.has_acted and player.at_end and task.outcome:
             outcome = task.outcome(player.lane.timeline, player.lane.position)
             if any(it.command and word_of(it.command) not in task.allowed for it in player.actions):
-                heading = tr("The task doesn't allow one of your actions. (Home undoes your actions.)")
+                heading = sentences(tr("The task doesn't allow one of your actions."), _HOW_TO_UNDO)
             elif outcome.is_solved:
                 reason = tr("The goal was: {text}", text=task.goal)
                 scene = replace(scene, sentence=tr("You have reached the goal."), reason=reason)
             elif outcome.fails_at_us is not None:
-                heading = tr("This try has already failed. (Home undoes your actions.)")
+                heading = sentences(tr("This try has already failed."), _HOW_TO_UNDO)
             else:
-                heading = tr("The task isn't solved yet. (Home undoes your actions.)")
+                heading = sentences(tr("The task isn't solved yet."), _HOW_TO_UNDO)
         hints = presenter.offers.task_hints(task)
         return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
 
