@@ -135,10 +135,10 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     reader = Reader("#/watch/figure-8")
     reader.use("Play")
     reader.wait()
-    assert "no voter has a newer log" not in reader.view.text
+    assert "no log ends with a higher term" not in reader.view.text
     reader.use("No,")
     assert values(reader, "data-look") == ["wrong", "right"]
-    assert "no voter has a newer log" in reader.view.text
+    assert "no log ends with a higher term" in reader.view.text
     reader.use("Next")
     assert "Can it win" not in reader.view.text
 

@@ -946,7 +946,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
-    - text: "This step is only for a change of the CA, while the old certificates are still valid. If a cut-off node already has its new certificate, put its old certificate and key back. Install the new certificate and key after the next step."
+    - text: "This step is only for a change of the CA. If a cut-off node already has its new certificate, check its old one. If the old one is still valid, put it and its key back. Install the new certificate and key after the next step."
     - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on.
       stops: [voters]
       risk: "Risk: while a node is cut off, the restart of another node can stop all writes for a while."
@@ -1138,7 +1138,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?address}{?!back}If no process uses the port now, start {node}. Perhaps its old process was still shutting down."
       starts: [node]
     - text: "{?address}{?!back}If the blocking process is {node} itself and it works, let it run. Stop the service or the script that starts {node} a second time."
-      reason: "If the running {node} doesn't answer `etcdctl endpoint health` for 30 s, end it with `kill -9`. Then start {node} with its old data."
+      reason: "To test {node}, run `etcdctl endpoint status` with its client URL and your TLS flags. If {node} doesn't answer for 30 s, end it with `kill -9`. Then start {node} with its old data."
     - text: "{?address}{?is_other_port}{?!back}If that process isn't an etcd node that you need, free the port or give {node} another port. Then start {node}."
       starts: [node]
       reason: "{address} is probably {node}'s address for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
