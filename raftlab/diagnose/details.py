@@ -35,6 +35,7 @@ class LostData(Struct):
     without_file: list[str] = []  # The nodes without log files that have probably lost their data, too.
     has_new_directory: bool = False  # All empty nodes have started with a changed `--data-dir`.
     has_unknown_database: bool = False  # The files don't show whether the empty leader has kept its database.
+    can_be_repaired: bool = False  # The new leader has restarted with data, which can be the old or the new data.
     directory_flag: str = ""  # The changed flag that explains the missing data: "data-dir" or "wal-dir".
     old_wal: str = ""  # The value of `--wal-dir` before this change.
     is_etcd: bool = False  # The files come from etcd.

@@ -55,7 +55,7 @@ def _left_behind(known: Evidence) -> list[str]:
 def is_over(known: Evidence) -> bool:
     """Return whether each trouble has ended, a majority follows a leader, and no node is known to fail."""
     ending = known.ending
-    fails = ending.down or ending.searching or ending.unreached or _reserve_warning(known)
+    fails = ending.down or ending.unsure or ending.searching or ending.unreached or _reserve_warning(known)
     return known.shows_majority() and not fails and known.each_case_has_ended()
 
 
@@ -84,7 +84,10 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
         return sentences(
             tr("The elections seem to have ended.") if findings[0].kind == "late-answers" and ending.all_follow else "",
             "" if known.has_alarm() else sentences(leads, later_win),
-            *(fill(it, values) for it in (*texts.OUTSIDE, texts.STARTING, texts.COPY_COUNTS, texts.ALL_RESTORED)),
+            *(
+                fill(it, values)
+                for it in (*texts.OUTSIDE, texts.UNSURE, texts.STARTING, texts.COPY_COUNTS, texts.ALL_RESTORED)
+            ),
             fill(texts.UNREACHED, {"unreached": known.unreached_old_voters()}),
             fill(_WAITING, {"nodes": sorted(known.waiting_for_snapshot().difference(ending.down))}),
             _reserve_warning(known),
@@ -93,7 +96,7 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
         ), writes
     # Always mention separate clusters, even if the first sentence is about something else.
     doubtful = texts.DOUBTFUL if ending.enough and not (ending.is_split or ending.shutdown) else ""
-    parts = texts.SENTENCES, texts.STARTING, texts.SPLIT, doubtful
+    parts = texts.SENTENCES, texts.UNSURE, texts.STARTING, texts.SPLIT, doubtful
     state = sentences(*dict.fromkeys(fill(it, values) for it in parts))
     if alone := _restored_alone(known):
         last_us, away = known.history.last_us, {*ending.down, *known.history.gone()}
@@ -121,7 +124,8 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
         return tr("An alarm seems to be on. During an alarm, etcd refuses each `put`.")
     if known.lacks_old_data():
         has_databases = any(it.kind in kinds_with("loses-data") and it.has("high_revision") for it in known.outcomes)
-        if not has_databases and any(it.lost_data.has_unknown_database for it in known.outcomes):
+        is_unsure = any(it.lost_data.has_unknown_database or it.lost_data.can_be_repaired for it in known.outcomes)
+        if is_unsure and not has_databases:
             return tr("Perhaps the cluster still lacks its old data.")
         return "" if has_databases else tr("The cluster still seems to lack its old data.")
     if gone := _left_behind(known):
@@ -134,7 +138,9 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
     if ending.cannot_commit or ending.shutdown or ending.unreplaced:
         return ""
     others_can_lead = findings[0].kind == "no-majority" and ending.searching and not ending.voters_lost
-    has_news = ending.leader or ending.doubtful_leader or others_can_lead or _nodes_down(known, findings)
+    has_news = (
+        ending.leader or ending.unsure or ending.doubtful_leader or others_can_lead or _nodes_down(known, findings)
+    )
     can_run = known.missing or not {*known.history.files} <= {*ending.down}
     return WRITES_UNKNOWN if has_news and can_run else ""
 

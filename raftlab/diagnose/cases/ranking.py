@@ -102,6 +102,8 @@ def _is_only_a_restart(case: Case, other: Case) -> bool:
         if other.start_us > case.start_us:
             return not other.is_back  # The nodes return at wrong addresses.
         return case.kind == "all-ended" and case.is_during(other, REPORT_DELAY)  # The repair needs these restarts.
+    if case.kind == "already-running" and not case.history.final_stop(case.node):
+        return _lasts(other) and other.first.name == "down"  # The node's old process still runs.
     if case.kind not in kinds_with("restart"):
         return False
     if not case.is_back:  # The node stays down, but `other` already reports this.

@@ -62,6 +62,8 @@ def add_the_old_cluster(case: Case) -> None:
         joins = history.first("follows", name, case.marks["new_leader"].at_us)
         if joins and not _can_have_old_data(case, joins):
             case.mark("joins", joins)
+            start = history.last("started", joins.peer, case.marks["new_leader"].at_us, joins.at_us)
+            case.lost_data.can_be_repaired = bool(start and not start.has_no_data)
             case.mark("stuck", _still_times_out(history, joins))
     case.end_us = history.end_us
     # Without its WAL, a node begins in term 0, but it keeps its database. etcd 3.4 doesn't log the revision.

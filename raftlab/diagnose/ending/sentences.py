@@ -11,6 +11,10 @@ DOUBTFUL: Final = tr(
     "The last known leader is {doubtful_leader}. "
     "Some node IDs were mixed up, so raftlab can't tell whether {doubtful_leader} still has a majority at the end."
 )
+UNSURE: Final = tr(
+    "raftlab can't tell whether {unsure} <unsure:runs|run>: no line shows that "
+    "<unsure:its|their> old <unsure:process|processes> ended before the failed <unsure:start|starts>."
+)
 SENTENCES: Final = (
     tr(
         "{?too_many_down}{?shutdown}The files end with a shutdown. "
@@ -50,6 +54,7 @@ SENTENCES: Final = (
     tr("At the end of these files, {down} <down:is|are> down."),
     SPLIT,
     DOUBTFUL,
+    UNSURE,
     tr("{?no_leader}raftlab can't tell whether region {region} has a leader at the end."),
     tr("{?no_leader}{?!shutdown}At the end of these files, {asking} <asking:knows|know> no leader."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),

@@ -33,6 +33,7 @@ class Ending(Struct, frozen=True, kw_only=True):
         shutdown: The files end with a shutdown.
         size: This is the number of voters.
         down: These nodes are down.
+        unsure: A start of these nodes has failed, but their old processes can still run. They aren't in `down`.
         replaced: This node is down, and another cluster answers at its address.
         unreached: These voters have no log lines, and connections to them fail.
         searching: These nodes run, but find no leader.
@@ -53,6 +54,7 @@ class Ending(Struct, frozen=True, kw_only=True):
     shutdown: bool
     size: int
     down: list[str]
+    unsure: list[str]
     replaced: str
     unreached: list[str]
     searching: list[str]
@@ -72,7 +74,7 @@ class Ending(Struct, frozen=True, kw_only=True):
     @property
     def all_follow(self) -> bool:
         """Return whether all voters follow the leader, and no other node has trouble."""
-        return self.support.has_all and not (self.down or self.searching)
+        return self.support.has_all and not (self.down or self.unsure or self.searching)
 
     def values(self) -> dict[str, Any]:
         """Return the values for the sentences in `ending.sentences`."""
@@ -87,8 +89,9 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     voters = set(history.voters(win.node if win else ""))
     nodes = sorted({history.newest_name(it) for it in history.files} - history.gone())
     mix_up = _mix_up(history, nodes)
-    down = _down_nodes(history, nodes, mix_up)
-    leader, doubtful_leader = (win if win and _still_leads(history, win) else None), ""
+    unsure = _unsure_nodes(history, nodes)
+    down = [it for it in _down_nodes(history, nodes, mix_up) if it not in unsure]
+    leader, doubtful_leader = (win if win and win.node not in unsure and _still_leads(history, win) else None), ""
     if leader and mix_up.hides_majority_of(leader.node):
         doubtful_leader, leader = leader.node, None
 
@@ -115,6 +118,7 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         shutdown=bool(history.shutdown),
         size=len(voters),
         down=down,
+        unsure=unsure,
         replaced=down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
         unreached=unreached,
         searching=searching,
@@ -185,6 +189,28 @@ def _down_nodes(history: ClusterHistory, nodes: list[str], mix_up: _MixUp) -> li
     if mix_up.shares_lines:  # The owner's stop can be the copy's stop.
         down = down.difference(mix_up.nodes).union(_stopped_copy(history))
     return sorted(down)
+
+
+def _unsure_nodes(history: ClusterHistory, nodes: list[str]) -> list[str]:
+    """Return the etcd nodes whose last start fails, if the files don't show whether the old process still runs.
+
+    Only another running node notices a killed process. Without such a node, any program can be using the port.
+    """
+    lasts = [line for it in nodes if history.is_etcd and (line := history.last("line", it))]
+    failed = {it.node: it for it in lasts if it.logged.fatal}
+    if all(it in failed or history.final_stop(it) for it in nodes):
+        return [it for it in failed if not history.final_stop(it)]
+    # etcd checks its flags before it opens its ports. A later error proves that the old process has freed them.
+    return [node for node, it in failed.items() if it.name == "wrong-flags" and _ends_unnoticed(history, node)]
+
+
+def _ends_unnoticed(history: ClusterHistory, node: str) -> bool:
+    """Return whether only a new start suggests that the node has ended, and no other node misses it."""
+    down = history.final_stop(node)
+    worked = down and down.unseen and history.last_with_leader(node, down.at_us)
+    if not worked or history.first("started", ANY_NODE, worked.at_us):
+        return False
+    return not any(history.about(it, node, worked.at_us) for it in ("connection-broke", "disconnected", "unreachable"))
 
 
 def _reach_too_few(searches: list[Sign], voters: set[str], running: set[str], unreached: list[str]) -> bool:

@@ -418,6 +418,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
+    - text: "{?can_be_repaired}{joins.peer} has restarted, perhaps with its old data. Read a few old keys from {nodes}. If no key is missing, start {other_voters} again, and skip the next steps."
+      command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
+      reason: OLD_KEY is one of the last keys that clients created before the trouble.
     - text: "Stop the clients. If {new_leader} is still running, save a snapshot of {new_leader}. Perhaps clients have written new keys to this version of the data."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
@@ -701,7 +704,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?old_wal}Look for {node}'s `.wal` files in its earlier `--wal-dir`."
       command: "ls -la {old_wal}"
     - text: *undo-directory
-    - text: "{?!old_wal}Look for {node}'s data. If you find it, correct `--data-dir` or the mount, start {node}, and skip the next steps."
+    - text: "{?!old_wal}Look for {node}'s data. If you find it, correct `--data-dir`, `--wal-dir` or the mount, start {node}, and skip the next steps."
       command: "ls -la {data_dir}/member/wal; findmnt -T {data_dir}"
       reason: "The node needs its `.wal` files. If they are gone, still keep `member/snap/db`: it can have the newest keys."
     - *repair

@@ -135,7 +135,9 @@ empty-majority:
       - "{?high_revision}{new_leader} leads the new cluster in term {new_leader.term}."
       - "{new_leader} leads the new cluster in term {new_leader.term}. This is an old term, but {without_file} took part in the election. So {without_file} probably lost data, too."
       - "{new_leader} leads the new cluster in term {new_leader.term}. Term numbers restart in a new cluster."
-    joins: &mixes "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
+    joins:
+      - "{?can_be_repaired}{joins} follows {joins.peer}. If {joins.peer} still lacks the old data, new entries can now mix with {joins}'s old data."
+      - &mixes "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
 lost-commits:
   traits: [data-can-differ, loses-data]
@@ -755,7 +757,7 @@ already-running:
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node}'s start was blocked, perhaps because another process had locked its database file."
   together:
-    - "{nodes} could not start: {address} was already in use."
+    - "{?address}Attempts to start {nodes} failed: their ports were already in use."
     - "{?!fatal}The starts of {nodes} were blocked, perhaps because other processes had locked their database files."
   steps:
     first:

@@ -208,7 +208,7 @@ silent-35:
 addstop-35:
 - Somebody added a new node, but it didn't answer. Another node, n3, was stopped with a signal, so leader n1 lost its majority.
 porttwo-35:
-- 'n1 and n2 could not start: 127.0.0.1:27773 was already in use.'
+- 'Attempts to start n1 and n2 failed: their ports were already in use.'
 oldclient-35:
 - The client certificate from 127.0.0.1 expired on 2026-12-25.
 serveronly-35:
