@@ -17,7 +17,8 @@ from raftlab.diagnose.playbook import Kind, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, ELECTION_TIMEOUT, EVER, JUST_BEFORE, MOMENT, SLACK
 
-_FAILED_AT_A_PLACE: Final = re.compile(r"(fail|cannot|could not|unable).*([\s\"]/\w|\w:\d{2,5}\b)")
+_FAILED_AT_A_PLACE: Final = re.compile(r"(fail|cannot|could not|unable)(?!.*use of closed).*([\s\"]/\w|\w:\d{2,5}\b)")
+"""Matches a warning that names a path or an address. A normal shutdown can log `use of closed network connection`."""
 _LONGEST_WARNING: Final = 500
 """`_FAILED_AT_A_PLACE` sees only this many characters of a line, because it is slow on very long lines."""
 

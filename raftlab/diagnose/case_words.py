@@ -85,8 +85,10 @@ def joined_finding(known: Evidence, groups: list[list[Case]]) -> Finding:
     values["first_expiry"] = min(cases[-1].logged.expiry for cases in groups)
     examples = {it.marks["costly"].position for it in groups[0] if it.has("costly")} - {it.event for it in steps}
     example = [it for it in first.steps if it.event in examples]  # The advice can depend on this step.
+    is_search = groups[0][-1].first.name == "search"  # Each node has its own time without a leader.
+    effect = sentences(*(it.effect for it in found)) if is_search else _joined_effect(known, groups, steps)
     return replace(
-        first, headline=_headline(kinds()[first.kind].together, values), effect=_joined_effect(known, groups, steps),
+        first, headline=_headline(kinds()[first.kind].together, values), effect=effect,
         nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
         steps=(*steps[: MOST_STEPS - len(example)], *example), main=steps[0].event, last_when=steps[-1].when,
         do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),

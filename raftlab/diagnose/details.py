@@ -72,6 +72,7 @@ class SeparateClusters(Struct):
     token: str = ""  # The node's `--initial-cluster-token`, if it differs from `other_token`.
     other_token: str = ""  # The token of `token_peer`.
     token_peer: str = ""  # The other node of the first error.
+    has_no_keys: bool = False  # The node has started without data, and has had no leader since then.
     new_cluster: str = ""  # The node's cluster ID after it has started alone.
     is_second_cause: bool = False  # The node has started alone only after the IDs differed for another reason.
     was_alone: bool = False  # The forced start has removed only added voters that never answered.

@@ -264,15 +264,21 @@ class Evidence:
         """Return whether the files show the end of each trouble. If a trouble repeats, only its last case counts."""
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
         can_last = any(kinds()[it.kind].until == "unknown" or it.kind in kinds_with("can-return") for it in lasts)
-        cuts = sorted(it.start_us for it in self.outcomes if it.kind == "cut-off")
-        if len(cuts) >= OFTEN and self.history.end_us - cuts[-1] < cuts[-1] - cuts[-OFTEN]:
-            return False  # A link fails again and again, and the files end too soon to show that this has stopped.
+        cuts = [it for it in self.outcomes if it.kind == "cut-off"]
+        stops = ([it for it in self.outcomes if it.first.name == "down" and it.node == node] for node in self.voters)
+        if any(map(self._can_go_on, (cuts, *stops))):
+            return False
         # A node that returns disturbs the cluster only until the next election.
         rest = (it for it in lasts if not (it.election.was_cut_off and it.has("new_leader")))
         if any(not it.is_minor and it.first.name != "down" for it in lasts):
             # No line shows the end of a small delay. But next to a mere restart, it can be the user's real trouble.
             rest = (it for it in rest if not it.is_small_delay)
         return not (can_last or self.empty_votes()) and all(map(self.has_ended, rest))
+
+    def _can_go_on(self, cases: list[Case]) -> bool:
+        """Return whether a trouble comes again and again, and the files end too soon to show that this has stopped."""
+        starts_us = sorted(it.start_us for it in cases)
+        return len(cases) >= OFTEN and self.history.end_us - starts_us[-1] < starts_us[-1] - starts_us[-OFTEN]
 
     def still_troubled(self, finding: Finding) -> set[str]:
         """Return the voters of a finding whose trouble needs a repair, if the files show no such repair."""

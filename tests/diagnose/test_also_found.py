@@ -85,4 +85,4 @@ def test_the_advice_asks_a_silent_leader_first_and_only_once(tmp_path: Path) -> 
     text = as_text(diagnosed(tmp_path / "logs"), 500)
 
     assert "Do this first: Ask b whether it is still the leader" in text
-    assert (text.count("was probably cut off"), text.count("Ask b whether")) == (2, 1)
+    assert (text.count("a and e were probably cut off"), text.count("Ask b whether")) == (1, 1)

@@ -16,7 +16,7 @@ from raftlab.diagnose.advice.membership import (
     with_third_voter,
     without_second_repair,
 )
-from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_a_crash, with_starts_for_a_majority
+from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_the_end, with_starts_for_a_majority
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
@@ -31,7 +31,7 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     """Return the findings with their final advice. Each pass sees the results of the earlier ones."""
     main = with_third_voter(known, findings[0])
     findings = with_starts_for_a_majority(known, (main, *findings[1:]))
-    main = with_start_after_a_crash(known, findings)
+    main = with_start_after_the_end(known, findings)
     main = with_removals(known, main)
     others = [without_second_repair(it, main) for it in findings[1:]]
     main = _with_earlier_error(known, main, others)

@@ -95,12 +95,14 @@ def _with_early_start(main: Finding, nodes: list[str]) -> Finding:
     return main.with_action(main.first_place_for_a_restart(), start)
 
 
-def with_start_after_a_crash(known: Evidence, findings: tuple[Finding, ...]) -> Finding:
-    """Return the main finding. If it is a crash that is over, first advise to start the nodes that are down."""
+def with_start_after_the_end(known: Evidence, findings: tuple[Finding, ...]) -> Finding:
+    """Return the main finding. If its trouble is over, first advise to start the nodes that are down."""
     main, down = findings[0], known.down_without_trouble(findings)
-    if main.kind != "killed" or known.ending.cannot_commit or not down or {*main.nodes} & {*down}:
+    is_over = main.kind == "killed" or all(known.has_ended(it) for it in known.outcomes if it.kind == main.kind)
+    if not is_over or known.ending.cannot_commit or not down or {*main.nodes} & {*down}:
         return main
-    without_data = (filled(it, {}) for it in known.system.advice.get("data-gone", ()))
+    # After other trouble, a reader could think that the advice to remove a node is for the repaired one.
+    without_data = (filled(it, {}) for it in known.system.advice.get("data-gone", ()) if main.kind == "killed")
     return replace(main, do_first=(_start_of(down), *without_data, *main.do_first))
 
 

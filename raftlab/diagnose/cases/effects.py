@@ -29,6 +29,8 @@ def without_effects(found: list[Case]) -> list[Case]:
     found = [it for it in found if it.last not in refusals]
     searches = [it for it in found if it.kind == "no-majority"]
     found = [it for it in found if not (_is_only_silent(it) and _is_a_missing_voter(it, searches))]
+    cuts = [it for it in found if it.kind == "cut-off"]
+    found = [it for it in found if not (_is_only_silent(it) and _begins_a_partition(it, cuts))]
     # The case about a missing new voter already shows the failed connection to this voter.
     outages = [it for it in found if it.kind == "new-voter-missing" and not it.is_back]
     shown = {it.marks.get("failed") for it in outages}
@@ -74,6 +76,13 @@ def _is_a_missing_voter(case: Case, searches: list[Case]) -> bool:
     """Return whether a "no-majority" case soon says that the same node doesn't answer."""
     near = (it for it in searches if 0 <= it.start_us - case.start_us < _ELECTION_AFTER_ERROR)
     return any(case.node in it.election.silent and case.end_us <= it.end_us for it in near)
+
+
+def _begins_a_partition(case: Case, cuts: list[Case]) -> bool:
+    """Return whether a "cut-off" case soon says that one end of each failed connection is cut off."""
+    near = (it for it in cuts if 0 <= it.start_us - case.start_us < _ELECTION_AFTER_ERROR)
+    nodes = {it.node for it in near if case.end_us <= it.end_us + REPORT_DELAY}
+    return all(it.node in nodes or it.peer in nodes for it in case.signs)
 
 
 def _answers_soon(case: Case, answers: list[Case]) -> bool:

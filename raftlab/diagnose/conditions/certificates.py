@@ -71,6 +71,12 @@ def add_time_since_restart(case: Case) -> None:
     case.start_us = case.marks.get("start", case.first).at_us
 
 
+def outlasts_a_renewal(case: Case) -> bool:
+    """Check that the node doesn't connect again at once. While somebody copies new files, they don't match."""
+    is_short = case.last.at_us < case.first.at_us + SLACK
+    return not (is_short and case.history.first("connected", case.node, case.last.at_us, case.last.at_us + SLACK))
+
+
 def is_rejected_often(case: Case) -> bool:
     """Check that some node often rejects this connection. For a certificate error, count the lines of all nodes."""
     near = case.history.all(case.first.name, ANY_NODE, case.start_us - REPORT_DELAY, case.end_us + REPORT_DELAY)

@@ -59,6 +59,9 @@ def add_different_tokens(case: Case) -> None:
     token, other_token = map(case.history.cluster_tokens.get, (case.node, other))
     if token and other_token and token != other_token:
         case.clusters.token, case.clusters.other_token, case.clusters.token_peer = token, other_token, other
+        start = case.history.first("started", case.node)
+        is_empty = start is not None and start.has_no_data and not start.restored
+        case.clusters.has_no_keys = is_empty and not case.history.last_with_leader(case.node, EVER)
 
 
 def add_start_alone(case: Case) -> None:

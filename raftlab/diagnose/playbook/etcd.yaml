@@ -117,7 +117,7 @@ signs:
   name-not-allowed: ['client certificate authentication failed|CommonName authentication failed']
   certificate-expired: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>certificate has expired)…(time (?P<today>[\d-]+)\S+ )?is after (?=(?P=today)T(?P<expiry>[\d:]+)Z|)(?P<date>[\d-]+)']
   certificate-early: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>not yet valid)…is before (?P<date>[\d-]+)']
-  tls-rejected: ['(-id:|for peer|of member|to dial) {peer}…x509: (?P<error>(?P<unknown_ca>certificate signed by unknown)?[^()]*[^() ])']
+  tls-rejected: ['(-id:|for peer|of member|to dial) {peer}…x509: (?P<error>((?P<unknown_ca>certificate signed by unknown)|(?P<unlisted>certificate is valid for))?[^()]*[^() ])']
   own-certificate: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: [\w ]+)']
   plain-http: ['(-id:|for peer|of member|to dial) {peer}…(HTTP response to HTTPS|not look like a TLS)']
   key-usage: ['rejected connection…(addr: |from "){address}:\d+…incompatible key usage']
@@ -834,6 +834,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *stop-and-move
       text: "{?!data_dir}Stop {node}, and move its data directory to another place. Start {node} with `--initial-cluster-state=existing`."
   cluster-id-mismatch: &two-clusters
+    - text: "{?has_no_keys}{?!weak_evidence}{?!no_leader_yet}Stop {node}, and move its data directory to another place. Start {node} with `--initial-cluster-token={other_token}`."
+      stops: [node]
+      reason: "{node} started without data and has never had a leader, so it has no keys. If {node} now joins the cluster, skip the next steps."
     - &compare-clusters
       text: "{?token}Compare the data of the nodes before you delete anything."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
@@ -931,7 +934,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *last-writes
       text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. So list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
-      reason: The new cluster began with only the data of {node}. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
+      reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: *forces-again
     - {<<: *same-hashes, text: "{?!was_alone}After the repair, check that all nodes have the same hash. Stop the clients for this check."}
@@ -949,8 +952,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
-    - text: "This step is only for a change of the CA. If a cut-off node already has its new certificate, check its old one. If the old one is still valid, put it and its key back. Install the new certificate and key after the next step."
-    - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on.
+    - text: "{?!unlisted}This step is only for a change of the CA. If a cut-off node already has its new certificate, check its old one. If the old one is still valid, put it and its key back. Install the new certificate and key after the next step."
+    - text: "{?!unlisted}If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on."
       stops: [voters]
       risk: "Risk: while a node is cut off, the restart of another node can stop all writes for a while."
       reason: etcd reads the CA file only at its start. So a node can stay cut off until you have restarted all other nodes.

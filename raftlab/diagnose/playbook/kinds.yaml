@@ -485,6 +485,7 @@ certificate-early:
   steps: *tls-steps
 certificate-reload:
   until: works-again
+  when: [outlasts_a_renewal]
   headline: "While {node} was running, it could not load its certificate or its key: `{error}`."
   together: "{nodes} could not load a certificate or its key: `{error}`."
   effect: *refuse
@@ -1336,7 +1337,7 @@ late-answers:
   effect: &no-leader
     - "{?brief_leaders}From {time} until {lasting_leader} won at {back.time}, no new leader lasted more than 3 s."
     - "{?brief_leaders}From {time} until at least {end}, no new leader lasted more than 3 s."
-    - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}."
+    - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}. Perhaps writes failed earlier, because a leader steps down only after a timeout."
     - "{node} stepped down at {lost_majority.time}. Then it had no leader for {length}, until {back.time}."
     - "{node} had no leader for at least {length}, until {back.time}."
     - "{?one_moment}{node} stepped down at {lost_majority.time}."
@@ -1458,6 +1459,7 @@ cut-off:
     - "{?log_is_missing}{node} could not hear leader {leader}."
     - "{?quiet_winner}{node} was probably cut off from the majority. The majority elected {leader} as the new leader."
     - "{node} was probably cut off from the majority. The other nodes continued with leader {leader}."
+  together: "{?!arrival}{?!log_is_missing}{?!quiet_winner}{nodes} were probably cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
     first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From this time on, {node} asks for votes at least {tries}, and gets no answer from {silent}.", "From this time on, {node} asks for votes at least {tries}."]

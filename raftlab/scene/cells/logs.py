@@ -59,7 +59,7 @@ def paint_log(painting: Painting, row: Row) -> None:
     """Draw everything at the right of a node: its entries, its snapshot, its deleted entries and its labels."""
     canvas, places, columns, y = painting.canvas, painting.places, painting.columns, painting.y[row.name]
     palette, muted = painting.palette_of(row), painting.palette.muted
-    if row.role != "follower" and painting.picture.has_logs:  # Dots lead from the node to its log.
+    if row.role != "follower" and (row.log or row.last or row.snapshot):  # Dots lead from the node to its log.
         start = places.message_columns[0] + 1
         canvas.text(start, y, ("· " * BAR)[: places.log_x - 2 - start], palette.faint)
     if row.never_ran:
