@@ -121,6 +121,13 @@ class Show:
         self.terms = tuple(map(self._term, self.beats))
         self._acts.forget_after(number)
 
+    def end_at(self, position: int) -> None:
+        """Remove the beats after the first one that stops at or after `position`. The rest of its node's step stays."""
+        stops = [self.last_of(number) for number in range(len(self.beats))]
+        last = next((it for it in stops if it >= position), stops[-1])
+        del self.beats[sum(it <= last for it in stops) :]
+        self.terms = self.terms[: len(self.beats)]
+
     # -- pictures and positions -----------------------------------------------------------------------------------
 
     def act(self, number: int) -> Act:

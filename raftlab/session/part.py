@@ -26,8 +26,10 @@ class Task(Struct, frozen=True):
         allowed: The task allows these commands.
         needed: The lesson's solution gives these commands. It is None if the solution needs more than commands.
         entries: The key `w` writes these entries first, because the lesson's texts can name them.
+        offered: The students vote on these commands. The key `w` sends the highlighted one.
         last_slide: The solution begins after this slide.
         goal: This text names the goal.
+        reasons: For the name of each failure, this has the lesson's explanation.
         outcome: This function returns whether a run has reached the goal, or has failed, up to a position.
             It is None if one run isn't enough to tell this.
     """
@@ -35,8 +37,10 @@ class Task(Struct, frozen=True):
     allowed: tuple[str, ...]
     needed: frozenset[str] | None
     entries: tuple[str, ...]
+    offered: tuple[str, ...]
     last_slide: int
     goal: str
+    reasons: dict[str, str]
     outcome: Callable[[Timeline, int], Outcome] | None
 
 

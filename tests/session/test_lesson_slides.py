@@ -13,6 +13,7 @@ from raftlab.core.commands import Crash
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
+from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene
@@ -707,7 +708,7 @@ def test_a_lesson_without_sessions_isnt_modified_raft_after_a_teachers_action() 
 
 def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
     it = after_cutting_off("1")
-    assert it.view().scene.slide.values.of_node == {"n1": "0", "n2": "2", "n3": "2"}
+    assert it.view().scene.slide.values.of_node == {"n1": "0", "n2": "2", "n3": "0"}
     assert "got 2" in words_on(it.view())
 
     it.player.go(0)
@@ -718,14 +719,18 @@ def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
 
 @pytest.mark.parametrize(("number", "has_failed"), [("1", False), ("2", True)])
 def test_a_teacher_hears_that_a_try_hasnt_reached_the_goal(number: str, has_failed: bool) -> None:
-    assert ("The Home key undoes" in words_on(after_cutting_off(number).view())) == has_failed
+    assert ("This try has failed." in words_on(after_cutting_off(number).view())) == has_failed
 
 
 def after_keys(lesson: str, step: str, keys: str) -> Presenter:
     it = step_of(lesson, step)
     for key in keys.split():
-        it.player.go_to_end() if key == "end" else it.press(key)
-    it.player.go_to_end()
+        if key == "vote":
+            it.player.go(it.part.task.last_slide)
+        else:
+            it.player.go_to_end() if key == "end" else it.press(key)
+    if it.player.has_acted:
+        it.player.go_to_end()
     return it
 
 
@@ -735,12 +740,67 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
         ("joint-consensus", "write-new", "1 /", "You have reached the goal."),
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "The task isn't solved yet."),
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "You have reached the goal. The goal was: "),
-        ("exactly-once", "accident", "1 c", "The task doesn't allow one of your actions."),
-        ("split-votes", "elect-n3", "1 e end 3 e", "This try has already failed."),
+        ("quorum-math", "stop-it", "3 c", "Goal: One node is down"),
+        ("exactly-once", "accident", "1 c", "This task doesn't allow the action “crash”."),
+        ("split-votes", "elect-n3", "1 e", "This try has failed. There is a leader, but it isn't n3."),
+        ("split-votes", "elect-n3", "1 e end 3 e", "This try is over."),
+        ("exactly-once", "safe-command", "vote pagedown w end w", "the second time it changed a value"),
+        ("exactly-once", "safe-command", "vote pagedown pagedown w end w", "You have reached the goal."),
+        ("exactly-once", "safe-command", "vote pagedown pagedown pagedown w", "Your condition was false"),
+        ("exactly-once", "safe-command", "w", "During the vote, press w"),
     ],
 )
 def test_the_verdict_about_a_teachers_try_fits_the_task(lesson: str, step: str, keys: str, words: str) -> None:
     assert words in words_on(after_keys(lesson, step, keys).view())
+
+
+@pytest.mark.parametrize("keys", ["c", "w", "1 c", "1 z", "1 e", "3 w"])
+def test_a_task_refuses_a_forbidden_action_at_once(keys: str) -> None:
+    it = after_keys("joint-consensus", "write-new", keys)
+
+    assert not it.player.has_acted
+    assert "This task doesn't allow" in words_on(it.view())
+
+
+@pytest.mark.parametrize("key", ["1", "3", "?"])
+def test_a_task_offers_only_the_keys_that_it_allows(key: str) -> None:
+    offered = {it for it, _ in after_keys("joint-consensus", "write-new", key).view().keys}
+
+    assert offered & set("crzwe/") == {"/"}
+
+
+def test_a_try_ends_with_the_picture_that_decides_it() -> None:
+    it = after_keys("split-votes", "elect-n3", "3 e")
+
+    assert it.player.current_beat.kind == "elect.win"
+    assert "n3 becomes the leader" in it.view().heading
+
+
+def test_the_notice_about_a_replaced_partition_hides_no_caption_of_a_task() -> None:
+    it = after_keys("joint-consensus", "write-new", "1 /")
+
+    assert "Your partition replaces" in words_on(it.view())
+    assert "The goal was: " in words_on(it.view())
+
+
+def test_a_partition_line_crosses_no_label_of_a_bar() -> None:
+    it = step_of("joint-consensus", "three-enough")
+    it.player.go_to_end()
+
+    shapes = LectureDrawing(DARK).frame(it.view()).still
+
+    x, y, *_ = next(shape.points for shape in shapes if shape.key == "cut 3")
+    labels = [box(shape) for shape in shapes if shape.key.startswith("bar") and shape.key.endswith("label")]
+    assert len(labels) == 2
+    assert not any(top - 4 < y < bottom + 4 and x < right for _, top, right, bottom in labels)
+
+
+def test_the_reason_for_an_answer_has_large_letters() -> None:
+    shows = (part.open().show for part in parts_of("exactly-once"))
+    answers = [it.sheet for show in shows for it in show.slides if it.sheet.sentence.startswith("The answer is")]
+
+    assert answers
+    assert [it.reason for it in answers if not fits_one_line("", it.reason)] == []
 
 
 @pytest.mark.parametrize(("scene", "beat", "keys"), [(11, 3, "w"), (12, 8, "3/")])

@@ -40,7 +40,7 @@ from raftlab.scene.drawing.nodes import (
     has_times_at_nodes,
     term_text,
 )
-from raftlab.scene.drawing.parts import points_of
+from raftlab.scene.drawing.parts import draw_cross, points_of
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.picture import UNTOLD
 from raftlab.scene.shapes import DASHED, Box, Path, Shape, Text, faded
@@ -63,13 +63,14 @@ class Painting(Layout):
         picture = self.picture
         if picture.diagram == "newer-log":  # Beside the nodes, the examples would look like their logs.
             return draw_newer_logs(self.theme, self.places.width / 2, self.places.top + 75)
-        found = _frames(self) + draw_columns(self) + _partition_lines(self) + _links(self) + draw_network(self)
+        bars = draw_bars(self)
+        found = _frames(self) + draw_columns(self) + _partition_lines(self, bars) + _links(self) + draw_network(self)
         found += draw_rival_requests(self) + draw_arrows(self)
         for row in picture.rows:
             found += _row(self, row)
         if picture.check is not None and picture.check.index in self.columns:
             found += draw_check(self, picture.check)
-        found += _clients(self) + draw_bars(self) + draw_last_terms(self) + _voter_lists(self) + _about_terms(self)
+        found += _clients(self) + bars + draw_last_terms(self) + _voter_lists(self) + _about_terms(self)
         if picture.diagram == "roles":
             found += draw_roles(self.theme, self.places.log_x + 305, self.places.top + 75)
         if picture.without_terms:  # A node's term is a text on a dot.
@@ -77,15 +78,14 @@ class Painting(Layout):
         return found
 
 
-def _partition_lines(layout: Layout) -> list[Shape]:
+def _partition_lines(layout: Layout, bars: list[Shape]) -> list[Shape]:
     """Draw each partition line, and label the first. A line starts further right if it would cross a bar."""
     picture, places, red, found = layout.picture, layout.places, layout.theme.bad, list[Shape]()
+    covered = [(it.y, it.y + it.height) for it in bars if isinstance(it, Box)]
+    covered += ((it.y - it.size, it.y + it.size / 4) for it in bars if isinstance(it, Text))
     for place in picture.cuts:
         y, left, right = layout.cut_y(place), places.margin, float(places.right)
-        near = 90 if picture.client else 120  # With a client, the bars are thinner.
-        if picture.rows[place].role != "follower":
-            near = 130  # The title of this node's bar reaches up to the line.
-        is_crossing = len(picture.bars) > 3 or any(abs(layout.bar_y(bar) - y) < near for bar in picture.bars)
+        is_crossing = any(top - 12 < y < bottom + 12 for top, bottom in covered)
         if is_crossing and not places.bars_on_top:
             left += places.bar_width + 24
         if place == picture.cuts[0]:
@@ -135,8 +135,7 @@ def _broken_link(layout: Layout, key: str, points: tuple[float, ...]) -> list[Sh
     elif xs[0] != xs[-1] and any(abs(y - layout.y[it.voter]) < 32 for it in layout.picture.arrows()):
         at = len(xs) * (2 if xs[0] < xs[-1] else 1) // 3  # A cross on an arrow would mean that its message is lost.
         x, y = xs[at], ys[at]
-    cross = (x - 16, y - 16, x + 16, y + 16, x, y, x - 16, y + 16, x + 16, y - 16)
-    return [Path(key, 1, points, layout.theme.bad, 5, DASHED), Path(f"{key} cross", 1, cross, layout.theme.bad, 7)]
+    return [Path(key, 1, points, layout.theme.bad, 5, DASHED), draw_cross(key, layout.theme, x, y)]
 
 
 def _clients(layout: Layout) -> list[Shape]:

@@ -35,6 +35,12 @@ def arrow_shapes(key: str, way: tuple[float, ...], tip: tuple[float, float], bac
     ]
 
 
+def draw_cross(key: str, theme: Theme, x: float, y: float) -> Shape:
+    """Draw a red cross, which says that messages get lost here."""
+    points = (x - 16, y - 16, x + 16, y + 16, x, y, x - 16, y + 16, x + 16, y - 16)
+    return Path(f"{key} cross", 1, points, theme.bad, 7)
+
+
 def tag_width(text: str) -> float:
     return max(84, width_of(text, 36, bold=True) + 26)
 

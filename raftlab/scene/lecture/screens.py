@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 
 ON_A_PAGE: Final = 6
 """One page of the list shows this many scenes."""
+_LABEL_ROOM: Final = 520
+"""The label "modified Raft" needs this width in the top line."""
 _KEYS_IN_LINE: Final = 7
 """The last line of hints has at most this many keys. The other keys take the place of the sentence."""
 
@@ -121,7 +123,8 @@ class LectureDrawing:
         if view.is_rule:
             moving = [*self._rule_frame(view.scene), *moving]
         if view.heading:
-            moving = [Text("title", 1, MARGIN, 52, view.heading, 34, self.theme.gold, bold=True), *moving]
+            size = size_to_fit(view.heading, 34, TEXT_WIDTH - _LABEL_ROOM * view.is_modified, bold=True)
+            moving = [Text("title", 1, MARGIN, 52, view.heading, size, self.theme.gold, bold=True), *moving]
         # A message is in the bottom line. If keys are there, it replaces the reason, but no rule and no slide's text.
         keeps_text = view.is_rule or any(it.key.startswith("text ") for it in frame.still)
         if view.message and not (keeps_text and view.keys):

@@ -31,10 +31,15 @@ So in a step with no other commands, the animation doesn't pause before a failur
 
 
 class Outcome(NamedTuple):
-    """Says whether a try reaches its goal. If the try fails first, `fails_at_us` is the time of this failure."""
+    """Says whether a try reaches its goal. If the try fails first, `fails_at_us` is the time of this `failure`.
+
+    The event at `position` decides the try. Without a verdict, `position` is None.
+    """
 
     is_solved: bool = False
     fails_at_us: int | None = None
+    failure: str = ""
+    position: int | None = None
 
 
 class Outlook(NamedTuple):
@@ -97,13 +102,13 @@ def outcome(
     if step.goal is None:
         return Outcome()
     goal = WatchedGoal(step.goal, clusters, now_us)
-    fails = [WatchedGoal(fail.goal, clusters, now_us) for fail in step.fails]
+    fails = [(fail.name, WatchedGoal(fail.goal, clusters, now_us)) for fail in step.fails]
     for name, event in fold_in_order(clusters, news):
-        for fail in fails:
+        for failure, fail in fails:
             fail.see(name, event, clusters[name])
             if fail.met:
-                return Outcome(fails_at_us=event.at_us)
+                return Outcome(fails_at_us=event.at_us, failure=failure, position=clusters[name].position)
         goal.see(name, event, clusters[name])
         if goal.met:
-            return Outcome(is_solved=True)
+            return Outcome(is_solved=True, position=clusters[name].position)
     return Outcome()

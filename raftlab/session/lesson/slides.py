@@ -125,6 +125,9 @@ def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:
         return [answer, *_text_slides(page, words.right, title=play.words.title)]
     first, *rest = _text_slides(page, words.right, title=question.because) or [_with_caption(page, "")]
     if not first.text:
+        if first.sheet.reason and not fits_one_line("", _whole_caption(first)):  # Two lines would need a small font.
+            rest.insert(0, replace(_with_caption(page, first.sheet.reason), earlier=first.sheet.sentence))
+            first = _with_caption(page, first.sheet.sentence)
         answer = _with_caption(page, question.because, _whole_caption(first))
         first = replace(answer, earlier=plain(words.goal), answered=question if question.options else None)
     return [first, *rest]
@@ -175,12 +178,13 @@ def _chosen_commands(step: LessonStep) -> list[str]:
 def _task(play: LessonPlay, last_slide: int, goal: str) -> Task:
     given = [it.command for it in play.step.solution if isinstance(it, Give)]
     begins_with_command = all(isinstance(it, Give) for it in play.step.solution[:1])
-    # No key chooses from a list of commands, and `w` would give the answer away.
-    needed = frozenset(map(word_of, given)) if begins_with_command and len(play.step.offer) <= 1 else None
+    offered = play.step.offer if len(play.step.offer) > 1 else ()  # The students vote before anybody tries them.
+    needed = frozenset(map(word_of, given)) if begins_with_command and not offered else None
     first = play.session.lanes[0].position if play.session.lanes else 0
     can_judge = len(play.step.show) == 1 and not play.step.board and play.step.goal is not None
     judge = partial(_outcome_of_try, play.step, first) if can_judge else None
-    return Task(play.step.allow, needed, _proposed(play.step), last_slide, goal, judge)
+    reasons = {name: sentences(*paragraphs(text)) for name, text in play.words.steps[play.step.id].wrong.items()}
+    return Task(play.step.allow, needed, _proposed(play.step), offered, last_slide, goal, reasons, judge)
 
 
 def _outcome_of_try(step: LessonStep, first: int, timeline: Timeline, last: int) -> Outcome:

@@ -68,6 +68,8 @@ class TeacherAction:
         except CommandError as error:
             reply.message = str(error)
             return
+        if (outcome := self._offers.outcome()) and outcome.position is not None:
+            player.show.end_at(outcome.position)  # The verdict is the last picture of a try.
         if self.skipped:  # After two quick keys, the students haven't read that beat.
             reply.message = tr("Just before that: {quotation}", quotation=self.skipped)
 
@@ -86,7 +88,9 @@ class ChosenNode(Layer):
             return
         self.close()
         node, reply = presenter.player.state().nodes[name], presenter.reply
-        if key == "r" and node.status is UP:
+        if refusal := presenter.offers.refusal(key):
+            reply.message = refusal
+        elif key == "r" and node.status is UP:
             reply.message = tr("{node} is already running.", node=name)
         elif key == "r" and node.status is not CRASHED:
             reply.message = tr("{node} hasn't crashed, so you can't restart it.", node=name)
@@ -115,7 +119,7 @@ class ChosenNode(Layer):
 
     def view(self) -> LectureScreen:
         presenter = self.presenter
-        hints = presenter.offers.node_hints(self._name)
+        hints = presenter.offers.allowed(presenter.offers.node_hints(self._name))
         return LectureScreen(
             presenter.story.scene_without_diagram(), node=self._name, keys=hints, message=presenter.reply.message
         )

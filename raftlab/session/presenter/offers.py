@@ -26,9 +26,10 @@ from raftlab.session.presenter.keys import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
 
     from raftlab.scene.scene import Scene
+    from raftlab.session.lesson.outlook import Outcome
     from raftlab.session.part import Part, Task
     from raftlab.session.player import Player
 
@@ -91,6 +92,9 @@ class Offers:
     def next_request(self, leader: str | None) -> Propose:
         """Return what the key `w` sends: the task's next entry, a lecture's next buyer, or a command such as `z=7`."""
         task, count = self.open_task(), self._request_count()
+        if task and task.offered:  # Each later `w` repeats the command.
+            sent = (it.command.text for it in self.player.actions if isinstance(it.command, Propose))
+            return Propose(next(sent, task.offered[self.player.scene().lit or 0]), leader)
         if task and count < len(task.entries):
             return Propose(task.entries[count], leader)
         if self.player.show.is_lecture:
@@ -113,6 +117,32 @@ class Offers:
         task, actions = self.part.task, self.player.actions
         last_prepared_beat = actions[0].beat if actions else self.player.beat
         return task if task and last_prepared_beat <= task.last_slide else None
+
+    def outcome(self) -> Outcome | None:
+        """Return how the teacher's try at a task ends, or None if there is no such try or raftlab can't judge it."""
+        task, lane = self.open_task(), self.player.lane
+        return task.outcome(lane.timeline, lane.position) if task and task.outcome and self.player.has_acted else None
+
+    def verdict(self) -> tuple[str, str] | None:
+        """If the picture is the end of a decided try, return the verdict and its reason."""
+        task, outcome = self.open_task(), self.outcome() if self.player.at_end else None
+        if not task or not outcome or outcome.position is None:
+            return None
+        if outcome.is_solved:
+            return tr("You have reached the goal."), tr("The goal was: {text}", text=task.goal)
+        return tr("This try has failed."), task.reasons[outcome.failure]
+
+    def allowed(self, hints: Iterable[Key]) -> tuple[Key, ...]:
+        """Return the hints without the commands that an open task doesn't allow."""
+        task = self.open_task()
+        forbidden = {key for word, (key, _) in COMMAND_HINTS.items() if task and word not in task.allowed}
+        return tuple(it for it in hints if it[0] not in forbidden)
+
+    def refusal(self, key: str) -> str:
+        """If the key gives a command that an open task doesn't allow, return a sentence that says so."""
+        hint = next((it for it in COMMAND_HINTS.values() if it[0] == key), None)
+        is_forbidden = hint and not self.allowed((hint,))
+        return tr("This task doesn't allow the action “{action}”.", action=hint[1]) if hint and is_forbidden else ""
 
     def is_stuck(self) -> bool:
         """Return whether the teacher's actions have left no majority, and no question is still to come."""
@@ -197,7 +227,11 @@ class Offers:
             return () if player.scene().calls_for_hands else (("PageDown", tr("start the vote")),)
         solution_follows = player.at_end if player.has_acted else player.beat == task.last_slide
         go_on = ("PageDown", tr("show a solution")) if solution_follows else GO_ON
-        own = [COMMAND_HINTS[it] for it in task.allowed if it in COMMAND_HINTS and player.can_act]
+        if self.verdict():
+            return (UNDO, go_on)
+        if player.has_acted and task.offered:
+            return (("w", tr("send the command again")), UNDO, go_on)
+        own = self.allowed(COMMAND_HINTS.values()) if player.can_act else ()
         return (self.digits_hint(), *own, go_on) if own and has_keys_for(task) else (go_on,)
 
     def hints_without_majority(self) -> tuple[Key, ...]:

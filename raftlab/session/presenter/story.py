@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import astuple, replace
 
-from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture.screens import Key, LectureScreen
@@ -19,7 +18,7 @@ from raftlab.scene.picture import COLUMNS
 from raftlab.scene.sheet import Sheet
 from raftlab.session.lesson.shown_position import position_on_screen
 from raftlab.session.presenter.acting import PlannedCut, TeacherAction
-from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, ELECT, HELP, NEXT, UNDO, WRITE
+from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, CUT, ELECT, HELP, NEXT, UNDO, WRITE
 from raftlab.session.presenter.layer import Layer
 from raftlab.session.presenter.offers import has_dashed_entry, has_keys_for
 from raftlab.session.presenter.part_list import PartList
@@ -39,6 +38,7 @@ _IN_YOUR_HEAD: Final = tr("Think about how to solve this task. Then you will see
 _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 _HOW_TO_UNDO: Final = tr("The Home key undoes your actions.")
+_TRY_COMMAND: Final = tr("During the vote, press w to try the highlighted command.")
 _RULE_OFF: Final = ("o", tr("rule off"))
 
 
@@ -140,8 +140,15 @@ class Story(Layer):
     def _begin_action(self, key: str) -> None:
         """Handle a node's number, or the key of a command."""
         presenter, reply, action = self.presenter, self.presenter.reply, TeacherAction(self.presenter)
-        if not presenter.player.can_act:
+        player, task = presenter.player, presenter.offers.open_task()
+        if not player.can_act:
             reply.message = self._why_no_action()
+        elif refusal := presenter.offers.refusal(key):
+            reply.message = refusal
+        elif presenter.offers.verdict():
+            reply.message = sentences(tr("This try is over."), _HOW_TO_UNDO)
+        elif task and task.offered and not player.has_acted and player.scene().lit is None:
+            reply.message = _TRY_COMMAND
         elif name := presenter.offers.node_for(key):
             presenter.choose_node(name)
         elif key.isdecimal():
@@ -155,10 +162,9 @@ class Story(Layer):
             action.repair()
         elif key == "w":
             action.write()
-        elif key == "e":
-            reply.message = sentences(_ELECTION, presenter.offers.how_to_count())
         else:
-            reply.message = sentences(_NODE_FIRST, presenter.offers.how_to_count())
+            text = _ELECTION if key == "e" else tr("Press a node's number first.") if task else _NODE_FIRST
+            reply.message = sentences(text, presenter.offers.how_to_count())
 
     def _why_no_action(self) -> str:
         presenter, player = self.presenter, self.presenter.player
@@ -219,8 +225,9 @@ class Story(Layer):
         if not player.can_act:
             return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
         commands = (it for it in (*COMMAND_HINTS.values(), UNDO) if player.lane.can_fork or it not in (ELECT, UNDO))
-        hints = (presenter.offers.digits_hint(), *commands, *hints)
-        return LectureScreen(self.scene(), keys=hints, message=sentences(_HELP, presenter.offers.how_to_count()))
+        hints = (presenter.offers.digits_hint(), *presenter.offers.allowed(commands), *hints)
+        text = _HELP if CUT in hints else tr("Press a node's number, and then a command's key.")
+        return LectureScreen(self.scene(), keys=hints, message=sentences(text, presenter.offers.how_to_count()))
 
     def _first_view(self, scene: Scene) -> LectureScreen:
         """Return the first picture of a part in a lecture."""
@@ -230,21 +237,17 @@ class Story(Layer):
         return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
 
     def _task_view(self, scene: Scene, task: Task) -> LectureScreen:
-        presenter, player = self.presenter, self.presenter.player
+        """Return the picture of a task. A message goes into the top line, so that it hides no goal and no reason."""
+        offers, player = self.presenter.offers, self.presenter.player
         heading = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD
-        if player.has_acted and player.at_end and task.outcome:
-            outcome = task.outcome(player.lane.timeline, player.lane.position)
-            if any(it.command and word_of(it.command) not in task.allowed for it in player.actions):
-                heading = sentences(tr("The task doesn't allow one of your actions."), _HOW_TO_UNDO)
-            elif outcome.is_solved:
-                reason = tr("The goal was: {text}", text=task.goal)
-                scene = replace(scene, sentence=tr("You have reached the goal."), reason=reason)
-            elif outcome.fails_at_us is not None:
-                heading = sentences(tr("This try has already failed."), _HOW_TO_UNDO)
-            else:
-                heading = sentences(tr("The task isn't solved yet."), _HOW_TO_UNDO)
-        hints = presenter.offers.task_hints(task)
-        return LectureScreen(scene, heading=heading, keys=hints, message=presenter.reply.message)
+        if verdict := offers.verdict():
+            heading, scene = scene.sentence, replace(scene, sentence=verdict[0], reason=verdict[1])
+        elif player.at_end and offers.outcome():
+            heading = sentences(tr("The task isn't solved yet."), _HOW_TO_UNDO)
+            scene = replace(scene, reason=tr("Goal: {text}", text=task.goal))
+        elif task.offered and scene.lit is not None:
+            heading = _TRY_COMMAND
+        return LectureScreen(scene, heading=self.presenter.reply.message or heading, keys=offers.task_hints(task))
 
     def _offers_comparison(self) -> bool:
         """Return whether a scenario has ended, and `o` can show it without its rule."""
