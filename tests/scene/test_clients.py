@@ -5,6 +5,9 @@ from msgspec.structs import replace
 
 from raftlab.core.events import CommandGiven
 from raftlab.documents import read_scenario
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.frames import Drawing
+from raftlab.scene.shapes import Shape
 from raftlab.scene.story import tell
 from raftlab.session.opening import open_scenario
 from raftlab.session.parts import recorded
@@ -69,3 +72,31 @@ def test_the_script_of_check_quorum_also_works_without_the_rule() -> None:
     timeline = recorded(replace(open_scenario("check-quorum"), off=("no-check-quorum",))).timeline
 
     assert not [it for it in timeline.events(0) if isinstance(it, CommandGiven) and it.refused]
+
+
+def last_shapes(name: str, sentence: str) -> dict[str, Shape]:
+    """Return the messages in the last picture of the first beat with this sentence, by their keys."""
+    it = show(name)
+    number = [beat.sentence for beat in it.beats].index(sentence)
+    return {shape.key: shape for shape in Drawing(DARK).nodes(it.scene(number, it.duration_ms(number))).moving}
+
+
+@pytest.mark.parametrize(
+    ("sentence", "text", "points_right"),
+    [("Bob sends `x=2` to n3.", "x=2", True), ("n3 says that n1 leads, but n1 isn't running.", "ask n1", False)],
+)
+def test_a_request_to_a_follower_and_its_refusal_stay_as_arrows(sentence: str, text: str, points_right: bool) -> None:
+    shapes = last_shapes("redirects", sentence)
+
+    assert shapes["value n3 n3 text"].text == text
+    assert (shapes["value n3 n3 way head"].points[0] > shapes["value n3 n3"].x) == points_right
+
+
+def test_a_heartbeat_gets_lost_at_the_partition_before_the_leader_steps_down() -> None:
+    it = show("check-quorum")
+    number = [beat.kind for beat in it.beats].index("down.quorum") - 1
+
+    shapes = last_shapes("check-quorum", it.beats[number].sentence)
+
+    assert shapes["value n1 n2 text"].text == "heartbeat"
+    assert shapes["value n1 n2 way cross"].points[5] == Drawing(DARK).painting(it.act(number).end).cut_y(1)

@@ -828,3 +828,17 @@ def test_a_caption_names_a_second_candidate_before_the_lesson_about_elections() 
     show.hide_terms()
 
     assert any("for votes, too." in it.reason for it in show.beats)
+
+
+def test_figure_8_answers_its_last_question_only_in_the_next_step() -> None:
+    question, answer = show("figure-8").beats[-2:]
+
+    assert question.sentence == "What would have saved `x=2`?"
+    assert "entry" not in question.reason
+    assert "an entry of term 4" in answer.sentence
+
+
+def test_a_transfer_says_who_has_told_the_candidate_to_start() -> None:
+    beat = next(it for it in show("leadership-transfer").beats if it.kind == "elect.start")
+
+    assert beat.reason.startswith("The leader has told n3 to start an election now.")

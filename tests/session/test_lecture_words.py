@@ -2,10 +2,12 @@
 
 import pytest
 
+from raftlab.content import data_path
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.lecture.screens import LectureDrawing
 from raftlab.scene.shapes import Box, Text
+from raftlab.session.parts import lecture_parts
 from raftlab.session.presenter import Presenter
 from tests.session.talks import scene_of
 from tests.session.test_live_lecture import parts
@@ -54,3 +56,10 @@ def test_the_two_rules_about_membership_changes_are_alternatives() -> None:
     rules = [it.rule for it in parts().values() if " way" in it.rule]
 
     assert [it.split()[0] for it in rules] == ["One", "Another"]
+
+
+def test_the_notes_of_the_short_lecture_do_not_offer_a_shorter_lecture() -> None:
+    notes = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=True)[-1].notes
+
+    assert "If this is your last scene" in notes
+    assert "26 minutes" not in notes

@@ -36,7 +36,7 @@ def show_answer(director: Director, beat: ClientBeat) -> Act:
 def _show_client(director: Director, beat: ClientBeat, position: int, *, to_client: bool) -> Act:
     """Show the client beside its node, and the message between them. Without such a node, show only the cluster."""
     node, picture = beat.node, director.show(position)
-    if picture.row(node) is None:
+    if (row := picture.row(node)) is None:
         return Act(picture, picture)
     client = client_of(beat.client, beat.words, node, has_answer=beat.is_about("read.answer", "client.told"))
     picture, text = director.show(position, about=(node,), client=client), beat.label.replace("`", "")
@@ -44,8 +44,10 @@ def _show_client(director: Director, beat: ClientBeat, position: int, *, to_clie
         return Act(picture, picture)
     if to_client and beat.is_about("client."):  # The client doesn't know the answer before it arrives.
         client = replace(client, words=tr_as("client", "waits"))
-    is_refusal = beat.is_about("client.hint", "client.wrong", "client.lost")  # Only this message shows the refusal.
-    flight = Flight("value", node, node, shortened(text), back=to_client, stays=is_refusal)
+    # Only the message shows a refusal, or a request that no log gets.
+    is_in_vain = beat.is_about("client.ask", "client.again") and row.role == "follower"
+    stays = is_in_vain or beat.is_about("client.hint", "client.wrong", "client.lost")
+    flight = Flight("value", node, node, shortened(text), back=to_client, stays=stays)
     return Act(replace(picture, client=client), picture, (flight,))
 
 

@@ -39,6 +39,7 @@ class Flight(Struct, frozen=True):
         is_late: If true, the message doesn't change its receiver in this beat.
         replaces: The receiver deletes these entries when the message arrives. Each is a pair (index, term).
         stays: If true, the message stops just before its receiver, and stays in the picture.
+        is_lost: If true, the message ends at a partition line.
         is_paired: If true, the picture has a request and its answer. Each gets its own lane.
     """
 
@@ -54,6 +55,7 @@ class Flight(Struct, frozen=True):
     stays: bool = False
     is_paired: bool = False
     is_slow: bool = False
+    is_lost: bool = False
 
     @property
     def name(self) -> str:

@@ -62,10 +62,15 @@ def show_broken(director: Director, beat: Beat) -> Act:
 
 
 def show_message(director: Director, beat: Beat) -> Act:
-    """Show how one message arrives, with the details that an author's caption can be about.
+    """Show how one message arrives or gets lost, with the details that an author's caption can be about.
 
     An election also shows the rivals and the reasons for refusals. A confirmation shows the leader's count.
     """
+    if isinstance(loss := director.timeline.event(beat.position), e.MessageDropped) and loss.cause is not None:
+        sent, picture = director.timeline.event(loss.cause), director.show(beat.position)
+        assert isinstance(sent, e.MessageSent)
+        flight = look_of(sent.message, loss.sender, sent.to).flight
+        return Act(picture, picture, (replace(flight, stays=True, is_lost=True),))
     act, arrival = show_arrival(director, beat.position), _arrival_at(director, beat.position)
     start, end, (flight,) = act.start, act.end, act.flights
     if candidate := _look_of(arrival).candidate:

@@ -46,6 +46,8 @@ def way(painting: Painting, flight: Flight) -> list[Point]:
     start = first if flight.source in in_front else last
     end = first if flight.target in in_front else last
     turn = last - TURN if flight.back else first + TURN
+    if flight.is_lost:  # It stops in its sender's row, half way to the followers.
+        return [(x, source) for x in _steps(start, (first + last) // 2)]
     return _bent(start, source, turn, end, target)
 
 

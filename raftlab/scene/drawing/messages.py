@@ -13,6 +13,7 @@ from raftlab.scene.drawing.layout import Curve
 from raftlab.scene.drawing.parts import (
     arrow_shapes,
     draw_ballot,
+    draw_cross,
     draw_label,
     draw_snapshot_lines,
     draw_tag,
@@ -47,6 +48,10 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
         if way.start_x == way.end_x:
             way = way._replace(start_x=way.start_x - label, in_x=way.in_x - label, out_x=way.out_x - label)
         way = way._replace(end_x=way.end_x - label)
+    if flight.is_lost:
+        x, lines = way.end_x - 40, [layout.cut_y(it) for it in layout.picture.cuts]
+        y = min(lines, key=lambda it: abs(it - way.start_y), default=(way.start_y + way.end_y) / 2)
+        return Curve(way.start_x, way.start_y, x, way.start_y, x, way.start_y, x, y)
     if not flight.is_paired:
         return way
     side, down = copysign(1, way.out_x - way.start_x), copysign(1, way.end_y - way.start_y)
@@ -83,7 +88,15 @@ def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]
         y = way.start_y + (way.end_y - way.start_y) / ease(STAYS_AT)
         way = way._replace(in_y=y, end_y=y)
     key, colour = f"{flight.name} way", trail_colour(flight, layout.theme)  # not translated
-    if flight.stays and not flight.is_slow and flight.source != flight.target:
+    if flight.is_lost:
+        cross = draw_cross(key, layout.theme, way.end_x, way.end_y)
+        trail = [Path(key, 1, points_of(way), colour, 5), faded(cross, flying.progress / STAYS_AT)]
+        flying = replace(flying, progress=flying.progress * 0.3)  # The box must not cover the cross.
+    elif flight.stays and flight.source == flight.target and not layout.places.bars_on_top:
+        back = 20 if flight.back else -20
+        trail = arrow_shapes(key, way, (way.end_x - back, way.end_y), back, colour)
+        flying = replace(flying, progress=flying.progress * 0.6)  # The box must not cover the arrow's head.
+    elif flight.stays and not flight.is_slow and flight.source != flight.target:
         back = 20 if way.in_x > way.end_x else -20
         x = way.end_x - copysign(layout.places.message_gap - 10, back)
         trail = arrow_shapes(key, way._replace(end_x=x + back), (x, way.end_y), back, colour)
@@ -127,6 +140,8 @@ def _place(layout: Layout, flying: Flying, way: Curve, half_width: float) -> tup
     rows = [place for place, row in enumerate(layout.picture.rows) if row.name in (flight.source, flight.target)]
     stops_early = is_request and way.start_x >= way.end_x and rows[-1] - rows[0] == 1
     x, y = point_on(way, flying.progress * (0.6 if stops_early else 1))
+    if flight.is_lost and way.start_x < way.end_x:  # The sender must stay visible.
+        return max(x, way.start_x + half_width), y
     if way.in_x < way.end_x:  # The node and an arrow's head must stay visible.
         x = min(x, way.end_x + places.message_gap - (40 if flight.stays else 12) - half_width)
     if not flight.is_paired or way.start_x == way.end_x:

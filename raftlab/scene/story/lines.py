@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import ClientAsked, MessageReceived
+from raftlab.core.events import ClientAsked, MessageDropped, MessageReceived
 from raftlab.language import tr
 from raftlab.scene.kinds import NAMES
 from raftlab.scene.marks import Marks
@@ -124,10 +124,18 @@ def _with_words(beat: Beat, line: StoryLine) -> Beat:
 
 
 def _next_message(timeline: Timeline, way: tuple[str, ...], start: int) -> int:
-    """Return the position of the next arrival from `start` on. `way` has the sender and the receiver."""
+    """Return the position of the next arrival from `start` on. `way` has the sender and the receiver.
+
+    If no message arrives any more, return the position at which a partition stops the next one.
+    """
+    lost = None
     for place, event in enumerate(timeline.events(start), start):
-        if isinstance(event, MessageReceived) and (event.sender, event.node) == way:
-            return place
+        if isinstance(event, MessageReceived | MessageDropped) and (event.sender, event.node) == way:
+            if isinstance(event, MessageReceived):
+                return place
+            lost = lost or (place if event.reason == "cut" else None)
+    if lost:
+        return lost
     raise ScenarioError(
         tr(
             "no message from {sender} reaches {receiver} after {time}. "

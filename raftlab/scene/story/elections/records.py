@@ -129,7 +129,7 @@ class Elections:
         is_setup = not event.at_us and not self._had_leader()  # Scripts choose the first leader at 0 s.
         is_forced = False
         if self._is_transfer(event):
-            cause = tr("The leader has asked for this election.")
+            cause = tr("The leader has told {node} to start an election now.", node=name)
         elif not is_setup and self._is_forced(event):
             cause, is_forced = tr("We let its timer run out early."), True
         else:
