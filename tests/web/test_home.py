@@ -183,6 +183,19 @@ def test_the_warning_stays_as_long_as_no_majority_runs():
     assert "Too few nodes run" not in reader.view.text
 
 
+def test_the_warning_waits_until_a_commit_from_before_the_crashes_is_over():
+    reader, texts = Reader(""), []
+    for name in ("n1", "n2", "n3"):
+        reader.use(f"Crash {name}")
+
+    for _ in range(60):
+        reader.send({"tick": 500})
+        texts.append(reader.view.text)
+
+    assert {"Too few nodes run" in it for it in texts if "n4 commits x=4" in it} == {False}
+    assert "Too few nodes run" in texts[-1]
+
+
 def test_the_arrow_leaves_when_the_note_about_hidden_entries_needs_its_place():
     reader, seen = Reader(""), set()
     for _ in range(50):

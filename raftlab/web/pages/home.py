@@ -13,6 +13,7 @@ from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
 from raftlab.language import tr, tr_as
+from raftlab.scene.beat_acts import COMMIT_KINDS
 from raftlab.scene.picture import COLUMNS, Picture, Row
 from raftlab.scene.scene import Scene
 from raftlab.scene.show import AFTER_A_KEY_MS, Show
@@ -83,7 +84,9 @@ class Home(Page):
             words.attributes["data-reveal"] = "clicked"
         down = sum(row.status != "up" for row in scene.after.rows)
         hint = tr("Click or tap a crashed node to restart it.") if down else tr("Click or tap a node to crash it.")
-        if 2 * down >= len(scene.after.rows):  # A caption says this, too, but the next caption replaces it.
+        # Confirmations from before the crashes can still commit an entry. The warning would seem to deny this.
+        commits = any(it.is_about(*COMMIT_KINDS) for it in self._player.show.beats[self._player.beat :])
+        if 2 * down >= len(scene.after.rows) and not commits:
             hint = tr("Too few nodes run. Restart a crashed node.")
         points = not down and self._commands <= COLUMNS  # Later, a note about hidden entries is in the arrow's place.
         pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
@@ -136,13 +139,13 @@ class Home(Page):
     def _next_beat(self) -> None:
         player, cluster = self._player, self._player.state()
         kinds = [beat.kind for beat in player.show.beats[player.beat :]]
-        running = sum(node.status is UP for node in cluster.nodes.values())
+        has_majority = 2 * sum(node.status is UP for node in cluster.nodes.values()) > len(cluster.nodes)
         # After a commit, don't say that nothing else happens. Give the next command instead.
-        if len(kinds) > 1 and kinds != ["entry.commit", "stays"]:
+        if len(kinds) > 1 and not (has_majority and kinds == ["entry.commit", "stays"]):
             # A visitor can't understand yet why an entry of an older term waits. The next command commits it anyway.
             player.go(player.beat + (2 if kinds[1] == "entry.old" and len(kinds) > 2 else 1))
             player.begin()
-        elif cluster.leader() is None or 2 * running <= len(cluster.nodes):
+        elif cluster.leader() is None or not has_majority:
             self._is_waiting = True
         elif self._since_click == _MOST_WITHOUT_CLICK:
             self._is_playing = False
