@@ -18,7 +18,9 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.frames import Drawing
 from raftlab.scene.marks import Marks
 from raftlab.scene.picture import Check, Picture
+from raftlab.scene.places import fitted, narrow
 from raftlab.scene.scene import Scene
+from raftlab.scene.shapes import Text
 from raftlab.session.room import Room, trial
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.experiments import MOVES, commands_of, experiment_for, moves_of, suspects
@@ -1325,15 +1327,25 @@ def test_the_headline_tells_a_lost_election_after_the_messages_have_arrived(key:
     assert player.scene().sentence.endswith("but doesn't win.")
 
 
-def test_the_bar_of_an_experiment_has_all_its_pictures_from_the_start() -> None:
+def test_the_site_does_not_count_the_pictures_of_an_experiment() -> None:
     reader = Reader("#/break/game")
-    counts = []
-    for label in ("Two candidates", "Cut off only"):
-        reader.use(label)
-        counts += [len(it.children) for it in reader.view.walk() if it.attributes.get("class") == "beat-marks"]
+    reader.use("Two candidates")
+    reader.use("Cut off only")
 
-    assert counts[0] == counts[1] >= 6
-    assert f"Picture 2 of {counts[0]}" in reader.view.text
+    assert "Picture 2" in reader.view.text
+    assert "Picture 2 of" not in reader.view.text
+    assert not any(it.attributes.get("class") == "beat-marks" for it in reader.view.walk())
+
+
+def test_on_the_site_the_name_raft_words_in_the_text_opens_the_words() -> None:
+    reader = Reader("#/break/game")
+    advice = next(it for it in reader.view.walk() if it.tag == "p" and "New to Raft?" in it.text)
+    (link,) = (it for it in advice.walk() if "on-click" in it.attributes)
+
+    reader.send({"action": link.attributes["on-click"], "with": []})
+
+    assert advice.text == 'New to Raft? First look at the pictures in "Raft words".'
+    assert "A node is one computer" in reader.view.text
 
 
 def test_an_own_experiment_has_no_known_end_and_so_no_bar() -> None:
@@ -1994,12 +2006,12 @@ def test_the_game_does_not_repeat_the_welcome_of_the_room() -> None:
 
 def test_the_site_labels_the_marks_of_the_pictures() -> None:
     reader = Reader("#/break/game")
-    reader.use("Two candidates")
-    reader.use("Cut off only")
+    reader.use("Raft words")
+    reader.use("Next")
 
     marks = next(it for it in reader.view.walk() if it.attributes.get("class") == "beat-marks")
-    assert "Picture 2" in reader.view.text
-    assert "No node is the leader yet." in str(marks.children[0])
+    assert "Picture 2 of 5" in reader.view.text
+    assert "Raft keeps the same data on these 3 nodes." in str(marks.children[0])
 
 
 def test_the_site_shows_the_verdict_before_the_buttons() -> None:
@@ -2191,15 +2203,35 @@ def test_an_experiment_goes_on_where_the_player_has_left_it() -> None:
     assert room.game.run.commands == commands
 
 
-def test_the_number_of_pictures_is_right_from_the_start() -> None:
+def test_the_number_of_pictures_appears_only_after_the_right_guess() -> None:
     room = game_with("vote-without-comparing")
     press(room, "1")
-    count = 1 + room.panel().pictures_to_come
-
-    while not room.game.run.broken:
+    while not room.panel().news:
+        assert room.panel().progress == f"Picture {room.game.run.player.beat + 1}"
         go_on(room)
+        room.game.run.player.finish()
 
-    assert len(room.panel().player.show.beats) == count
+    room.game.guess("vote-without-comparing")
+
+    assert room.panel().progress == "Picture 10 of 10"
+
+
+def test_a_wrong_commit_has_no_commit_index_and_leaves_room_for_the_value() -> None:
+    room = game_with("append-without-comparing")
+    room.game.guess("append-without-comparing")
+    while room.panel().title != "What happens to the data":
+        go_on(room)
+        room.game.run.player.finish()
+
+    scene = room.game.run.player.scene()
+    places = fitted(scene.after, is_narrow=True, is_still=False, is_tall=False, is_flat=False, has_message=False)
+    roomy, tight = (
+        {it.text: it.x for it in (*frame.still, *frame.moving) if isinstance(it, Text)}
+        for frame in (Drawing(DARK, layout).nodes(scene) for layout in (lambda _: places, narrow))
+    )
+    assert roomy["commits by mistake"] < roomy["n3"] < roomy["x is 1"]
+    assert not any("index" in it for it in roomy)
+    assert "x is 1" not in tight  # Its only place would be on top of the red label.
 
 
 def test_a_game_keeps_its_problem_even_before_the_first_result() -> None:
@@ -2318,7 +2350,6 @@ def test_a_commit_that_no_leader_has_made_gets_a_label() -> None:
     show = trial._players[0].show
 
     assert [it.fault for it in show.act(len(show.beats) - 1).end.rows] == ["commits by mistake", "", ""]
-    assert [it.commit_index for it in show.act(len(show.beats) - 1).end.rows] == [1, None, None]
 
 
 def test_with_two_leaders_in_a_term_only_the_committed_command_is_filled() -> None:

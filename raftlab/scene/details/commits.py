@@ -63,7 +63,7 @@ def with_exact_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:
             }
             row = replace(row, log=tuple(replace(it, state=states.get(it.index, it.state)) for it in row.log))
             if any(it not in by_leaders and at not in unknown[row.name] for at, it in stored.items()):
-                return replace(row, fault=WRONG_COMMIT, commit_index=node.commit_index if row.status == "up" else None)
+                return replace(row, fault=WRONG_COMMIT)
             return row
 
         return picture.with_each_row(marked)

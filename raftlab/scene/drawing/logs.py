@@ -118,10 +118,10 @@ def _room_at_left(layout: Layout) -> tuple[float, float]:
 
 
 def _is_free_at_left(layout: Layout, row: Row, y: float) -> bool:
-    """Return whether no vote, no broken link and no deleted entry needs the room at the left of a follower."""
+    """Return whether no vote, fault, broken link or deleted entry needs the room at the left of a follower."""
     has_votes = row.name in layout.picture.refused or layout.picture.arrows()
     has_deleted = draw_deleted(layout, row, y) and not has_deleted_below(layout, row)
-    return not (has_votes or has_deleted or layout.picture.is_cut(row))
+    return not (has_votes or has_deleted or row.fault or layout.picture.is_cut(row))
 
 
 def draw_memory(layout: Layout, row: Row, y: float) -> list[Shape]:

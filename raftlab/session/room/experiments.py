@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import cache
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -95,8 +94,3 @@ def run_of(
 
 def whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False) -> SecretRun:
     return run_of(variant, commands_of(experiment), experiment, is_solved=is_solved)
-
-
-@cache
-def picture_count(variant: str, experiment: Experiment) -> int:
-    return len(whole_run(variant, experiment).player.show.beats)

@@ -40,7 +40,7 @@ class Panel(Struct, frozen=True):
     `is_right` says whether the player's guess was right, if the box is about a guess.
     With `can_act`, the user can give commands to the cluster.
     `problem` reminds the player of the game's problem, beside the picture of an experiment.
-    `pictures_to_come` counts the pictures that the experiment's next moves will add. It is None if nobody knows them.
+    `hides_count` hides the number of pictures, because this number would tell whether an experiment goes wrong.
     """
 
     id: str
@@ -60,7 +60,7 @@ class Panel(Struct, frozen=True):
     problem: str = ""
     look: Literal["plain", "good", "bad", "verdict"] = "plain"
     is_right: bool | None = None
-    pictures_to_come: int | None = 0
+    hides_count: bool = False
 
     @property
     def asks(self) -> bool:
@@ -73,9 +73,9 @@ class Panel(Struct, frozen=True):
         if self.player is None:
             return ""
         number, count = self.player.beat + 1, len(self.player.show.beats)
-        if self.pictures_to_come is None:
+        if self.hides_count:
             return tr("Picture {number}", number=number)
-        return tr("Picture {number} of {count}", number=number, count=count + self.pictures_to_come)
+        return tr("Picture {number} of {count}", number=number, count=count)
 
     @property
     def goes_on(self) -> bool:

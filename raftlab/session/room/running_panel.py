@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from raftlab.language import sentences, tr
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.definitions import Place
-from raftlab.session.room.experiments import OWN, Move, number_of, numbered_title, picture_count
+from raftlab.session.room.experiments import OWN, Move, number_of, numbered_title
 from raftlab.session.room.game_menus import guess_button, hint_button, problem_text
 from raftlab.session.room.panel import (
     Button,
@@ -39,11 +39,8 @@ def running_panel(game: Game) -> Panel:
     panel = Panel("running", numbered_title(experiment), _task(game, experiment), note=about, can_act=can_act)
     panel = replace(panel, problem=problem_text(game))
     panel = _with_next_step(game, panel, experiment, left)
-    to_come = None
-    if not game.is_own_experiment:
-        to_come = max(0, picture_count(game.findings.secret, experiment) - len(player.show.beats))
     buttons, note = _all_buttons(game, panel.buttons), _note(game, panel, experiment)
-    return replace(panel, buttons=buttons, hint=game.hints.text, note=note, player=player, pictures_to_come=to_come)
+    return replace(panel, buttons=buttons, hint=game.hints.text, note=note, player=player, hides_count=True)
 
 
 def _task(game: Game, experiment: Experiment) -> str:

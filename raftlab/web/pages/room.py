@@ -9,7 +9,6 @@ from typing import Any
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
-from raftlab.scene.scene import Scene
 from raftlab.session.menus import Menus
 from raftlab.session.player import Player
 from raftlab.session.room import Button, Panel, Room
@@ -93,7 +92,7 @@ class RoomPage(Page):
         panel = self.room.panel()
         has_main = any("enter" in it.key for it in panel.buttons) or _next_experiment(panel)
         title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id, data_reveal=panel.title)
-        intro = (title, panel.switch and _rule(*panel.switch), prose(panel.text))
+        intro = (title, panel.switch and _rule(*panel.switch), self._text(panel))
         buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons if it.look != "previous"))
         if panel.id != "entrance":
             note, verdict = (panel.note, "") if panel.look == "plain" else ("", panel.note)
@@ -102,7 +101,8 @@ class RoomPage(Page):
             news = tag(box, prose(result), role="status", data_reveal=result or None, data_look=panel.look)
             hint = tag("div.news", prose(panel.hint), role="status", data_reveal=panel.hint or None, data_look="plain")
             own = panel.can_act and (tag("h2", tr("Try it yourself")), self._acting.view())
-            messages = tag("div.messages", tag("div.note", prose(note)), news)
+            reveals = self._browser.is_phone and (note or None)
+            messages = tag("div.messages", tag("div.note", prose(note), data_reveal=reveals), news)
             # Beside a list of options, `news` has the hints. The button "Hint" must stay in its place.
             onward = tag("div.onward", (buttons, messages) if panel.options else (messages, buttons), hint, own)
             body = tag("main.trial", tag("div.intro", intro), self._card(panel), onward)
@@ -111,6 +111,16 @@ class RoomPage(Page):
             sections = (tag("section", tag("h2", it), self._options(*of)) for it, of in groups)
             body = tag("main.entrance", tag("div.intro", intro, buttons), sections)
         return tag("div.break", header(menu("break")), body, id=f"break-{self.room.name}")
+
+    def _text(self, panel: Panel) -> Iterator[Element]:
+        """Yield the panel's paragraphs. If one names the button "Raft words", this name works like the button."""
+        words = next((it for it in panel.buttons if it.label == tr("Raft words")), None)
+        for paragraph in prose(panel.text):
+            if words and words.label in paragraph.text:
+                before, name, after = paragraph.text.partition(words.label)
+                yield tag("p", before, self._element("link", words, name, data_keys=None), after)
+            else:
+                yield paragraph
 
     def _element(self, look: str, button: Button, *children: Child, **more: Any) -> Element:
         more = {"data_keys": button.key or None, **more}
@@ -160,28 +170,24 @@ class RoomPage(Page):
             for it in panel.buttons
             if it.look == "previous"
         )
-        bar = tag("div.beat-bar", previous, _progress(player, scene, panel.pictures_to_come))
-        return tag(
-            "div.card.playing", caption(scene), tag("div.floor", picture), tag("p.problem", inline(panel.problem)), bar
-        )
+        bar = tag("div.beat-bar", previous, tag("span.muted", panel.progress), not panel.hides_count and _marks(player))
+        parts = caption(scene), tag("div.floor", picture), tag("p.problem", inline(panel.problem)), bar
+        # On a phone, a long note can scroll the caption out of view. The next picture brings the caption back.
+        reveals = self._browser.is_phone and not panel.is_right  # After a win, the title matters more.
+        return tag("div.card.playing", parts, data_reveal=reveals and panel.progress)
 
 
-def _progress(player: Player, scene: Scene, to_come: int | None) -> Child:
-    """Return the picture's number, and a bar with a mark for each picture. Without a known end, leave out the bar."""
-    if to_come is None:
-        return tag("span.muted", tr("Picture {number}", number=scene.beat + 1))
-    count = len(scene.terms) + to_come
-    labels = [tr("Picture {number} of {count}", number=it + 1, count=count) for it in range(count)]
+def _marks(player: Player) -> Element:
+    """Return a bar with a mark for each picture."""
     marks = (
         tag(
             "button", on_click=partial(player.go, place), style=f"--term:{term_colour(1)}", tabindex=-1,
-            aria_label=labels[place], title=player.show.beats[place].sentence.replace("`", ""),
-            aria_current=place == scene.beat and "step",
+            aria_label=tr("Picture {number}", number=place + 1), title=beat.sentence.replace("`", ""),
+            aria_current=place == player.beat and "step",
         )
-        for place in range(len(scene.terms))
+        for place, beat in enumerate(player.show.beats)
     )  # fmt: skip
-    coming = (tag("button", disabled=True, aria_label=it) for it in labels[len(scene.terms) :])
-    return tag("span.muted", labels[scene.beat]), tag("div.beat-marks", marks, coming)
+    return tag("div.beat-marks", marks)
 
 
 def _next_experiment(panel: Panel) -> Button | None:
