@@ -607,3 +607,54 @@ def test_on_a_small_phone_the_game_shows_its_question_and_both_answers(visit):
     yes, no = (it.bounding_box() for it in answers.all())
     assert yes["y"] == no["y"] < 664 - yes["height"]
     assert page.get_by_text("Predict:").bounding_box()["y"] < yes["y"] - 60
+
+
+def is_between(page, selector, top, bottom):
+    box = page.locator(selector).bounding_box()
+    return top - 1 <= box["y"] <= bottom + 1 - box["height"]
+
+
+def press_and_wait(page, key):
+    page.keyboard.press(key)
+    page.wait_for_selector("body[data-state=still]")
+
+
+@pytest.mark.parametrize(("width", "height"), [(360, 640), (390, 664), (390, 844)])
+def test_a_phone_shows_the_caption_of_the_home_page(visit, width, height):
+    assert is_between(visit("", width, height, reduced_motion="reduce"), ".caption .muted", 0, height)
+
+
+@pytest.mark.parametrize(("width", "height"), [(360, 640), (390, 844)])
+def test_a_phone_shows_each_step_of_a_scenario_above_the_next_button(visit, width, height):
+    page = visit("#/watch/figure-8", width, height, reduced_motion="reduce")
+    page.wait_for_selector("body[data-state=still]")
+
+    while page.inner_text("#next") != "Let time pass":
+        assert is_between(page, "#next", 0, height)
+        top = page.locator("#next").bounding_box()["y"]
+        parts = [".caption", ".room"] + [".guesses"] * page.locator(".guesses:has(button)").count()
+        assert [it for it in parts if not is_between(page, it, 0, top)] == []
+        press_and_wait(page, "ArrowRight")
+
+
+@pytest.mark.parametrize("number", [1, 3, 6])
+def test_a_small_phone_shows_each_whole_note_of_an_experiment_with_its_caption(visit, number):
+    secret = {"raftlab game": "read-at-once"}  # With this secret, these experiments go well.
+    page = visit(f"#/break/game?experiment={number}", 360, 640, reduced_motion="reduce", storage=secret)
+    page.wait_for_selector("body[data-state=still]")
+
+    while not page.locator(".news[data-look=good]").count():
+        assert is_between(page, ".messages", 0, 640 - 56 + 12)  # An empty box adds a gap of 12 pixels.
+        assert is_between(page, ".caption", 0, 640)
+        press_and_wait(page, "1" if page.locator("[data-look=answer]").count() else "Enter")
+
+
+@pytest.mark.parametrize(("width", "height"), [(360, 640), (390, 844)])
+def test_a_phone_shows_a_win_and_the_reason_for_the_rule(visit, width, height):
+    secret = {"raftlab game": "append-without-comparing 6"}
+    page = visit("#/break/game", width, height, reduced_motion="reduce", storage=secret)
+    page.get_by_role("button", name="Name the rule").click()
+    page.get_by_text("Check the previous entry").click()
+    page.get_by_text("You found it!").wait_for()
+
+    assert all(is_between(page, it, 0, height - 56) for it in ("h1", ".news.right"))

@@ -604,3 +604,11 @@ def test_the_page_explains_why_it_opens_before_your_finished_steps():
 def test_the_course_and_the_lesson_say_that_its_saved_progress_is_damaged(name, is_told):
     reader = Reader(f"#/learn/{name}", storage={"progress elections": '{"raftlab_progress": 1, "less'})
     assert ("can't read your saved progress in lesson 4" in reader.view.text) == is_told
+
+
+def test_the_lesson_about_sessions_explains_a_crashed_nodes_filled_entry_and_a_snapshots_colour():
+    learner = at("exactly-once", "again")
+    learner.solve()
+
+    assert "filled even on crashed n1" in learner.view.text
+    assert "A snapshot's colour shows the term" in at("exactly-once", "exam-snapshot").view.text

@@ -72,6 +72,30 @@ def test_a_harmless_run_with_a_broken_rule_gets_a_verdict_at_its_end():
     assert "can delay commits" in Reader("#/watch/flapping-link?off=no-pre-vote&step=999").view.text
 
 
+def test_figure_8_states_the_vote_rule_just_before_its_question():
+    beats = experiment.Experiment("figure-8", {}).player.show.beats
+    asked = next(at for at, it in enumerate(beats) if it.question)
+
+    assert "refuses to vote if its log ends with a higher term" in beats[asked - 1].reason
+
+
+@pytest.mark.parametrize(("options", "has_link"), [("step=99", True), ("step=3", False), ("seed=9&step=99", False)])
+def test_the_end_of_figure_8_links_to_its_safe_ending(options, has_link):
+    assert ("#/watch/figure-8-safe" in values(Reader(f"#/watch/figure-8?{options}"), "href")) == has_link
+
+
+def test_endless_elections_after_an_action_get_advice_that_helps():
+    reader = Reader("#/watch/figure-8?step=5")
+    reader.use("Crash s5")
+    reader.send({"key": "end"})
+    assert "If the elections don't end" in reader.view.text
+
+    reader.use("Repair the network")
+    reader.send({"key": "end"})
+
+    assert "If the elections don't end" not in reader.view.text
+
+
 def test_the_menu_lists_only_the_actions_that_are_possible_now():
     reader = Reader(LED)
     reader.use("More")

@@ -7,12 +7,14 @@ from functools import partial
 from html import escape
 from urllib.parse import urlencode
 
+from raftlab.core.model import CANDIDATE, UP
 from raftlab.core.rulebook import RULES_BY_SUBJECT, VARIANTS_BY_ID
 from raftlab.language import sentences, tr
 from raftlab.scene.colours import term_colour
 from raftlab.scene.scene import LETTERS, Scene
 from raftlab.scene.story.ending import damage_in
 from raftlab.session.experiment import Experiment, Replay, act_within_limits
+from raftlab.session.parts import sequel_of
 from raftlab.session.questions import Choice, Field, Option
 from raftlab.view.modified import modified_label
 from raftlab.web.acting import Acting, dialog
@@ -158,20 +160,35 @@ class ScenarioPage(Page):
         label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
         # On a phone, the buttons are below the card. So scroll back to the picture after each action.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
-        parts = (label, caption(scene), picture, self._options(scene), self._verdict(), self._controls(scene))
+        parts = (label, caption(scene), picture, self._options(scene), self._outcome(), self._controls(scene))
         return tag("div.card", parts, data_reveal=run, data_opens_in_place=True)
 
-    def _verdict(self) -> Element:
-        """At the end of a run with a broken rule, say if all guarantees have held. Otherwise the caption says more."""
+    def _outcome(self) -> Element:
+        """At the end of a run, say what the caption doesn't say, and what the reader can do next."""
+        parts = [tag("p", it) for it in (self._verdict(), self._next_step()) if it] if self._player.at_end else []
+        return tag("div.outcome", parts, role="status", data_reveal=bool(parts) and not self._is_embedded)
+
+    def _next_step(self) -> Child:
+        if not self._player.has_acted:
+            sequels = [] if self._run.setup() or self._is_embedded else sequel_of(self._name)
+            text = tr('Next, watch "{title}".')
+            return [tag("a", text.format(title=it.title), href=f"#/watch/{it.name}") for it in sequels]
+        cluster = self._player.state()
+        if cluster.leader() and not any(it.role is CANDIDATE and it.status is UP for it in cluster.nodes.values()):
+            return None
+        return tr('If the elections don\'t end, restart crashed nodes, repair the network, or use "Undo".')
+
+    def _verdict(self) -> Child:
+        """If a rule is broken but all guarantees have held, say so. Otherwise the caption says more."""
         timeline, variant = self._player.lane.timeline, VARIANTS_BY_ID.get(self._run.off)
-        if not (variant and self._player.at_end and damage_in(timeline, len(timeline)) is None):
-            return tag("p.outcome", role="status")
+        if not (variant and damage_in(timeline, len(timeline)) is None):
+            return None
         example = f"#/watch/{variant.scenario}?off={variant.id}"
         is_example = self._name == variant.scenario and self._run.seed == self._run.scenario.seed
         link = not is_example and tag("a", tr("Watch the usual example of this mistake."), href=example)
         delays = tr("This mistake can delay commits, or stop them.") if "Liveness" in variant.breaks else ""
         words = sentences(delays, tr("So far, this run has broken no safety guarantee of Raft."))
-        return tag("p.outcome", tag("b", words), " ", link, role="status")
+        return tag("b", words), " ", link
 
     def _options(self, scene: Scene) -> Element:
         found, verdict = [], ""
@@ -185,7 +202,9 @@ class ScenarioPage(Page):
             if scene.is_revealed:
                 correction = tr("The right answer is {letter}.", letter=LETTERS[question.right])
                 verdict = tr("That is right.") if self._chosen == question.right else correction
-        return tag("div.guesses", tag("p.unseen", verdict, role="status"), found)
+        # On a phone, the options can be behind the buttons. The answer's longer caption moves them down again.
+        asks = bool(found) and not self._is_embedded and (verdict or True)
+        return tag("div.guesses", tag("p.unseen", verdict, role="status"), found, data_reveal=asks)
 
     def _controls(self, scene: Scene) -> Element:
         player, closing = self._player, self._closing
