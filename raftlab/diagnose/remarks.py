@@ -14,6 +14,7 @@ from raftlab.diagnose.case import handover_proof, is_handover
 from raftlab.diagnose.changes import has_returned
 from raftlab.diagnose.ending.sentences import SAME_TERM
 from raftlab.diagnose.ending.splits import shared_term
+from raftlab.diagnose.ending.support import unreached_voters
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding
@@ -146,7 +147,7 @@ def file_remarks(known: Evidence) -> str:
     """Return the sentences about missing files and corrected clocks."""
     nodes = tr_as("list", " or ").join(map(node_words, known.surely_missing()))
     missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": nodes})
-    return sentences(missing, _missing_start(known), *clock_sentences(known.timeline.header))
+    return sentences(missing, _missing_start(known), _missing_voters(known), *clock_sentences(known.timeline.header))
 
 
 def _missing_start(known: Evidence) -> str:
@@ -157,6 +158,19 @@ def _missing_start(known: Evidence) -> str:
         "Check that these files are complete and come from one cluster."
     )
     return fill(text, {"node": work.node, "file": PurePath(known.history.file_of(work)).name}) if work else ""
+
+
+def _missing_voters(known: Evidence) -> str:
+    """Return a warning if one etcd node is down, another doesn't answer, and the files don't show the voters."""
+    history = known.history
+    if not (history.is_etcd and known.ending.down) or history.voters():
+        return ""
+    text = tr(
+        "Connections to {nodes} fail, too. The files don't list the voters, so perhaps the cluster has no majority. "
+        "If etcd runs with `--log-level=warn`, it logs neither voters nor elections."
+    )
+    peers = {it.peer for it in history.all("unreachable")} - history.gone()
+    return fill(text, {"nodes": unreached_voters(history, peers)})
 
 
 def address_remarks(known: Evidence) -> str:

@@ -5,7 +5,7 @@ Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a
 different cluster IDs. "outage-then-restart" has another path for the program.
 "leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use",
 "new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits", "tls-versions", "killed-then-locked",
-"killed-then-locked-repaired", "empty-cluster-restarted" and "late-mount-repaired" have other paths.
+"killed-then-locked-repaired", "empty-cluster-restarted", "late-mount-repaired" and "wrong-host-name" have other paths.
 """
 
 from __future__ import annotations
@@ -54,6 +54,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("wrong-flag-then-crashes", "2  11:30:02 or later  A start of n1 fails", "http2Server"),
         ("wrong-address-in-certificate", "2. If a certificate is wrong", "changing the CA"),
         ("leader-cannot-send", "Perhaps writes failed earlier", "can't tell why"),
+        ("only-warnings", "Connections to 9eb9c2 fail, too. The files don't list the voters", "seems to be the leader"),
+        ("wrong-host-name", "If a peer URL has a wrong host name, correct it", "SRV"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

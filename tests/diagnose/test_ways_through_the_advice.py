@@ -26,7 +26,7 @@ def answer(folder: str) -> str:
 def test_a_node_that_can_have_entries_of_an_empty_cluster_never_starts_with_its_data() -> None:
     steps = (
         "Copy each old and each new data directory",
-        "Move the data of n1 to another place",
+        "Keep n1 stopped, and move its data to a safe place",
         "start only n2 and n3",
         "remove n1",
     )

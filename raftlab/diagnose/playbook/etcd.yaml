@@ -429,7 +429,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: cp -a DATA_DIR BACKUP_DIR
     # Both clusters have the same IDs, and can have the same terms. So Raft can't tell their entries apart.
     # The empty nodes are a majority, so each committed entry is in at least one of their old directories.
-    - text: "Move the data of {other_voters} to another place, and keep <other_voters:this node|these nodes> stopped."
+    - text: "Keep {other_voters} stopped, and move <other_voters:its|their> data to a safe place. If you find no better copy, a later step can rescue old keys from this data."
       wipes: true
       risk: "Risk: this data can contain entries of the new cluster. If you start a node with it, these entries can overwrite or delete old keys on all nodes."
     - text: "{?!high_revision}If you have found the old data <nodes:directory|directories> of {nodes}, start only {nodes} with <nodes:this directory|these directories>. Don't use a directory that the new cluster has used."
@@ -620,7 +620,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *watchers
         text: "{?is_damaged_alone}If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver."
     - text: "{?!wal}When the cluster works again, check your newest keys, and the oldest keys that no client has changed."
-      reason: If somebody has moved `member/snap`, etcd has made a new database from the WAL. If the cluster was ever restored from a snapshot, this database lacks that snapshot's keys.
+      reason: A node that has lost its database can run again, and still lack old keys. This can happen if the cluster was once restored from a snapshot.
     - text: "Run `journalctl -k` on the <together:machine|machines> of {together}, and look for disk errors."
       reason: "{?behind}Find out whether a person or a cleanup job deleted or replaced `member/snap/db`. Otherwise this can happen again."
   spare-file-gone:
@@ -952,7 +952,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
-    - text: "{?!unlisted}This step is only for a change of the CA. If a cut-off node already has its new certificate, check its old one. If the old one is still valid, put it and its key back. Install the new certificate and key after the next step."
+    - text: "{?!unlisted}This step is only for a change of the CA. Does a cut-off node already use a certificate from the new CA? If its old certificate is still valid, give the node this certificate and its key again. Return to the new certificate after the next step."
     - text: "{?!unlisted}If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Begin with the nodes that are cut off, and restart the leader last. After each restart, wait until this node is healthy. If it runs but is still unhealthy after 30 s, go on."
       stops: [voters]
       risk: "Risk: while a node is cut off, the restart of another node can stop all writes for a while."
@@ -1096,6 +1096,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   dns:
     - text: "{?!srv}Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."
       command: "getent hosts {host}"
+    - text: "{?!srv}Run `etcdctl member list`. If a peer URL has a wrong host name, correct it."
+      command: etcdctl member update ID --peer-urls=PEER_URL
     - text: "{?srv}Look up the SRV records on {node}'s machine. If {node} runs in a container, do this in the container."
       command: "dig SRV _etcd-server{srv}\ndig SRV _etcd-server-ssl{srv}"
   wrong-flags:
