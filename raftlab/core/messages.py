@@ -81,16 +81,14 @@ class AppendEntriesReply(Message, frozen=True, gc=False):
     `conflict_index` is the first missing index.
     """
 
+    is_routine = True
+
     success: bool = False
     match_index: int = 0
     rejected_index: int = 0
     conflict_term: int = 0
     conflict_index: int = 0
     clock_us: int = 0
-
-    @property
-    def is_routine(self) -> bool:
-        return True
 
 
 class InstallSnapshot(Message, frozen=True, gc=False):
@@ -127,24 +125,20 @@ class TimeoutNow(Message, frozen=True, gc=False):
 class Heartbeat(Message, frozen=True, gc=False):
     """The heartbeat of etcd, which carries no entries. `context` can be the ID of a waiting read."""
 
+    is_routine = True
+
     leader_commit: int = UNKNOWN
     context: str = ""
     clock_us: int = 0
-
-    @property
-    def is_routine(self) -> bool:
-        return True
 
 
 class HeartbeatReply(Message, frozen=True, gc=False):
     """The answer to a heartbeat. `clock_us` comes from the leader's message."""
 
+    is_routine = True
+
     context: str = ""
     clock_us: int = 0
-
-    @property
-    def is_routine(self) -> bool:
-        return True
 
 
 class ReadIndex(Message, frozen=True, gc=False):

@@ -43,7 +43,10 @@ class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defa
 
     @property
     def starts_step(self) -> bool:
-        """Whether this event begins a step. A step is one event together with its immediate effects."""
+        """Whether this event begins a step. A step is one event together with its immediate effects.
+
+        If each event of a subclass begins a step, that subclass sets `starts_step = True`.
+        """
         return False
 
     def importance(self) -> int:

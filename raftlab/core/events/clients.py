@@ -160,16 +160,13 @@ class RetryDue(Event, frozen=True, gc=False):
     weight = NORMAL
     needs_node = False
     section = "dissertation 6.3"
+    starts_step = True
 
     client: str
 
     def evolve(self, cluster: Cluster) -> None:
         client = cluster.clients[self.client]
         cluster.clients[self.client] = replace(client, retry_due_us=None)
-
-    @property
-    def starts_step(self) -> bool:
-        return True
 
 
 class TurnSkipped(Event, frozen=True, gc=False):
@@ -181,6 +178,7 @@ class TurnSkipped(Event, frozen=True, gc=False):
     weight = NOISE
     needs_node = False
     section = "dissertation 6.3"
+    starts_step = True
 
     client: str
     next_due_us: int
@@ -188,10 +186,6 @@ class TurnSkipped(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         client = cluster.clients[self.client]
         cluster.clients[self.client] = replace(client, next_due_us=self.next_due_us)
-
-    @property
-    def starts_step(self) -> bool:
-        return True
 
 
 class ReadStarted(Event, frozen=True, gc=False):

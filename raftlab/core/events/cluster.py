@@ -47,6 +47,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
 
     weight = NORMAL
     needs_node = False
+    starts_step = True
 
     nodes: tuple[str, ...] = ()
     seed: int = 0
@@ -92,10 +93,6 @@ class ClusterCreated(Event, frozen=True, gc=False):
             load.client: Client(workload=load, next_due_us=self.at_us + load.start_us) for load in self.workloads
         }
 
-    @property
-    def starts_step(self) -> bool:
-        return True
-
 
 class NodeJoined(Event, frozen=True, gc=False):
     """A new node starts with an empty disk, term 0 and the configuration `config`."""
@@ -127,6 +124,7 @@ class CommandGiven(Event, frozen=True, gc=False):
 
     weight = MAJOR
     needs_node = False
+    starts_step = True
 
     command: AnyCommand
     scripted: bool = False
@@ -136,25 +134,18 @@ class CommandGiven(Event, frozen=True, gc=False):
         if self.scripted:
             cluster.script_done += 1
 
-    @property
-    def starts_step(self) -> bool:
-        return True
-
 
 class CommandLeftOut(Event, frozen=True, gc=False):
     """The run skips a command of the scenario, to show what happens without this command."""
 
     weight = MAJOR
     needs_node = False
+    starts_step = True
 
     command: AnyCommand
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.script_done += 1
-
-    @property
-    def starts_step(self) -> bool:
-        return True
 
 
 class ParameterSet(Event, frozen=True, gc=False):

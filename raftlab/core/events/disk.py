@@ -37,6 +37,7 @@ class FsyncDone(Event, frozen=True, gc=False):
 
     weight = NOISE
     default_rule = "persist"
+    starts_step = True
 
     up_to: int
     term: int = UNKNOWN
@@ -47,10 +48,6 @@ class FsyncDone(Event, frozen=True, gc=False):
         # If the node installed a snapshot during the fsync, more entries than `up_to` can be on disk.
         durable = self.up_to if node.disk is None else max(self.up_to, node.disk.index)
         node.disk = Disk(self.term, self.vote, durable)
-
-    @property
-    def starts_step(self) -> bool:
-        return True
 
 
 class DiskFoundTorn(Event, frozen=True, gc=False):

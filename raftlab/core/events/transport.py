@@ -51,6 +51,8 @@ class MessageDuplicated(Event, frozen=True, gc=False):
 class MessageReceived(Event, frozen=True, gc=False):
     """A message arrives. `cause` is the position of the event that sent or duplicated the message."""
 
+    starts_step = True
+
     sender: str
     message: AnyMessage | None = None
 
@@ -60,10 +62,6 @@ class MessageReceived(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         if self.cause is not None:
             cluster.flights.pop(self.cause, None)
-
-    @property
-    def starts_step(self) -> bool:
-        return True
 
 
 class MessageDropped(Event, frozen=True, gc=False):
@@ -114,15 +112,12 @@ class TimerFired(Event, frozen=True, gc=False):
     """A timer runs out."""
 
     weight = NOISE
+    starts_step = True
 
     timer: str
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.nodes[self.node].timers.pop(self.timer, None)
-
-    @property
-    def starts_step(self) -> bool:
-        return True
 
 
 class TimerCancelled(Event, frozen=True, gc=False):
