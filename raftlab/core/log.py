@@ -83,8 +83,6 @@ class Log:
             and (self._entries is other._entries or self._entries[: self._length] == other._entries[: other._length])
         )
 
-    __hash__ = None  # type: ignore[assignment]
-
     def __repr__(self) -> str:
         entries = " ".join(f"{entry.index}:{entry.term}" for entry in self)
         return f"Log({entries or 'empty'}, last={self.last_index}:{self.last_term}, snapshot={self.snapshot_index})"

@@ -94,8 +94,6 @@ class Machine:
             return True
         return self.revision == other.revision and self._content() == other._content()
 
-    __hash__ = None  # type: ignore[assignment]
-
     def __repr__(self) -> str:
         return f"Machine(revision {self.revision}, {len(self)} keys)"  # not translated
 

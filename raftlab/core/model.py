@@ -260,8 +260,8 @@ class Cluster:
     """
 
     __slots__ = (
-        "clients", "end_us", "flights", "link_model", "links", "nodes", "now_us", "off", "parameters", "position",
-        "script", "script_done", "seed",
+        "clients", "flights", "link_model", "links", "nodes", "now_us", "off", "parameters", "position", "script",
+        "script_done", "seed",
     )  # fmt: skip
 
     def __init__(self) -> None:
@@ -277,7 +277,6 @@ class Cluster:
         self.link_model = LinkModel()
         self.flights: dict[int, MessageSent | MessageDuplicated] = {}
         self.clients: dict[str, Client] = {}
-        self.end_us: int | None = None
 
     @classmethod
     def empty(cls) -> Cluster:
@@ -298,8 +297,6 @@ class Cluster:
         if not isinstance(other, Cluster):
             return NotImplemented
         return all(getattr(self, name) == getattr(other, name) for name in Cluster.__slots__)
-
-    __hash__ = None  # type: ignore[assignment]
 
     def __repr__(self) -> str:  # not translated
         return f"Cluster(at {self.now_us}, before event {self.position}, {', '.join(map(repr, self.nodes.values()))})"

@@ -52,10 +52,10 @@ class Calm(Struct, frozen=True):
 
 
 class Campaign(Struct, frozen=True):
-    """A scenario with random faults, and the times without new faults (`calms`) in which the cluster must work."""
+    """A scenario with random faults, and a time without new faults (`calm`) in which the cluster must work."""
 
     scenario: Scenario
-    calms: tuple[Calm, ...]
+    calm: Calm
 
 
 class CampaignOutcome(Struct, frozen=True):
@@ -82,12 +82,10 @@ def play(
             history.observe(position, event)
 
     simulation = Simulation.begin(campaign.scenario, take, checker=checker, rules=rules)
-    problems: list[str] = []
-    for calm in campaign.calms:
-        if not run_until(simulation, calm.from_us):
-            problems.append(too_many_events_text(simulation.cluster))
-            break
-        problems += run_calm(simulation, calm)
+    if run_until(simulation, campaign.calm.from_us):
+        problems = run_calm(simulation, campaign.calm)
+    else:
+        problems = [too_many_events_text(simulation.cluster)]
     problems += map(broken_text, checker.broken)
     verdicts = check(history.operations())
     problems += [

@@ -54,13 +54,11 @@ def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) 
     if unsafe is not None:
         budget = max(1, budget // _ENDLESS_RUN_COSTS) if unsafe.what == TOO_MANY_EVENTS else budget
         return shrink(what.scenario, safety, budget=budget)
-    for calm in what.calms:
-        script = tuple(it for it in what.scenario.script if it.at_us <= calm.from_us)
-        cut = replace(what.scenario, script=script, end_us=calm.to_us)
-        liveness = Liveness(cut, calm.to_us - calm.from_us, rules)
-        if liveness(cut) is not None:
-            return shrink(cut, liveness, budget=budget)
-    return None
+    calm = what.calm
+    script = tuple(it for it in what.scenario.script if it.at_us <= calm.from_us)
+    cut = replace(what.scenario, script=script, end_us=calm.to_us)
+    liveness = Liveness(cut, calm.to_us - calm.from_us, rules)
+    return None if liveness(cut) is None else shrink(cut, liveness, budget=budget)
 
 
 class Safety:

@@ -91,7 +91,7 @@ class RandomCampaign:
             workloads=self.workloads(),
             end_us=calm.to_us,
         )
-        return Campaign(scenario, (calm,))
+        return Campaign(scenario, calm)
 
     def _faults_and_repair(self) -> tuple[str, ...]:
         """Add one period of faults, and then repair at least a majority. Return the names of the repaired nodes."""

@@ -422,7 +422,7 @@ def test_a_cluster_begins_with_what_its_first_event_says() -> None:
     limps, config = Link(LIMPS), Config(("n1", "n2"), (), ("n3",))
 
     assert (cluster.seed, cluster.off, cluster.parameters) == (7, ("vote-twice",), Parameters(snapshot_count=9))
-    assert (cluster.script, cluster.script_done, cluster.end_us, cluster.link_model) == (script, 0, 800, LIMPS)
+    assert (cluster.script, cluster.script_done, cluster.link_model) == (script, 0, LIMPS)
     assert cluster.links == {
         "n1": {"n2": limps, "n3": Link(LinkModel(9))},
         "n2": {"n1": limps, "n3": limps},

@@ -99,7 +99,7 @@ def test_a_node_that_only_has_a_name_is_unknown_in_everything_else() -> None:
 
 
 def test_clusters_that_differ_in_one_thing_are_not_equal() -> None:
-    for name in ("seed", "now_us", "position", "script_done", "end_us"):
+    for name in ("seed", "now_us", "position", "script_done"):
         other = full()
         setattr(other, name, 99)
         assert other != full(), name
@@ -123,5 +123,5 @@ def test_a_clock_counts_from_the_moment_when_its_speed_changed() -> None:
 def test_before_the_first_event_there_is_nothing() -> None:
     assert {name: getattr(Cluster.empty(), name) for name in Cluster.__slots__} == {
         "now_us": 0, "position": 0, "seed": 0, "off": (), "parameters": Parameters(), "script": (), "script_done": 0,
-        "nodes": {}, "links": {}, "link_model": LinkModel(), "flights": {}, "clients": {}, "end_us": None,
+        "nodes": {}, "links": {}, "link_model": LinkModel(), "flights": {}, "clients": {},
     }  # fmt: skip

@@ -28,7 +28,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario
 from raftlab.engine import Rules
-from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, play
+from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, Calm, play
 from raftlab.sim.chaos import campaign
 from raftlab.sim.failing import ASSERTION, Liveness, Safety, shrink_campaign
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink, without_unknown_nodes
@@ -365,15 +365,13 @@ def test_a_broken_invariant_needs_few_commands(
     assert 4 * len(small.script) <= 20
     assert (small.end_us or 0) < (what.scenario.end_us or 0)
     # The campaign's own player, which knows nothing of shrinking, says the same; with all rules in force it is safe.
-    assert found.text in play(replace(what, scenario=small, calms=whole(small)), rules=rules).problems
+    assert found.text in play(replace(what, scenario=small, calm=whole(small)), rules=rules).problems
     assert Safety()(small) is None
 
 
-def whole(scenario: Scenario) -> tuple[Any, ...]:
+def whole(scenario: Scenario) -> Calm:
     """A calm that is none, so that `play` plays a scenario to its end."""
-    from raftlab.sim.campaign import Calm
-
-    return (Calm(scenario.end_us or 0, scenario.end_us or 0, scenario.nodes),)
+    return Calm(scenario.end_us or 0, scenario.end_us or 0, scenario.nodes)
 
 
 @pytest.mark.parametrize(
@@ -396,7 +394,7 @@ def test_a_dead_cluster_is_dead_for_its_rule_alone(
     small = found.scenario
     assert found.broken == problem
     assert 4 * len(small.script) <= len(what.scenario.script)
-    calm_us = what.calms[0].to_us - what.calms[0].from_us
+    calm_us = what.calm.to_us - what.calm.from_us
     assert Liveness(small, calm_us, rules)(small) is not None
     assert Liveness(small, calm_us)(small) is None, "the true rules live there: the shrunk calm is a fair one"
 

@@ -66,7 +66,7 @@ def drawn(seed: int) -> str:
     """Return a campaign: its settings, its commands with their times, its calm, and how it ends."""
     what = campaign(seed)
     it = what.scenario
-    parts = (it.nodes, it.parameters, it.link, it.clocks, it.workloads, it.end_us, *it.script, *what.calms, play(what))
+    parts = (it.nodes, it.parameters, it.link, it.clocks, it.workloads, it.end_us, *it.script, what.calm, play(what))
     return "".join(f"{words(part)}\n" for part in parts)
 
 

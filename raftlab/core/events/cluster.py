@@ -65,7 +65,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.seed, cluster.off, cluster.parameters = self.seed, self.off, self.parameters
-        cluster.script, cluster.script_done, cluster.end_us = self.script, 0, self.end_us
+        cluster.script, cluster.script_done = self.script, 0
         config = Config(tuple(it for it in self.nodes if it not in self.learners), (), self.learners)
         usual = Link(self.link)
         cluster.link_model = self.link
