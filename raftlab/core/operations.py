@@ -38,11 +38,6 @@ from msgspec import Struct
 from raftlab.core.times import parse_duration
 from raftlab.language import stored
 
-__all__ = [
-    "Add", "AnyOperation", "Compact", "Comparison", "Delete", "Get", "Grant", "Malformed", "Opaque", "Put", "Revoke",
-    "Simple", "Transaction", "as_integer", "parse", "plain_put", "wrong_key",
-]  # fmt: skip
-
 
 class Put(Struct, frozen=True, gc=False):
     """Store a value under a key. With a `lease`, the key is deleted when the lease ends."""

@@ -37,7 +37,7 @@ class Syntax(Struct, frozen=True):
     command: type[Any]
     words: dict[str, Setting]
     has_short_form: bool = True
-    check: Callable[[Reader, Mapping[str, Reader], Any], None] | None = None
+    check: Callable[[Mapping[str, Reader], Any], None] | None = None
 
     def required(self) -> list[str]:
         """Return the keys that can't be left out."""
@@ -59,23 +59,23 @@ class Syntax(Struct, frozen=True):
                 return []
         command = self.command(**read_words(given, self.words))
         if self.check is not None:
-            self.check(reader, given, command)
+            self.check(given, command)
         return [command]
 
 
-def _check_link(reader: Reader, given: Mapping[str, Reader], command: c.SetLink) -> None:
+def _check_link(given: Mapping[str, Reader], command: c.SetLink) -> None:
     if command.source == command.target:
         given["to"].wrong(
             tr("a link can't lead from {source} to itself: name two different nodes", source=command.source)
         )
 
 
-def _check_read(reader: Reader, given: Mapping[str, Reader], command: c.Read) -> None:
+def _check_read(given: Mapping[str, Reader], command: c.Read) -> None:
     if wrong := wrong_key(command.key):
         given["key"].wrong(shown(wrong))
 
 
-def _check_members(reader: Reader, given: Mapping[str, Reader], command: c.ChangeMembers) -> None:
+def _check_members(given: Mapping[str, Reader], command: c.ChangeMembers) -> None:
     names = [*command.voters, *command.learners]
     at = given["voters"]
     if not command.voters and at.is_list:

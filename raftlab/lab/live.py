@@ -93,9 +93,8 @@ class LiveEtcd:
         """
         return wait_for(lambda: condition(self.state()), timeout_s)
 
-    def do(self, command: c.AnyCommand, at_us: int = 0) -> None:
-        """Start a command at `at_us`, or now, but don't wait for etcd. Raise CommandError if it is impossible."""
-        self.run(at_us)
+    def do(self, command: c.AnyCommand) -> None:
+        """Start a command now, but don't wait for etcd. Raise CommandError if it is impossible."""
         state = self.state()
         self._commands.start(resolve(state, command), state)
         self.run(now_us())

@@ -47,7 +47,7 @@ class TraceFile:
             import tempfile  # Import late: the web site starts faster without this module.
 
             self._stream = gzip.GzipFile(fileobj=io.BufferedReader(self._raw, 1 << 18))  # type: ignore[type-var,assignment]
-            self._plain: IO[bytes] = tempfile.TemporaryFile(buffering=0)  # noqa: SIM115 (close() closes it)
+            self._plain: IO[bytes] = tempfile.TemporaryFile(buffering=0)  # noqa: SIM115 (later reads need it)
             self.size = 0
         else:
             self._plain = self._raw
@@ -145,10 +145,6 @@ class TraceFile:
         more = ours.st_size > self.size
         self.size = ours.st_size
         return more
-
-    def close(self) -> None:
-        self._plain.close()
-        self._raw.close()
 
 
 def _open(path: Path) -> IO[bytes]:

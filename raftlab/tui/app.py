@@ -86,7 +86,7 @@ class RaftlabApp(App[None]):
         hidden("ctrl+p", "commands", tr("search for a command")),
         Binding(
             "ctrl+c,ctrl+q",
-            "leave",
+            "quit",
             "leave",
             show=False,
             priority=True,
@@ -251,9 +251,6 @@ class RaftlabApp(App[None]):
             self.pop_screen()
         else:
             self.exit()
-
-    def action_leave(self) -> None:
-        self.exit()
 
     def action_keys(self) -> None:
         if not isinstance(self.screen, KeyHelp):

@@ -112,7 +112,3 @@ class Lesson(Struct, frozen=True):
     def exam(self) -> tuple[LessonStep, ...]:
         """Return the steps that are exam questions. Most lessons have none."""
         return tuple(step for step in self.steps if step.taught_in)
-
-    def step(self, identifier: str) -> LessonStep | None:
-        """Return the step with this id, or None."""
-        return next((step for step in self.steps if step.id == identifier), None)

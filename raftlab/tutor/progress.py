@@ -82,11 +82,6 @@ class LessonRecord(Struct):
         plays_in_order = ids[0] in self.steps and not self.done
         return min(ids.index(self.at), unfinished) if plays_in_order else ids.index(self.at)
 
-    @property
-    def credit(self) -> int:
-        """Return the sum of the credit for all steps."""
-        return sum(step.credit for step in self.steps.values())
-
     def add(self, other: LessonRecord) -> None:
         """Merge `other` into this record. Keep each step's better result, but each exam question's worse first try."""
         for name, first in other.first_tries.items():

@@ -77,12 +77,13 @@ def test_progress_that_is_imported_keeps_the_best_of_both() -> None:
     run("progress reset")
     for step in "ab":
         Progress.open().finish_step("commit", step, StepRecord(credit=2))
-    assert Progress.open().lesson("commit").credit == 4
+    assert sum(it.credit for it in Progress.open().lesson("commit").steps.values()) == 4
 
     run("progress import mine.json")
 
     progress = Progress.open()
-    assert (progress.lesson("commit").credit, progress.lesson("commit").at) == (7, "d")
+    record = progress.lesson("commit")
+    assert (sum(it.credit for it in record.steps.values()), record.at) == (7, "d")
     assert progress.lesson("reads").done
 
 

@@ -342,7 +342,6 @@ def test_only_the_loaded_bytes_of_a_file_must_stay(tmp_path: Path, now: bytes, o
         found = "grown" if file.grow(4, seal) else "same"
     except TraceError:
         found = "changed"
-    file.close()
 
     assert found == outcome
 

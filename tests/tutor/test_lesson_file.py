@@ -236,8 +236,7 @@ def test_every_word_of_a_step_is_read() -> None:
     )  # fmt: skip
     for step, wanted in zip(lesson.steps, expected, strict=True):
         assert plain(step) == plain(wanted)
-    assert (lesson.name, lesson.minutes, lesson.file, lesson.step("two")) == ("x", 9, "f", lesson.steps[1])
-    assert lesson.step("six") is None
+    assert (lesson.name, lesson.minutes, lesson.file) == ("x", 9, "f")
 
 
 def test_a_command_names_the_nodes_of_its_own_cluster() -> None:

@@ -38,20 +38,9 @@ def test_a_lesson_done_again_keeps_the_better_credit() -> None:
     progress.finish_step("a", "one", StepRecord(tries=2, credit=1))
 
     assert progress.lesson("a").steps["one"].credit == 3
-    assert progress.lesson("a").credit == 3
 
     progress.finish_step("a", "one", StepRecord(credit=4))
     assert progress.lesson("a").steps["one"].credit == 4
-
-
-def test_a_lesson_has_earned_what_its_steps_have() -> None:
-    steps = {
-        "one": StepRecord(credit=3),
-        "two": StepRecord(tries=1, hints=1, credit=1),
-        "three": StepRecord(shown=True),
-    }
-
-    assert LessonRecord(steps).credit == 4
 
 
 def test_export_and_import_are_a_copy_of_the_file(tmp_path: Path) -> None:
