@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Self
+from pathlib import Path
+from typing import Self
 
 from msgspec.structs import replace
 
 from raftlab.boards.board import Board, Key
 from raftlab.core.errors import CommandError
+from raftlab.documents import Reader
 from raftlab.lab.config_check import check
 from raftlab.lab.config_file import Address, ConfigFile, Line, read_config
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.words import first_sentence_and_rest, list_or_count
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from raftlab.documents import Reader
 
 
 class EtcdConf(Board, frozen=True):

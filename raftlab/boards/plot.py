@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
 from functools import cache, partial
 from math import inf
+from pathlib import Path
 from statistics import median
-from typing import TYPE_CHECKING, Final, Self
+from typing import Final, Self
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -14,17 +16,12 @@ from msgspec.structs import replace
 from raftlab.boards.board import Board
 from raftlab.core.errors import CommandError
 from raftlab.core.events import ClientAnswered, ClientAsked, Event, MessageSent, ReadAnswered
+from raftlab.core.scenario import Scenario
+from raftlab.documents import Reader
 from raftlab.documents.scenario import read_fields
 from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.sim import Simulation
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from raftlab.core.scenario import Scenario
-    from raftlab.documents import Reader
 
 MEASURES: Final = {
     "latency": ("ms", tr("the typical time (median) from a request to its answer")),

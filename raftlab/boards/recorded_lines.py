@@ -7,23 +7,19 @@ import json
 import re
 from datetime import UTC, datetime
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
+from pathlib import Path
+from typing import Final
 
 from msgspec import Struct
 
 from raftlab.core import messages as m
 from raftlab.core.events import MessageReceived
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE
+from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PRE_CANDIDATE, Cluster
 from raftlab.language import tr
 from raftlab.scene.acts.director import Flight
 from raftlab.scene.picture import Role, Row
 from raftlab.trace import Timeline
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from raftlab.core.model import Cluster
 
 _ENVELOPE: Final = ("level", "ts", "caller", "logger", "msg")
 _WRITTEN_TIME: Final = re.compile(r'"ts":"[\d-]+T([\d:]+\.\d{3})\d*Z"')

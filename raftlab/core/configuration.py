@@ -2,12 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-from raftlab.core.model import Config
-
-if TYPE_CHECKING:
-    from raftlab.core.model import Node
+from raftlab.core.model import Config, Node
 
 
 def config_at(node: Node, index: int) -> tuple[Config, int]:

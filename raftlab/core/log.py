@@ -13,14 +13,12 @@ holes: for example, a log file may show only entries 7 and 12. So each entry sto
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections.abc import Iterator
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import msgspec
 from msgspec import Struct
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 UNKNOWN: Final[Any] = msgspec.UNSET
 """This marker stands for a value that a log file or another source doesn't give. raftlab never guesses such a value.

@@ -15,7 +15,7 @@ results only after its own call of `record`.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 import msgspec
 from msgspec import Struct
@@ -23,9 +23,6 @@ from msgspec import Struct
 from raftlab.core.execution import execute
 from raftlab.core.log import Entry
 from raftlab.core.store import NOTHING, Change, KeyValue, KeyValueStore, LeaseChange, Result
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 __all__ = ["NOTHING", "Change", "KeyValue", "Lease", "LeaseChange", "Machine", "Result"]
 

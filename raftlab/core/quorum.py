@@ -5,14 +5,9 @@ This code looks at the whole cluster, which no node can do. So the engine and th
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
-from raftlab.core.model import CRASHED, LEADER, PAUSED, UNKNOWN, UP, Config
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from raftlab.core.model import Cluster, Node
+from raftlab.core.model import CRASHED, LEADER, PAUSED, UNKNOWN, UP, Cluster, Config, Node
 
 
 def majority(size: int) -> int:

@@ -6,15 +6,13 @@ Durations are integer microseconds.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Mapping
+from typing import Final
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.language import stored
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 class Parameters(Struct, frozen=True):

@@ -15,15 +15,13 @@ Lines are counted from 1.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterator
+from typing import Final
 
 from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 SEPARATOR: Final = "----"
 SUBTEST: Final = "subtest"

@@ -7,17 +7,13 @@ search finds a run, `core.invariants.Checker` checks it again with independent c
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, ClassVar, Final
+from collections.abc import Iterator
+from typing import ClassVar, Final
 
 from msgspec import Struct
 
 from raftlab.core import events
-from raftlab.core.model import LEADER, Entry
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from raftlab.core.model import Node
+from raftlab.core.model import LEADER, Entry, Node
 
 
 class Fact(Struct, frozen=True, gc=False):

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterable
+from typing import Any, Final
 
 from msgspec import Struct
 from msgspec.structs import asdict, replace
@@ -12,9 +13,6 @@ from raftlab.core.origin import FOUND_RUN
 from raftlab.core.scenario import Scenario, numbered_nodes
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 STEPS: Final = {
     "round": tr(

@@ -6,24 +6,19 @@ need to run.
 
 from __future__ import annotations
 
+from collections.abc import Collection, Hashable
 from operator import attrgetter
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from raftlab.core.chance import Chance
-from raftlab.core.events import FsyncStarted
-from raftlab.core.model import CANDIDATE, UP, Cluster
+from raftlab.core.events import Event, FsyncStarted
+from raftlab.core.messages import Message
+from raftlab.core.model import CANDIDATE, UP, Cluster, Node
+from raftlab.core.scenario import Scenario
 from raftlab.engine import Rules, Step
 from raftlab.explore.actions import Action, Receive
 from raftlab.explore.guarantees import WITH_FACTS, Fact, facts_of
 from raftlab.explore.tables import Memo, Numbers, Originals
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Hashable
-
-    from raftlab.core.events import Event
-    from raftlab.core.messages import Message
-    from raftlab.core.model import Node
-    from raftlab.core.scenario import Scenario
 
 _PLAIN_FIELDS: Final = attrgetter(
     "name", "current_term", "voted_for", "commit_index", "last_applied", "config", "config_index", "receiving", "disk",

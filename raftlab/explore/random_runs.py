@@ -6,14 +6,15 @@ We test this with several seeds, because a single election can fail by chance.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from itertools import combinations, permutations
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, ChangeMembers, Crash, Partition, SetClock, SetLink, SetTimer
-from raftlab.core.events import ClientAsked, InvariantBroken
+from raftlab.core.events import ClientAsked, Event, InvariantBroken
 from raftlab.core.invariants import Checker
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.origin import RANDOM_RUN
@@ -25,11 +26,6 @@ from raftlab.sim import Simulation
 from raftlab.sim.dice import Dice
 from raftlab.sim.liveness import LIVENESS, LateWrites
 from raftlab.trace import Timeline, TraceHeader
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from raftlab.core.events import Event
 
 MOST_RUNS: Final = 1000
 MOST_FAULTS: Final = 4

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Reversible, Sequence
 from itertools import islice
-from typing import TYPE_CHECKING, Protocol, TypeVar
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Reversible, Sequence
+from typing import Protocol, TypeVar
 
 Item = TypeVar("Item")
 Parents = dict[int, int | None]

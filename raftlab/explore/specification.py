@@ -7,13 +7,11 @@ are equal, so a log stores only the term of each entry.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from msgspec import Struct
 from msgspec.structs import replace
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 class Peer(Struct, frozen=True):

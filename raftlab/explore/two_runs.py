@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from msgspec.structs import replace
 
@@ -14,12 +14,8 @@ from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.exploration import AllRuns
 from raftlab.explore.random_runs import RandomRuns
 from raftlab.explore.replay import replay
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from raftlab.explore.result import Exploration
-    from raftlab.trace import Timeline
+from raftlab.explore.result import Exploration
+from raftlab.trace import Timeline
 
 
 def two_runs(search: Exploration, *, goes_on: bool = False) -> tuple[Timeline, Timeline]:

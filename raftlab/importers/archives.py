@@ -13,18 +13,16 @@ import re
 import time
 import zlib
 from collections import Counter
+from collections.abc import Iterator
 from contextlib import ExitStack
 from functools import cache
 from pathlib import Path
-from typing import IO, TYPE_CHECKING, Final, NamedTuple, cast
+from typing import IO, Final, NamedTuple, cast
 
 from raftlab.core.errors import TraceError
 from raftlab.files import temporary_folder
 from raftlab.importers.compressed import READ_ERRORS, SizeLimit, has_only_zeros, open_unpacked, unpacked
 from raftlab.language import shown, stored, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _ZIP_MAGIC: Final = b"PK\x03\x04"
 _DISK_BLOCK: Final = b"x" * 4096

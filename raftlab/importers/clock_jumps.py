@@ -7,15 +7,13 @@ jump only if it is the only one, and if the messages tell us its size. If a long
 from __future__ import annotations
 
 from bisect import bisect
+from collections.abc import Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
+from typing import Final, NamedTuple, Protocol
 
 from msgspec import Struct
 
 from raftlab.importers.clocks import Delay, contradiction_us, find_offsets
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 JUMP_US: Final = 2_000_000
 """A smaller difference is no jump: threads can log out of order, and some stamps have only whole seconds."""

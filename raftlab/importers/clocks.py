@@ -8,10 +8,8 @@ direction, we use the smallest possible correction. If no message contradicts th
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Final, NamedTuple
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Sequence
+from typing import Final, NamedTuple
 
 TOLERANCE_US: Final = 20_000
 """We ignore a difference between two clocks if it is at most TOLERANCE_US plus the resolution of their stamps."""

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE
-
-if TYPE_CHECKING:
-    from raftlab.core.model import Config, Role
-    from raftlab.importers.imported import TraceBuilder
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Config, Role
+from raftlab.importers.imported import TraceBuilder
 
 
 class KnownNode:

@@ -6,14 +6,12 @@ import re
 import signal
 import threading
 import warnings
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core.errors import TraceError
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 _POSIX_CLASS: Final = r"(?<!\\)\[:\^?[a-z]{4,6}:\]"
 """grep knows classes such as [:digit:]. Python would read such a class as a set of single letters."""

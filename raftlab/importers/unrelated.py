@@ -6,20 +6,16 @@ This could be better, because two clusters can use the same IDs, such as 1, 2 an
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from itertools import combinations
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 
 from raftlab.core.errors import UnrelatedFilesError
-from raftlab.core.events import ConfigChanged, SourceNoted
+from raftlab.core.events import ConfigChanged, Event, SourceNoted
+from raftlab.importers.imported import Imported
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from raftlab.core.events import Event
-    from raftlab.importers.imported import Imported
 
 _DAY_US: Final = 86_400_000_000
 _FIELDS: Final = ("node", "to", "sender", "leader", "candidate", "peer")

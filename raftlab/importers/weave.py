@@ -12,11 +12,9 @@ n2's lines have the earliest times. But n2's stream waits until n1's line is in 
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Iterator, Sequence
 from heapq import heapify, heappop, heappush
-from typing import TYPE_CHECKING, Protocol, TypeVar
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+from typing import Protocol, TypeVar
 
 
 class Item(Protocol):

@@ -7,19 +7,15 @@ open certificates. So etcd can still refuse a file that passes all checks.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 from itertools import permutations
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from msgspec import Struct
 
-from raftlab.lab.config_file import DISCOVERY
+from raftlab.lab.config_file import DISCOVERY, Address, ConfigFile, Line
 from raftlab.lab.etcd_settings import settings
 from raftlab.language import sentences, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from raftlab.lab.config_file import Address, ConfigFile, Line
 
 Level = Literal["error", "warning", "note"]
 _Found = tuple[Level, str, str]

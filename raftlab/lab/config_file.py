@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from contextlib import suppress
 from difflib import get_close_matches
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from msgspec import Struct
 
@@ -14,9 +15,6 @@ from raftlab.core.errors import Located
 from raftlab.documents import Document
 from raftlab.lab.etcd_settings import TRUE, URL, settings, whole_number
 from raftlab.language import sentences, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 LARGEST_BYTES: Final = 100_000
 DISCOVERY: Final = ("discovery", "discovery-srv", "discovery-endpoints")

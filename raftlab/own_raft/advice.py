@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from math import inf
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -15,9 +16,6 @@ from raftlab.core.quorum import majority
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.own_raft import elections
 from raftlab.own_raft.facts import COMMITS, Facts, conflict
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 
 class Advice(Struct, frozen=True):

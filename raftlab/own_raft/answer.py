@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -14,7 +15,7 @@ from raftlab.core.invariants.recorded import Assumption, State, Violation
 from raftlab.core.model import LEADER
 from raftlab.core.origin import PossibleBug
 from raftlab.core.times import has_date
-from raftlab.importers.imported import without_collector
+from raftlab.importers.imported import Imported, without_collector
 from raftlab.importers.own_raft.events import trace_of
 from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
@@ -24,11 +25,6 @@ from raftlab.own_raft.facts import Facts, Table, conflict
 from raftlab.own_raft.notes import notes_on, only_lacks_leader
 from raftlab.own_raft.proof_lines import ProofLine, quote
 from raftlab.own_raft.rules import RuleTexts, texts_for
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from raftlab.importers.imported import Imported
 
 _ONLY_STARTS: Final = tr(
     "The recording shows each node only when it starts or crashes. Record each change, too: in Python, call "

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import combinations
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.core.invariants.recorded.logs import LONGEST_COMMAND
+from raftlab.core.log import Log
 from raftlab.language import listed, sentences, tr, tr_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from raftlab.core.log import Log
 
 Table = tuple[tuple[str, str, str], ...]
 

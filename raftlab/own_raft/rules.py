@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from typing import Final
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.events import BecameLeader, EntriesAppended, Event, InvariantBroken, LogTruncated, VoteGranted
 from raftlab.core.events.replication import appended_by
+from raftlab.core.log import Entry, Log
 from raftlab.core.widths import cut
 from raftlab.language import sentences, shown, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from raftlab.core.log import Entry, Log
 
 
 class RuleTexts(Struct, frozen=True):

@@ -8,24 +8,19 @@ it breaks no safety rule.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from msgspec import Struct
 
+from raftlab.core.events import Event
 from raftlab.core.invariants import Broken, Checker
 from raftlab.core.linearizability import CheckOutcome, ClientHistory, check
-from raftlab.core.model import LEADER, UP
+from raftlab.core.model import LEADER, UP, Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.core.times import format_us
+from raftlab.engine import Rules
 from raftlab.language import shown, tr
 from raftlab.sim.simulation import Simulation
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.core.events import Event
-    from raftlab.core.model import Cluster
-    from raftlab.engine import Rules
 
 CALM_TIMEOUTS = 60
 """After the faults, the cluster has this many election timeouts to recover.

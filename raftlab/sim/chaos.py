@@ -7,14 +7,10 @@ fixed order, and everything else is random.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.core.chance import Chance
+from raftlab.sim.campaign import Campaign
 from raftlab.sim.random_campaign import RandomCampaign
 from raftlab.sim.subjects import Disks, FigureEight, Leases, Leaving, Members, Reads, Snapshots
-
-if TYPE_CHECKING:
-    from raftlab.sim.campaign import Campaign
 
 _SUBJECTS: tuple[type[RandomCampaign], ...] = (
     *[RandomCampaign] * 10, Members, Members, Leases, Leaving, Reads, Disks, Disks, FigureEight, FigureEight, Snapshots,

@@ -6,16 +6,11 @@ unless the Crash command has `lose`. If a node loses such older entries, it noti
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from raftlab.core.chance import Chance
 from raftlab.core.configuration import config_at
 from raftlab.core.events import NodeCrashed
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import DiskModel
-
-if TYPE_CHECKING:
-    from raftlab.core.chance import Chance
-    from raftlab.core.model import Cluster, Node
+from raftlab.core.model import Cluster, DiskModel, Node
 
 
 def fsync_due_us(cluster: Cluster, node: Node, now_us: int, chance: Chance) -> int:

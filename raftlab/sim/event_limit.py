@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.core.errors import ScenarioError
+from raftlab.core.model import Cluster
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
 
 MOST_LIVE_EVENTS = 5_000_000
 """A live run can have at most this many events. This includes `raftlab run` without `--until`."""

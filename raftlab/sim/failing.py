@@ -11,26 +11,22 @@ accepts a smaller scenario only if this scenario is fair:
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from msgspec.structs import replace
 
 from raftlab.core.commands import SetParameters
+from raftlab.core.events import Event
 from raftlab.core.invariants import Checker
-from raftlab.core.model import UP
+from raftlab.core.model import UP, Cluster, LinkModel, Node, Parameters
 from raftlab.core.quorum import is_quorum
+from raftlab.core.scenario import Scenario
+from raftlab.engine import Rules
 from raftlab.language import tr
 from raftlab.sim import campaign
-from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, TOO_MANY_EVENTS, Calm, leaders_in, run_calm, run_until
+from raftlab.sim.campaign import NO_COMMIT, NO_LEADER, TOO_MANY_EVENTS, Calm, Campaign, leaders_in, run_calm, run_until
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink
 from raftlab.sim.simulation import Simulation
-
-if TYPE_CHECKING:
-    from raftlab.core.events import Event
-    from raftlab.core.model import Cluster, LinkModel, Node, Parameters
-    from raftlab.core.scenario import Scenario
-    from raftlab.engine import Rules
-    from raftlab.sim.campaign import Campaign
 
 ASSERTION: Final = tr("a check in raftlab's own code failed")
 """This name is for runs in which an `assert` in the engine fails. A broken rule can cause such a failure."""

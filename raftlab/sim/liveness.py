@@ -7,16 +7,12 @@ ones may still be unfinished when the run ends.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Iterable
+from typing import Final
 
-from raftlab.core.events import ClientAnswered, ClientAsked
+from raftlab.core.events import ClientAnswered, ClientAsked, Event
 from raftlab.core.rulebook import RULES
 from raftlab.language import tr, tr_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from raftlab.core.events import Event
 
 LIVENESS: Final = "Liveness"
 """Liveness is not an invariant, but reports list this name together with the invariants."""

@@ -8,20 +8,17 @@ a link keeps the order of its messages, unless `reorder` is on.
 from __future__ import annotations
 
 from math import ceil
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 
+from raftlab.core.chance import Chance, Stream
 from raftlab.core.events import MessageSent
-from raftlab.core.messages import AppendEntries, InstallSnapshot, Proposal
+from raftlab.core.messages import AppendEntries, InstallSnapshot, Message, Proposal
+from raftlab.core.model import Cluster, LinkModel
 from raftlab.core.node_parts import NO_TRAFFIC
+from raftlab.engine import Step
 from raftlab.sim.jitter import DRAW_BITS, UNEVEN_JITTERS
-
-if TYPE_CHECKING:
-    from raftlab.core.chance import Chance, Stream
-    from raftlab.core.messages import Message
-    from raftlab.core.model import Cluster, LinkModel
-    from raftlab.engine import Step
 
 HEADER_BYTES: Final = 64
 """A message without entries or snapshot data has this many bytes."""

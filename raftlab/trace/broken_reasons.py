@@ -10,16 +10,13 @@ from __future__ import annotations
 
 import re
 from itertools import islice
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.events.replication import appended_by
 from raftlab.language import tr
-from raftlab.trace.looking_back import Reason
+from raftlab.trace.looking_back import Past, Reason
 from raftlab.trace.silence_reasons import mentions
-
-if TYPE_CHECKING:
-    from raftlab.trace.looking_back import Past
 
 _ABOUT_TERMS: Final[dict[str, tuple[type[e.Event], ...]]] = {
     "Election Safety": (e.BecameLeader,),

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.errors import TraceError
+from raftlab.core.model import Cluster
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from raftlab.core.model import Cluster
 
 MISFITS: Final = (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError, ValueError)
 """An impossible event or state in a trace file can make our code raise any of these errors."""

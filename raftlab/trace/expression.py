@@ -10,18 +10,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from raftlab.core.events import Event
 from raftlab.core.log import UNKNOWN
+from raftlab.core.model import Cluster
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_as
 from raftlab.trace.node_view import NodeView
 from raftlab.trace.query import FAILURES, Query
 from raftlab.trace.scope import Scope
-
-if TYPE_CHECKING:
-    from raftlab.core.events import Event
-    from raftlab.core.model import Cluster
 
 
 class Expression(Query):

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import ClusterCreated
@@ -14,10 +14,6 @@ from raftlab.trace.checks import check_order, checked_fold
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.file_store import FileStore
 from raftlab.trace.timeline import Timeline
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
 
 _FIRST_BLOCKS = 2
 """These blocks are enough for the first screen."""

@@ -6,18 +6,14 @@ A search checks at most 3,000 events of these kinds, because an older event rare
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections.abc import Callable, Iterator
 from heapq import merge
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from msgspec import Struct
 
-from raftlab.core.events import MessageReceived
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from raftlab.core.events import Event
-    from raftlab.trace.timeline import Timeline
+from raftlab.core.events import Event, MessageReceived
+from raftlab.trace.timeline import Timeline
 
 _CANDIDATES: Final = 3000
 

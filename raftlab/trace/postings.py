@@ -13,15 +13,12 @@ from __future__ import annotations
 import threading
 from array import array
 from bisect import bisect_left
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any
 
+from raftlab.core.events import Event
 from raftlab.core.log import UNKNOWN
 from raftlab.trace.terms import event_terms
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from raftlab.core.events import Event
 
 Alternatives = tuple[str, ...]
 """An event matches if it has at least one of these keys."""

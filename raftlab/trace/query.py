@@ -38,24 +38,18 @@ A query can use only a small part of Python's syntax (see `query_syntax`).
 from __future__ import annotations
 
 import ast
+from collections.abc import Callable, Collection, Mapping
 from types import CodeType
-from typing import TYPE_CHECKING
 
 from raftlab.core.errors import QueryError
+from raftlab.core.events import Event
+from raftlab.core.model import Cluster
 from raftlab.language import tr
 from raftlab.trace.node_view import NODE_NAMES
 from raftlab.trace.query_keys import required_keys
 from raftlab.trace.query_syntax import invalid_syntax, parse_query, too_many_parts
 from raftlab.trace.query_values import check_values, quoted_nodes
-from raftlab.trace.scope import AS_NODE, CLUSTER_NAMES, EITHER, EVENT_NAMES, FUNCTIONS, Scope, either
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
-
-    from raftlab.core.events import Event
-    from raftlab.core.model import Cluster
-    from raftlab.trace.scope import Describe
-
+from raftlab.trace.scope import AS_NODE, CLUSTER_NAMES, EITHER, EVENT_NAMES, FUNCTIONS, Describe, Scope, either
 
 FAILURES = (ArithmeticError, ValueError, LookupError, RecursionError, MemoryError)
 """A query with valid syntax can still raise these errors, as `300 in b"a"` does."""

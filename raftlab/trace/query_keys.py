@@ -7,14 +7,11 @@ a query, the search reads more events. But the search never misses a match.
 from __future__ import annotations
 
 import ast
+from collections.abc import Callable
 from itertools import product
 from math import prod
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.trace.postings import Alternatives
+from raftlab.trace.postings import Alternatives
 
 _MOST = 16
 """An `or` gives at most this many groups of keys. Above this limit, each branch keeps only its first group."""

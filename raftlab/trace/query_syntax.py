@@ -7,17 +7,13 @@ from __future__ import annotations
 
 import ast
 import re
+from collections.abc import Mapping
 from inspect import signature
-from typing import TYPE_CHECKING
 
 from raftlab.core.errors import QueryError
 from raftlab.language import tr
 from raftlab.trace.node_view import METHODS, NodeView
 from raftlab.trace.scope import FUNCTIONS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
 
 # These operators can't make a huge value. `*` is left out, because "x" * 10000000000 would fill the memory.
 _ALLOWED: tuple[type[ast.AST], ...] = (

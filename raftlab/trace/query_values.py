@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterator
 from difflib import get_close_matches
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from raftlab.core.errors import QueryError
 from raftlab.core.events import KINDS
 from raftlab.core.messages import Message
 from raftlab.core.model import Role, Status
 from raftlab.language import sentences, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _WORDS: Final = {
     "role": [it.value for it in Role],

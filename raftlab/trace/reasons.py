@@ -6,25 +6,21 @@ kind of event. These functions give only reasons that the trace shows.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events.replication import appended_by
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import LEADER
+from raftlab.core.model import LEADER, Node
 from raftlab.language import tr
 from raftlab.trace.broken_reasons import broken
 from raftlab.trace.looking_back import Past, Reason, if_found
 from raftlab.trace.silence_reasons import from_leader, heard_nobody, quorum_lost, stopped_message
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.core.model import Node
-    from raftlab.trace.timeline import Timeline
+from raftlab.trace.timeline import Timeline
 
 _REPEATING_TIMERS = ("heartbeat", "quorum", "batch", "lease")
 """A leader sets each of these timers again whenever the timer runs out."""

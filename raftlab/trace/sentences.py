@@ -7,14 +7,11 @@ than the first. The caller passes `describe`, because this package can't describ
 from __future__ import annotations
 
 import zlib
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable, Sequence
+from typing import Final
 
+from raftlab.core.events import Event
 from raftlab.trace.codec import BLOCK
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from raftlab.core.events import Event
 
 _MOST_BYTES: Final = 64 << 20
 """The cache keeps about this many bytes. When it is full, each search must describe the remaining events again."""

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
+from raftlab.core.events import Event
+from raftlab.core.origin import Origin
 from raftlab.trace.codec import BLOCK
-
-if TYPE_CHECKING:
-    from raftlab.core.events import Event
-    from raftlab.core.origin import Origin
 
 
 class Store(Protocol):

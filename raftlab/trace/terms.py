@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from raftlab.core.events import Event
 from raftlab.core.log import UNKNOWN
-
-if TYPE_CHECKING:
-    from raftlab.core.events import Event
 
 
 def event_terms(event: Event) -> tuple[int, ...]:

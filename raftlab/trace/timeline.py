@@ -14,24 +14,20 @@ returned state is a copy, so the caller is free to change it. One thread can app
 from __future__ import annotations
 
 import threading
+from array import array
 from bisect import bisect_right
+from collections.abc import Callable, Iterator
 from operator import attrgetter
-from typing import TYPE_CHECKING
 
+from raftlab.core.events import Event
 from raftlab.core.model import Cluster
+from raftlab.core.origin import Origin
 from raftlab.trace.codec import BLOCK, VERSION, TraceHeader
 from raftlab.trace.file_store import FileStore
 from raftlab.trace.postings import Postings
 from raftlab.trace.search import KeyMatcher, nearest
 from raftlab.trace.sentences import Sentences
 from raftlab.trace.store import ForkStore, MemoryStore, Store
-
-if TYPE_CHECKING:
-    from array import array
-    from collections.abc import Callable, Iterator
-
-    from raftlab.core.events import Event
-    from raftlab.core.origin import Origin
 
 _RECENT_STATES = 16
 """A picture needs several states near each other. Without them, each step back starts at the beginning of a block."""

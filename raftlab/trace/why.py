@@ -14,14 +14,12 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterator
 from itertools import islice
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core.events import CommandGiven
 from raftlab.trace.looking_back import Reason
 from raftlab.trace.reasons import reasons
-
-if TYPE_CHECKING:
-    from raftlab.trace.timeline import Timeline
+from raftlab.trace.timeline import Timeline
 
 MOST: Final = 60
 """An explanation has at most this many events, because nobody reads more. It keeps the most direct reasons."""

@@ -6,17 +6,14 @@ import gzip
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
-from typing import IO, TYPE_CHECKING, cast
+from types import TracebackType
+from typing import IO, cast
 
+from raftlab.core.events import Event
+from raftlab.core.origin import Origin
 from raftlab.files import STANDARD_OUTPUT, whole_file
 from raftlab.trace.codec import BLOCK, TraceHeader, encode_block, encode_header
 from raftlab.trace.replacing import check_replaceable
-
-if TYPE_CHECKING:
-    from types import TracebackType
-
-    from raftlab.core.events import Event
-    from raftlab.core.origin import Origin
 
 
 class TraceWriter:

@@ -2,20 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator, Mapping
 
 from rich.cells import cell_len
+from textual import events
 
-from raftlab.scene.cells import BOLD, UNDERLINE
+from raftlab.scene.cells import BOLD, UNDERLINE, Canvas
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from textual import events
-
-    from raftlab.scene.cells import Canvas
 
 
 class TitleLine(Cells):

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, ClassVar, Final
+from collections.abc import Callable, Sequence
+from typing import ClassVar, Final
 
 from msgspec import Struct
 from rich.cells import cell_len
+from textual import events
+from textual.app import ComposeResult
 from textual.binding import BindingType
 
 from raftlab.core.widths import padded
@@ -17,12 +20,6 @@ from raftlab.tui.fitting import join, key_rows, wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Box, Modal
 from raftlab.tui.pane import Line, Pane, Piece
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from textual import events
-    from textual.app import ComposeResult
 
 _DIGITS: Final = "123456789"
 _ARROWS: Final = {"right": "→", "left": "←"}

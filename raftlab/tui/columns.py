@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, ClassVar, Final, Generic, TypeVar
+from typing import ClassVar, Final, Generic, TypeVar
 
+from textual import events
 from textual.binding import BindingType
 
 from raftlab.core.commands import AnyCommand, ChangeMembers
@@ -16,10 +17,6 @@ from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Modal, Result
 from raftlab.tui.pane import Line, Piece
-
-if TYPE_CHECKING:
-    from textual import events
-
 
 _WIDTH: Final = 20
 Draft = TypeVar("Draft", Cut, Membership)

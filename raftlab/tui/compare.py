@@ -6,9 +6,10 @@ A narrow window shows only one of the runs.
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, ClassVar, Final
+from typing import ClassVar, Final
 
 from rich.cells import cell_len
+from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.containers import Horizontal, Vertical
 from textual.screen import Screen
@@ -17,9 +18,10 @@ from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.moment import Moments
+from raftlab.session import Session
 from raftlab.session.clock import short_time
 from raftlab.session.debug.scans import DebugScans
-from raftlab.session.debug.what_if import compared, first_difference, summary_of
+from raftlab.session.debug.what_if import RunSummary, compared, first_difference, summary_of
 from raftlab.session.debug.workbench import Workbench
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.debug.event_list import EventList
@@ -29,12 +31,6 @@ from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Pane, Piece
 from raftlab.tui.playing import Playing
 from raftlab.tui.scene_view import SceneView
-
-if TYPE_CHECKING:
-    from textual.app import ComposeResult
-
-    from raftlab.session import Session
-    from raftlab.session.debug.what_if import RunSummary
 
 _SCAN_S: Final = 2.0
 """The time limit for scanning a run, in seconds. The runs are short, so one scan usually reads all events."""

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from rich.cells import cell_len, set_cell_size
 
 from raftlab.core import widths
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 
 def fit(text: str, width: int) -> str:

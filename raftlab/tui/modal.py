@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
+from collections.abc import Callable
+from typing import Any, ClassVar, Generic, TypeVar
 
 from rich.cells import cell_len
 from textual.app import ComposeResult
@@ -15,9 +16,6 @@ from textual.screen import ModalScreen, Screen
 from raftlab.language import tr_as
 from raftlab.tui.keys import shown
 from raftlab.tui.pane import Line, Pane
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 Result = TypeVar("Result")
 

@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
 from rich.cells import cell_len
 
 from raftlab.language import tr, tr_count
-from raftlab.scene.cells import BOLD
+from raftlab.scene.cells import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit, wrap
-
-if TYPE_CHECKING:
-    from raftlab.scene.cells import Canvas
 
 
 class Piece(Struct, frozen=True):

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, ClassVar
+from collections.abc import Callable, Mapping, Sequence
+from typing import ClassVar
 
 from textual.app import ComposeResult
 from textual.await_complete import AwaitComplete
@@ -18,9 +19,6 @@ from raftlab.language import tr
 from raftlab.session.notes.note import JOINERS
 from raftlab.tui.keys import hidden
 from raftlab.tui.modal import Window
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
 
 KEYS_HINT = tr("enter: done · esc: close")
 

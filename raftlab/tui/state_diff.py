@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 from rich.cells import cell_len
 
-from raftlab.core.log import UNKNOWN
+from raftlab.core.log import UNKNOWN, Entry, Log
+from raftlab.core.model import Cluster, Node
 from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.tui.pane import Line, Piece
 from raftlab.view.message_words import entry_text
 from raftlab.view.node_words import node_facts
-
-if TYPE_CHECKING:
-    from raftlab.core.log import Entry, Log
-    from raftlab.core.model import Cluster, Node
 
 _FEW: Final = 4
 """Up to this many similar changes in a row get a line each. A longer series gets only one line."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from msgspec import Struct
 
@@ -11,11 +11,9 @@ from raftlab.core.errors import LessonError
 from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Box, Look, Sheet
 from raftlab.tutor.course import Entry, course, lesson_entry
-
-if TYPE_CHECKING:
-    from raftlab.tutor.lesson import Lesson
-    from raftlab.tutor.progress import LessonRecord
-    from raftlab.tutor.steps import LessonStep
+from raftlab.tutor.lesson import Lesson
+from raftlab.tutor.progress import LessonRecord
+from raftlab.tutor.steps import LessonStep
 
 Mark = Literal["right", "hint", "wrong", "shown", "open"]
 MARKS: Final[dict[Mark, str]] = {

@@ -4,26 +4,21 @@ from __future__ import annotations
 
 import re
 import time
+from collections.abc import Iterator, Sequence
 from html import escape
 from itertools import count
 from pathlib import Path
 from string import Template
-from typing import TYPE_CHECKING
 
 from raftlab.core.screen_text import screen_text
 from raftlab.files import Signature, whole_file
 from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import term_colour, text_on_term
 from raftlab.tutor.course import course
-from raftlab.tutor.exam import MARKS, by_lesson, questions, score
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from raftlab.tutor.exam import Question
-    from raftlab.tutor.lesson import Lesson
-    from raftlab.tutor.progress import LessonRecord, Progress
-    from raftlab.tutor.text_file import StepWords, Words
+from raftlab.tutor.exam import MARKS, Question, by_lesson, questions, score
+from raftlab.tutor.lesson import Lesson
+from raftlab.tutor.progress import LessonRecord, Progress
+from raftlab.tutor.text_file import StepWords, Words
 
 
 def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tuple[Lesson, Words]]) -> None:

@@ -3,17 +3,12 @@
 from __future__ import annotations
 
 from collections import deque
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Mapping
 
+from raftlab.core.events import Event
+from raftlab.core.model import Cluster
 from raftlab.tutor.goals import WatchedGoal
-from raftlab.tutor.lesson import Answer, Give, Move, Until, Wait
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from raftlab.core.events import Event
-    from raftlab.core.model import Cluster
-    from raftlab.tutor.lesson import Action
+from raftlab.tutor.lesson import Action, Answer, Give, Move, Until, Wait
 
 
 class Script:

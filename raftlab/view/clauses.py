@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Iterable
+from typing import Any, Final
 
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr_as
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _FULL_STOP: Final = tr_as("clauses", ". ")
 _COMMA: Final = tr_as("clauses", ", ")

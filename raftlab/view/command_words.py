@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from raftlab.core import commands as c
 from raftlab.core.log import UNKNOWN
-from raftlab.core.settings import CHOICES
+from raftlab.core.settings import CHOICES, DiskModel
 from raftlab.core.times import format_span
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import close_gaps, with_commas, with_semicolons
 from raftlab.view.message_words import code
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.core.settings import DiskModel
 
 
 def describe_command(command: c.Command) -> str:

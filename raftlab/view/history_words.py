@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
-from raftlab.core.linearizability import CheckOutcome
+from raftlab.core.linearizability import CheckOutcome, Verdict
 from raftlab.language import tr, tr_count
 from raftlab.view.clauses import followed_by
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from raftlab.core.linearizability import Verdict
 
 
 def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str], serializable: int = 0) -> str:

@@ -6,13 +6,9 @@ The symbol and the word carry the meaning, so a picture is also clear without co
 from __future__ import annotations
 
 from enum import Enum
-from typing import TYPE_CHECKING
 
-from raftlab.core.model import CRASHED, FOLLOWER, LEADER, PAUSED, REMOVED, UNKNOWN
+from raftlab.core.model import CRASHED, FOLLOWER, LEADER, PAUSED, REMOVED, UNKNOWN, Cluster, Node, Role, Status
 from raftlab.language import tr, tr_as
-
-if TYPE_CHECKING:
-    from raftlab.core.model import Cluster, Node, Role, Status
 
 
 class Look(Enum):

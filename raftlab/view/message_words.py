@@ -5,19 +5,15 @@ The label of a vote request shows the term ("vote? 5"). A label about the log sh
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from raftlab.core import messages as m
-from raftlab.core.log import UNKNOWN
+from raftlab.core.log import UNKNOWN, Entry
 from raftlab.core.model import Config
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import by_term, followed_by, with_semicolons
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.core.log import Entry
 
 HEART = "\u2665"
 _AN_ANSWER = tr("an answer")

@@ -9,7 +9,8 @@ If several nodes lead at the same time, the overview shows the leader of the hig
 from __future__ import annotations
 
 from array import array
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Callable, Iterable
+from typing import Any, Final
 
 from msgspec import Struct
 
@@ -19,9 +20,6 @@ from raftlab.core.events import MAJOR
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER, REMOVED
 from raftlab.view.space_time.lanes import scripted_members
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
 
 
 class Span(Struct, frozen=True, gc=False):

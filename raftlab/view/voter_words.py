@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
+from raftlab.core.model import Config
 from raftlab.core.quorum import majority
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from raftlab.core.model import Config
 
 
 def count_words(config: Config, names: Collection[str]) -> str:

@@ -5,8 +5,9 @@ from __future__ import annotations
 import shlex
 import shutil
 import sys
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -15,14 +16,10 @@ from raftlab.core.quorum import majority
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
+from raftlab.own_raft.answer import Answer, Finding
 from raftlab.own_raft.facts import END_HEADING
 from raftlab.own_raft.notes import NEXT_ITEM
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from raftlab.own_raft.answer import Answer, Finding
-    from raftlab.own_raft.proof_lines import ProofLine
+from raftlab.own_raft.proof_lines import ProofLine
 
 RED, _BLACK, _BLUE, _WHITE = 203, 16, 25, 231  # These are numbers from the terminal's 256 colours.
 

@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from msgspec.structs import replace
 
-from raftlab.core.messages import RequestVoteReply
+from raftlab.core.messages import Message, RequestVoteReply
+from raftlab.core.model import Entry, Node
+from raftlab.core.store import Result
 from raftlab.engine import durability, replication
-
-if TYPE_CHECKING:
-    from raftlab.core.messages import Message
-    from raftlab.core.model import Entry, Node
-    from raftlab.core.store import Result
-    from raftlab.engine.rules import Variants
-    from raftlab.engine.step import Step
+from raftlab.engine.rules import Variants
+from raftlab.engine.step import Step
 
 
 def send_at_once(step: Step, to: str, message: Message, rule: str) -> None:

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.core.events import TermAdvanced
+from raftlab.core.messages import PreVote, RequestVote, RequestVoteReply
 from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.engine import durability, election
 from raftlab.engine.rules import Variants
-
-if TYPE_CHECKING:
-    from raftlab.core.messages import PreVote, RequestVote, RequestVoteReply
-    from raftlab.engine.step import Step
-
+from raftlab.engine.step import Step
 
 # -- Which candidate to vote for (§5.4.1) -------------------------------------------------------------------------
 

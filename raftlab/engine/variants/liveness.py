@@ -6,16 +6,11 @@ such a variant turns the parameter on, and the variant then breaks the rule.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.core.events import VoteRefused
-from raftlab.core.messages import RequestVoteReply
+from raftlab.core.messages import PreVote, RequestVote, RequestVoteReply
 from raftlab.engine import election
-
-if TYPE_CHECKING:
-    from raftlab.core.messages import PreVote, RequestVote
-    from raftlab.engine.rules import Variants
-    from raftlab.engine.step import Step
+from raftlab.engine.rules import Variants
+from raftlab.engine.step import Step
 
 
 def same_timeout(step: Step) -> None:

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from msgspec.structs import replace
 
+from raftlab.core.messages import AppendEntries, AppendEntriesReply
+from raftlab.core.model import Entry
 from raftlab.engine import progress, replication
 from raftlab.engine.rules import Variants
-
-if TYPE_CHECKING:
-    from raftlab.core.messages import AppendEntries, AppendEntriesReply
-    from raftlab.core.model import Entry
-    from raftlab.engine.step import Step
+from raftlab.engine.step import Step
 
 
 def commit_any_term(step: Step, index: int) -> bool:

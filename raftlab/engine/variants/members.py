@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
 from raftlab.core.configuration import config_at
 from raftlab.core.events import ConfigChanged
+from raftlab.core.model import Entry
 from raftlab.engine import applying, durability
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from raftlab.core.model import Entry
-    from raftlab.engine.rules import Variants
-    from raftlab.engine.step import Step
+from raftlab.engine.rules import Variants
+from raftlab.engine.step import Step
 
 
 def quorum_of_the_union(step: Step, names: Collection[str]) -> bool:

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from raftlab.engine.rules import Variants
-    from raftlab.engine.step import Step
+from raftlab.engine.rules import Variants
+from raftlab.engine.step import Step
 
 
 def believe_in_leading(step: Step) -> bool:

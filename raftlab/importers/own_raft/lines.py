@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 import msgspec
 from msgspec import Meta, Struct
 
 from raftlab.core.errors import TraceError
+from raftlab.importers.imported import FileReport
 from raftlab.importers.source import LINE_BYTES
 from raftlab.importers.stamps import LAST_S
 from raftlab.language import stored, tr
-
-if TYPE_CHECKING:
-    from raftlab.importers.imported import FileReport
 
 OTHER_OUTPUT: Final = stored("other output, such as your own print lines")
 _HIGHEST: Final = 1 << 53

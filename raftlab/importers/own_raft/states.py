@@ -4,18 +4,15 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core.invariants.recorded import State
 from raftlab.core.invariants.recorded.logs import command_words, commands_differ
 from raftlab.core.log import UNKNOWN, Entry, Log
 from raftlab.core.model import FOLLOWER, LEADER, Role
-from raftlab.importers.own_raft.lines import FIELD_HINTS
+from raftlab.importers.own_raft.lines import FIELD_HINTS, FileLine, Line
 from raftlab.importers.printable import printable
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from raftlab.importers.own_raft.lines import FileLine, Line
 
 _ROLES: Final = {it.value.replace("_", ""): it for it in Role}
 _STOPPED: Final = ("dead", "down", "shutdown", "stopped", "killed")

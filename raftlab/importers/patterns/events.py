@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Callable
+from typing import Final
 
 from msgspec.structs import replace
 
@@ -12,14 +13,9 @@ from raftlab.core.messages import TimeoutNow
 from raftlab.core.model import CANDIDATE, UP
 from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
+from raftlab.importers.patterns.lines import Log, LogLine
 from raftlab.importers.patterns.pairing import ANY_SENDER
-from raftlab.importers.patterns.plans import GROUP
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.importers.patterns.lines import Log, LogLine
-    from raftlab.importers.patterns.plans import Plan, Planned
+from raftlab.importers.patterns.plans import GROUP, Plan, Planned
 
 _NODE_METHODS: Final[dict[type[e.Event], Callable[..., None]]] = {
     e.BecameFollower: KnownNode.follow,

@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import msgspec
 
+from raftlab.core.events import Event
 from raftlab.core.log import Entry
-from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, RequestVoteReply
+from raftlab.core.messages import Message, PreVote, PreVoteReply, RequestVote, RequestVoteReply
 from raftlab.core.model import Config
 from raftlab.language import stored, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.core.events import Event
-    from raftlab.core.messages import Message
 
 OWN: Final = {f"own_{field}": field for field in ("term", "last_index", "last_term", "commit")}
 """These groups of a pattern give the state of the node that writes the line."""

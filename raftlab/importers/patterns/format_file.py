@@ -5,22 +5,19 @@ from __future__ import annotations
 import re
 from difflib import get_close_matches
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.core.events import KINDS, Event, MessageSent
 from raftlab.core.messages import AnyMessage, Message
-from raftlab.documents.yaml_reader import Document
+from raftlab.documents.yaml_reader import Document, Reader
 from raftlab.files import read_text_file
 from raftlab.importers.patterns.fields import LOG_ENDS, OWN, Fields
 from raftlab.importers.regexes import user_pattern
 from raftlab.language import stored, tr
 from raftlab.trace.codec import EVERYTHING
-
-if TYPE_CHECKING:
-    from raftlab.documents.yaml_reader import Reader
 
 UNITS_US: Final = {"seconds": 1_000_000, "milliseconds": 1_000, "100us": 100, "microseconds": 1}
 

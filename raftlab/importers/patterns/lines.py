@@ -4,23 +4,19 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import msgspec
 
+from raftlab.importers.imported import FileReport
 from raftlab.importers.pasted import read_prefix
-from raftlab.importers.patterns.format_file import UNITS_US
+from raftlab.importers.patterns.format_file import UNITS_US, Format
 from raftlab.importers.stamps import STAMP, micros, micros_without_date
 from raftlab.importers.text_log import NAMES_ONLY, NO_TIME, NOT_RAFT, Line
 from raftlab.language import stored
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from raftlab.importers.imported import FileReport
-    from raftlab.importers.patterns.format_file import Format
 
 _LONGEST: Final = 8_000
 """Patterns see only this many characters of a line. This limit keeps the search fast."""

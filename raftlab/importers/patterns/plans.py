@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import msgspec
 from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.importers.patterns.fields import own_state, split_names
+from raftlab.importers.patterns.format_file import EventTemplate, LinePattern
 from raftlab.importers.patterns.lines import Log, LogLine, groups_of
 from raftlab.importers.regexes import patience
 from raftlab.importers.text_log import NOTHING_NEW
 from raftlab.language import stored
-
-if TYPE_CHECKING:
-    from raftlab.importers.patterns.format_file import EventTemplate, LinePattern
 
 GROUP: Final = re.compile(r"\{(\w+)\}")
 """Matches the name of a group in a text of the format file, such as `{leader}`."""

@@ -6,30 +6,23 @@ The list reads only the visible events, so even a trace with a million events op
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from rich.cells import cell_len
+from textual import events
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import ALARM, MAJOR, NOISE
+from raftlab.core.events import ALARM, MAJOR, NOISE, Event
 from raftlab.core.widths import wrap
 from raftlab.language import tr
-from raftlab.scene.cells import BOLD
+from raftlab.scene.cells import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
 from raftlab.session.clock import row_time
-from raftlab.session.debug.view import FILTERS, words_of_event
+from raftlab.session.debug.view import FILTERS, DebugView, words_of_event
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from textual import events
-
-    from raftlab.core.events import Event
-    from raftlab.scene.cells import Canvas
-    from raftlab.session.debug.view import DebugView
 
 TOP: Final = 1
 """The height of the heading, which says which events are hidden."""

@@ -5,13 +5,12 @@ The action `do('moves.row', 1)` calls `screen.moves.row(1)`.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
+
+from textual.binding import BindingType
 
 from raftlab.language import tr, tr_as
 from raftlab.tui.keys import group, hidden, shown
-
-if TYPE_CHECKING:
-    from textual.binding import BindingType
 
 NEXT_FAULT: Final = "jump('fault', 1)"
 NEXT_BROKEN_RULE: Final = "jump('broken', 1)"

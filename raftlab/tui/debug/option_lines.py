@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from rich.cells import cell_len
 
@@ -10,13 +10,9 @@ from raftlab.core.widths import padded
 from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import short_time
+from raftlab.session.debug.workbench import Workbench
 from raftlab.tui.chooser import Option
 from raftlab.tui.pane import Line, Piece
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from raftlab.session.debug.workbench import Workbench
 
 
 def place_words(workbench: Workbench, position: int) -> str:

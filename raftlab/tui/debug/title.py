@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.language import tr, tr_count
+from raftlab.session import Opened
 from raftlab.session.debug.view import DebugView
 from raftlab.trace import TraceHeader
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.fitting import join
 from raftlab.view.clock_words import clock_note
 from raftlab.view.modified import modified_label, variants_of
-
-if TYPE_CHECKING:
-    from raftlab.session import Opened
 
 
 def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | None, follow_words: str) -> None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from rich.cells import cell_len
 
 from raftlab.core.log import UNKNOWN
@@ -12,10 +10,7 @@ from raftlab.scene.colours import mix, term_colour
 from raftlab.tui.space_time.lines import arrow_way
 from raftlab.tui.space_time.page import BRAILLE, STRONG, Page, is_line
 from raftlab.view.message_words import message_label
-from raftlab.view.space_time.arrows import Fate
-
-if TYPE_CHECKING:
-    from raftlab.view.space_time.arrows import Arrow
+from raftlab.view.space_time.arrows import Arrow, Fate
 
 
 class Arrows:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from rich.cells import cell_len
 
 from raftlab.language import tr
@@ -15,10 +13,7 @@ from raftlab.tui.space_time.legend import LANE_LINES, legend_of, paint_foot
 from raftlab.tui.space_time.page import Page
 from raftlab.tui.space_time.rows import Rows
 from raftlab.view.looks import GLYPHS, Look
-from raftlab.view.space_time.lanes import ABSENT
-
-if TYPE_CHECKING:
-    from raftlab.view.space_time.lanes import LaneState
+from raftlab.view.space_time.lanes import ABSENT, LaneState
 
 
 def draw_diagram(page: Page, rows: Rows, arrows: Arrows, times: list[str], now: dict[str, LaneState], note: str) -> int:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from rich.cells import cell_len
 
@@ -11,10 +11,8 @@ from raftlab.tui.fitting import fit
 from raftlab.tui.space_time.page import Page
 from raftlab.view.looks import GLYPHS, Look, state_word
 from raftlab.view.message_words import HEART
+from raftlab.view.space_time.lanes import LaneState
 from raftlab.view.space_time.order import Relation
-
-if TYPE_CHECKING:
-    from raftlab.view.space_time.lanes import LaneState
 
 _RELATION_WORDS: Final = {
     Relation.HERE: tr("▸ here"), Relation.CAUSE: tr("▲ cause"), Relation.CONSEQUENCE: tr("▼ effect"),

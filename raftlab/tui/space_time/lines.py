@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 
-from raftlab.view.space_time.arrows import Fate
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from raftlab.view.space_time.arrows import Arrow
-    from raftlab.view.space_time.window import Row
+from raftlab.view.space_time.arrows import Arrow, Fate
+from raftlab.view.space_time.window import Row
 
 _BRAILLE: Final = (0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80)
 """The bit for each dot of a braille character, as `_BRAILLE[column][row]`."""

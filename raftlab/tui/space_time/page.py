@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 from rich.cells import cell_len
 
-from raftlab.scene.cells import BOLD
+from raftlab.scene.cells import BOLD, Canvas
 from raftlab.scene.colours import mix, term_colour, text_on_term
 from raftlab.tui.cells import DIM
 from raftlab.tui.fitting import fit
 from raftlab.tui.space_time.lines import Places
+from raftlab.view.palette import Theme
 from raftlab.view.space_time.order import Relation, relation_of
-
-if TYPE_CHECKING:
-    from raftlab.scene.cells import Canvas
-    from raftlab.view.palette import Theme
-    from raftlab.view.space_time.window import Row
+from raftlab.view.space_time.window import Row
 
 BRAILLE: Final = 0x2800
 """This is the braille character without dots. Each of the 8 lowest bits adds one dot."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 from rich.cells import cell_len
@@ -14,15 +14,11 @@ from raftlab.tui.cells import REVERSE
 from raftlab.tui.fitting import fit
 from raftlab.tui.space_time.page import STRONG, Page
 from raftlab.view.describe import describe
-from raftlab.view.space_time.arrows import Fate
-from raftlab.view.space_time.lanes import ABSENT
+from raftlab.view.space_time.arrows import Arrow, Fate
+from raftlab.view.space_time.lanes import ABSENT, LaneState
+from raftlab.view.space_time.moments import Moment
 from raftlab.view.space_time.order import Relation
 from raftlab.view.space_time.words import moment_sign, moment_words
-
-if TYPE_CHECKING:
-    from raftlab.view.space_time.arrows import Arrow
-    from raftlab.view.space_time.lanes import LaneState
-    from raftlab.view.space_time.moments import Moment
 
 RELATION_SYMBOLS: Final = {
     Relation.HERE: "▸", Relation.CAUSE: "▲", Relation.BEFORE: "△", Relation.AFTER: "▽", Relation.CONSEQUENCE: "▼",

@@ -5,23 +5,18 @@ This module also describes what a leader learns about the logs of its followers.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core import events as e
-from raftlab.core.log import UNKNOWN
+from raftlab.core.log import UNKNOWN, Entry
+from raftlab.core.machine import Result
 from raftlab.core.times import format_us
 from raftlab.language import fast, listed, tr, tr_count
 from raftlab.view.clauses import followed_by, one_after_another, with_commas
 from raftlab.view.describe.phrases import Words, result_text
 from raftlab.view.message_words import config_text, entry_words, indices
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from raftlab.core.log import Entry
-    from raftlab.core.machine import Result
-
 
 _MOST: Final = 4
 """A sentence names at most this many entries of a batch."""

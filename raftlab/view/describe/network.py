@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
+from raftlab.core.model import LinkModel
 from raftlab.core.times import format_span
 from raftlab.language import fast, listed, tr
 from raftlab.view.clauses import followed_by, one_after_another
 from raftlab.view.command_words import disk_text, timer_name
 from raftlab.view.describe.phrases import Words
 from raftlab.view.message_words import is_reply, message_parts
-
-if TYPE_CHECKING:
-    from raftlab.core.model import LinkModel
-
 
 _FATES: Final = {
     "lose": tr("This message will be lost"),

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import Any, TypeAlias
 
 from raftlab.core.events import Event
+from raftlab.core.machine import Result
 from raftlab.core.times import format_span
 from raftlab.language import shown, tr, tr_as
 from raftlab.view.clauses import one_after_another
 from raftlab.view.message_words import code
-
-if TYPE_CHECKING:
-    from raftlab.core.machine import Result
 
 Words: TypeAlias = dict[type[Event], Callable[[Any], str]]
 """This table has one function for each kind of event. The function returns the event's sentence."""

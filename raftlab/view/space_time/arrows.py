@@ -6,18 +6,14 @@ message. Each case looks different, so that a picture never shows more than the 
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from enum import Enum
-from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core import events as e
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from raftlab.core.messages import Message
+from raftlab.core.messages import Message
 
 Sending = e.MessageSent | e.MessageDuplicated
 Ending = e.MessageReceived | e.MessageDropped

@@ -6,14 +6,12 @@ four. The events of a moment follow each other directly in the trace. Positions 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from collections.abc import Sequence
+from typing import Final
 
 from msgspec import Struct
 
 from raftlab.core import events as e
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _NOT_ON_A_LANE: Final = frozenset({e.MessageDropped, e.MessageDuplicated, e.InvariantBroken})
 """These events name a node, but this node doesn't notice them. So they aren't drawn on the node's line."""

@@ -2,15 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from msgspec import Struct
 
-from raftlab.core.model import FOLLOWER, LEADER
-
-if TYPE_CHECKING:
-    from raftlab.core.log import Entry, Log
-    from raftlab.core.model import Role
+from raftlab.core.log import Entry, Log
+from raftlab.core.model import FOLLOWER, LEADER, Role
 
 
 class State(Struct, gc=False):
