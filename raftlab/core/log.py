@@ -13,14 +13,12 @@ holes: for example, a log file may show only entries 7 and 12. So each entry sto
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections.abc import Iterator
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import msgspec
 from msgspec import Struct
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 UNKNOWN: Final[Any] = msgspec.UNSET
 """This marker stands for a value that a log file or another source doesn't give. raftlab never guesses such a value.
@@ -82,8 +80,6 @@ class Log:
             and self.snapshot_term == other.snapshot_term
             and (self._entries is other._entries or self._entries[: self._length] == other._entries[: other._length])
         )
-
-    __hash__ = None  # type: ignore[assignment]
 
     def __repr__(self) -> str:
         entries = " ".join(f"{entry.index}:{entry.term}" for entry in self)

@@ -8,24 +8,19 @@ it breaks no safety rule.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from msgspec import Struct
 
+from raftlab.core.events import Event
 from raftlab.core.invariants import Broken, Checker
 from raftlab.core.linearizability import CheckOutcome, ClientHistory, check
-from raftlab.core.model import LEADER, UP
+from raftlab.core.model import LEADER, UP, Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.core.times import format_us
+from raftlab.engine import Rules
 from raftlab.language import shown, tr
 from raftlab.sim.simulation import Simulation
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.core.events import Event
-    from raftlab.core.model import Cluster
-    from raftlab.engine import Rules
 
 CALM_TIMEOUTS = 60
 """After the faults, the cluster has this many election timeouts to recover.
@@ -52,10 +47,10 @@ class Calm(Struct, frozen=True):
 
 
 class Campaign(Struct, frozen=True):
-    """A scenario with random faults, and the times without new faults (`calms`) in which the cluster must work."""
+    """A scenario with random faults, and a time without new faults (`calm`) in which the cluster must work."""
 
     scenario: Scenario
-    calms: tuple[Calm, ...]
+    calm: Calm
 
 
 class CampaignOutcome(Struct, frozen=True):
@@ -82,12 +77,10 @@ def play(
             history.observe(position, event)
 
     simulation = Simulation.begin(campaign.scenario, take, checker=checker, rules=rules)
-    problems: list[str] = []
-    for calm in campaign.calms:
-        if not run_until(simulation, calm.from_us):
-            problems.append(too_many_events_text(simulation.cluster))
-            break
-        problems += run_calm(simulation, calm)
+    if run_until(simulation, campaign.calm.from_us):
+        problems = run_calm(simulation, campaign.calm)
+    else:
+        problems = [too_many_events_text(simulation.cluster)]
     problems += map(broken_text, checker.broken)
     verdicts = check(history.operations())
     problems += [

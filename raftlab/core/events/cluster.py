@@ -47,6 +47,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
 
     weight = NORMAL
     needs_node = False
+    starts_step = True
 
     nodes: tuple[str, ...] = ()
     seed: int = 0
@@ -64,7 +65,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.seed, cluster.off, cluster.parameters = self.seed, self.off, self.parameters
-        cluster.script, cluster.script_done, cluster.end_us = self.script, 0, self.end_us
+        cluster.script, cluster.script_done = self.script, 0
         config = Config(tuple(it for it in self.nodes if it not in self.learners), (), self.learners)
         usual = Link(self.link)
         cluster.link_model = self.link
@@ -91,10 +92,6 @@ class ClusterCreated(Event, frozen=True, gc=False):
         cluster.clients = {
             load.client: Client(workload=load, next_due_us=self.at_us + load.start_us) for load in self.workloads
         }
-
-    @property
-    def starts_step(self) -> bool:
-        return True
 
 
 class NodeJoined(Event, frozen=True, gc=False):
@@ -127,6 +124,7 @@ class CommandGiven(Event, frozen=True, gc=False):
 
     weight = MAJOR
     needs_node = False
+    starts_step = True
 
     command: AnyCommand
     scripted: bool = False
@@ -136,25 +134,18 @@ class CommandGiven(Event, frozen=True, gc=False):
         if self.scripted:
             cluster.script_done += 1
 
-    @property
-    def starts_step(self) -> bool:
-        return True
-
 
 class CommandLeftOut(Event, frozen=True, gc=False):
     """The run skips a command of the scenario, to show what happens without this command."""
 
     weight = MAJOR
     needs_node = False
+    starts_step = True
 
     command: AnyCommand
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.script_done += 1
-
-    @property
-    def starts_step(self) -> bool:
-        return True
 
 
 class ParameterSet(Event, frozen=True, gc=False):
