@@ -101,8 +101,8 @@
   why: The commands that heal the cluster are given exactly when the calm begins. Without them no majority is whole, so the shrinker says that a dead campaign doesn't
     fail.
 - file: raftlab/sim/clients.py
-  old: if request.asked is not None and name > request.asked]
-  new: if request.asked is not None and name >= request.asked]
+  old: if asked is not None and name > asked]
+  new: if asked is not None and name >= asked]
   why: A client with a session repeats its request at the same node for ever, also if this node is up but cut off from the leader.
 - file: raftlab/sim/shrink.py
   old: '    while size:'

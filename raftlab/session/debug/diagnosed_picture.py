@@ -8,7 +8,6 @@ from msgspec.structs import replace
 
 from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.events import NodeObserved, SourceNoted
-from raftlab.diagnose.windows import LOCK_WARNING
 from raftlab.language import tr
 from raftlab.scene.moment import Moments
 
@@ -63,6 +62,8 @@ def _founder_without(node: str, run: DiagnosedRun, now_us: int) -> str:
 
 def _about_process(row: Row, run: DiagnosedRun, view: DebugView) -> str:
     """Return a remark if somebody has started the node's process in an unusual way, or else ""."""
+    from raftlab.diagnose.windows import LOCK_WARNING  # The debugger shows its first picture before it loads this.
+
     if row.status == "up":
         # A second process has failed. The trace or a correction says that the first one still runs.
         corrections = (it for it, where in run.corrections if view.position in where and it.node == row.name)
