@@ -72,7 +72,7 @@ class SeparateClusters(Struct):
     token: str = ""  # The node's `--initial-cluster-token`, if it differs from `other_token`.
     other_token: str = ""  # The token of `token_peer`.
     token_peer: str = ""  # The other node of the first error.
-    has_no_keys: bool = False  # The node has started without data, and has had no leader since then.
+    never_joined: bool = False  # The node is new: it has had no restore, no leader and no working connection.
     new_cluster: str = ""  # The node's cluster ID after it has started alone.
     is_second_cause: bool = False  # The node has started alone only after the IDs differed for another reason.
     was_alone: bool = False  # The forced start has removed only added voters that never answered.
@@ -201,6 +201,7 @@ class Election(Struct):
     needed: int = 0  # The number of voters that a majority needs.
     leader: str = ""  # This node leads while the node asks for votes.
     others_can_lead: bool = False  # The other voters can still have a leader.
+    has_company: bool = False  # Another node looks for a leader in the middle of the case.
     leaderless_us: int = 0  # The node or the cluster has had no leader for this long.
     nobody_leads_us: int = 0  # The time from the last leader's step-down to the end of the case.
     until_leader_us: int = 0  # The time from a simulated cut to the next leader.

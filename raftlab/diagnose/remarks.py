@@ -166,7 +166,8 @@ def _missing_voters(known: Evidence) -> str:
     if not (history.is_etcd and known.ending.down) or history.voters():
         return ""
     text = tr(
-        "Connections to {nodes} fail, too. The files don't list the voters, so perhaps the cluster has no majority. "
+        "Connections to {nodes} have failed too, and raftlab can't tell whether they work again. "
+        "The files don't list the voters, so perhaps the cluster has no majority. "
         "If etcd runs with `--log-level=warn`, it logs neither voters nor elections."
     )
     peers = {it.peer for it in history.all("unreachable")} - history.gone()

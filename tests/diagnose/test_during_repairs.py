@@ -5,7 +5,8 @@ Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a
 different cluster IDs. "outage-then-restart" has another path for the program.
 "leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use",
 "new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits", "tls-versions", "killed-then-locked",
-"killed-then-locked-repaired", "empty-cluster-restarted", "late-mount-repaired" and "wrong-host-name" have other paths.
+"killed-then-locked-repaired", "empty-cluster-restarted", "late-mount-repaired", "wrong-host-name",
+"wrong-token-restored", "second-starts-wrong-flag" and "cut-off-in-turn" have other paths.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("killed-then-locked-repaired", "n1 loses contact with n2", "ended between"),
         ("late-mount-repaired", "first: Check whether somebody has already repaired", "to lack its old data"),
         ("empty-cluster-restarted", "first: If n1 still runs, stop it at once", "already repaired"),
-        ("empty-cluster-restarted", "2. n3 has restarted, perhaps with its old data", "still seems to lack"),
+        ("empty-cluster-restarted", "Perhaps the cluster still lacks its old data", "start n1 again"),
         ("empty-cluster-restarted", "If n3 still lacks the old data, new entries", "follows the new leader"),
         ("second-start-wrong-flag", "raftlab can't tell whether n2 runs", "n2 is down"),
         ("all-ports-in-use", "raftlab can't tell whether n1, n2 and n3 run", "seems to be the leader"),
@@ -54,8 +55,16 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("wrong-flag-then-crashes", "2  11:30:02 or later  A start of n1 fails", "http2Server"),
         ("wrong-address-in-certificate", "2. If a certificate is wrong", "changing the CA"),
         ("leader-cannot-send", "Perhaps writes failed earlier", "can't tell why"),
-        ("only-warnings", "Connections to 9eb9c2 fail, too. The files don't list the voters", "seems to be the leader"),
+        ("only-warnings", "Connections to 9eb9c2 have failed too", "seems to be the leader"),
         ("wrong-host-name", "If a peer URL has a wrong host name, correct it", "SRV"),
+        (
+            "wrong-token-restored",
+            "first: Compare the data",
+            "Keep the moved directory",
+        ),
+        ("second-starts-wrong-flag", "can't tell whether n1, n2 and n3 run", "nobody can write"),
+        ("cut-off-in-turn", "n1 was probably cut off", "were probably cut off"),
+        ("wrong-host-name", "Do this step for n2, too", "The steps above"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

@@ -227,6 +227,13 @@ def _was_paused_or_down(case: Case, leader: str, last_try: Sign) -> bool:
     return line is not None and line.at_us > last_try.at_us and line.name in names
 
 
+def add_company(case: Case) -> None:
+    """Add whether another node looks for a leader at the same time."""
+    middle_us = (case.start_us + case.end_us) // 2
+    others = (it for it in case.history.files if it != case.node)
+    case.election.has_company = any(case.history.period("search", it, middle_us) for it in others)
+
+
 def add_other_candidates(case: Case) -> None:
     """Add all nodes that begin to look for a leader during the case."""
     case.nodes = sorted({it.node for it in case.history.all("search", ANY_NODE, case.start_us, case.end_us)})

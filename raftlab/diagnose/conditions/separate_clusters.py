@@ -59,9 +59,10 @@ def add_different_tokens(case: Case) -> None:
     token, other_token = map(case.history.cluster_tokens.get, (case.node, other))
     if token and other_token and token != other_token:
         case.clusters.token, case.clusters.other_token, case.clusters.token_peer = token, other_token, other
-        start = case.history.first("started", case.node)
-        is_empty = start is not None and start.has_no_data and not start.restored
-        case.clusters.has_no_keys = is_empty and not case.history.last_with_leader(case.node, EVER)
+        history, starts = case.history, case.history.all("started", case.node)
+        is_new = bool(starts) and starts[0].has_no_data and not any(it.restored for it in starts)
+        has_worked = history.last_with_leader(case.node, EVER) or history.about("connected", case.node)
+        case.clusters.never_joined = is_new and not has_worked
 
 
 def add_start_alone(case: Case) -> None:

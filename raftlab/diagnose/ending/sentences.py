@@ -12,8 +12,8 @@ DOUBTFUL: Final = tr(
     "Some node IDs were mixed up, so raftlab can't tell whether {doubtful_leader} still has a majority at the end."
 )
 UNSURE: Final = tr(
-    "raftlab can't tell whether {unsure} <unsure:runs|run>: no line shows that "
-    "<unsure:its|their> old <unsure:process|processes> ended before the failed <unsure:start|starts>."
+    "raftlab can't tell whether {unsure} <unsure:runs|run>: <unsure:a start has|their starts have> failed, "
+    "but perhaps <unsure:an earlier process still runs|earlier processes still run>."
 )
 SENTENCES: Final = (
     tr(

@@ -198,10 +198,11 @@ def _unsure_nodes(history: ClusterHistory, nodes: list[str]) -> list[str]:
     """
     lasts = [line for it in nodes if history.is_etcd and (line := history.last("line", it))]
     failed = {it.node: it for it in lasts if it.logged.fatal}
-    if all(it in failed or history.final_stop(it) for it in nodes):
-        return [it for it in failed if not history.final_stop(it)]
+    has_witness = any(it not in failed and not history.final_stop(it) for it in nodes)
+    blocked = [] if has_witness else [it for it in failed if not history.final_stop(it)]
     # etcd checks its flags before it opens its ports. A later error proves that the old process has freed them.
-    return [node for node, it in failed.items() if it.name == "wrong-flags" and _ends_unnoticed(history, node)]
+    early = [node for node, it in failed.items() if it.name == "wrong-flags" and _ends_unnoticed(history, node)]
+    return sorted(blocked + early)
 
 
 def _ends_unnoticed(history: ClusterHistory, node: str) -> bool:

@@ -418,9 +418,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &stop-and-copy
       text: "{?!other_voters_are_down}If {other_voters} still <other_voters:runs|run>, stop <other_voters:it|them> at once. Then copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
       reason: *old-data-changes
-    - text: "{?can_be_repaired}{joins.peer} has restarted, perhaps with its old data. Read a few old keys from {nodes}. If no key is missing, start {other_voters} again, and skip the next steps."
-      command: etcdctl --endpoints=CLIENT_URL get OLD_KEY
-      reason: OLD_KEY is one of the last keys that clients created before the trouble.
     - text: "Stop the clients. If {new_leader} is still running, save a snapshot of {new_leader}. Perhaps clients have written new keys to this version of the data."
       purpose: save-snapshot
       command: etcdctl --endpoints=CLIENT_URL snapshot save FILE
@@ -834,9 +831,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *stop-and-move
       text: "{?!data_dir}Stop {node}, and move its data directory to another place. Start {node} with `--initial-cluster-state=existing`."
   cluster-id-mismatch: &two-clusters
-    - text: "{?has_no_keys}{?!weak_evidence}{?!no_leader_yet}Stop {node}, and move its data directory to another place. Start {node} with `--initial-cluster-token={other_token}`."
+    - text: "{?never_joined}{?!weak_evidence}{?!no_leader_yet}Stop {node}, and move its data directory to another place. Start {node} with `--initial-cluster-token={other_token}`."
       stops: [node]
-      reason: "{node} started without data and has never had a leader, so it has no keys. If {node} now joins the cluster, skip the next steps."
+      reason: "Keep the moved directory. If {node} now joins the cluster, and the cluster has all your keys, skip the next steps."
     - &compare-clusters
       text: "{?token}Compare the data of the nodes before you delete anything."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json

@@ -689,6 +689,7 @@ http-proxy:
   together: "{nodes} tried to use an HTTP proxy, but could not connect to the proxy."
   steps: {first: "{node} can't connect to its proxy: `{error}`.", start: *restarts, stop: *stops}
 dns:
+  traits: [shared-advice]
   until: works-again
   symptom: true
   headline: ["{node} could not reach the DNS server at {dns_server}.", "{node} could not look up `{host}` in DNS.", "{node} could not find a name in DNS."]
@@ -1337,7 +1338,7 @@ late-answers:
   effect: &no-leader
     - "{?brief_leaders}From {time} until {lasting_leader} won at {back.time}, no new leader lasted more than 3 s."
     - "{?brief_leaders}From {time} until at least {end}, no new leader lasted more than 3 s."
-    - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}. Perhaps writes failed earlier, because a leader steps down only after a timeout."
+    - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}. Perhaps writes failed earlier, because the leader noticed the lost majority only after a timeout."
     - "{node} stepped down at {lost_majority.time}. Then it had no leader for {length}, until {back.time}."
     - "{node} had no leader for at least {length}, until {back.time}."
     - "{?one_moment}{node} stepped down at {lost_majority.time}."
@@ -1452,14 +1453,14 @@ cut-off:
   sign: search
   each: sign
   when: [keeps_asking, find_too_few_answers, find_leader_of_the_others]
-  add: [add_arriving_requests]
+  add: [add_arriving_requests, add_company]
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
     - "{?arrival}{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{?log_is_missing}{node} could not hear leader {leader}."
     - "{?quiet_winner}{node} was probably cut off from the majority. The majority elected {leader} as the new leader."
     - "{node} was probably cut off from the majority. The other nodes continued with leader {leader}."
-  together: "{?!arrival}{?!log_is_missing}{?!quiet_winner}{nodes} were probably cut off from the majority. The other nodes continued with leader {leader}."
+  together: "{?has_company}{?!arrival}{?!log_is_missing}{?!quiet_winner}{nodes} were probably cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
     first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From this time on, {node} asks for votes at least {tries}, and gets no answer from {silent}.", "From this time on, {node} asks for votes at least {tries}."]
