@@ -104,11 +104,12 @@ def outcome(
     goal = WatchedGoal(step.goal, clusters, now_us)
     fails = [(fail.name, WatchedGoal(fail.goal, clusters, now_us)) for fail in step.fails]
     for name, event in fold_in_order(clusters, news):
+        position = clusters[name].position - 1  # A cluster has the position of the next event.
         for failure, fail in fails:
             fail.see(name, event, clusters[name])
             if fail.met:
-                return Outcome(fails_at_us=event.at_us, failure=failure, position=clusters[name].position)
+                return Outcome(fails_at_us=event.at_us, failure=failure, position=position)
         goal.see(name, event, clusters[name])
         if goal.met:
-            return Outcome(is_solved=True, position=clusters[name].position)
+            return Outcome(is_solved=True, position=position)
     return Outcome()
