@@ -43,7 +43,8 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
     if flight.source not in layout.y or flight.target not in layout.y:
         return None
     way = layout.way(flight.source, flight.target, back=flight.back)
-    if flight.is_slow and way.start_x <= way.end_x and not layout.groups:  # It stays left of the nodes' labels.
+    stays = flight.is_slow or (flight.stays and flight.kind == "entry" and way.start_x < way.end_x)
+    if stays and way.start_x <= way.end_x and not layout.groups:  # It stays left of the nodes' labels.
         label = width_of(layout.rows[flight.target].group, 32)
         if way.start_x == way.end_x:
             way = way._replace(start_x=way.start_x - label, in_x=way.in_x - label, out_x=way.out_x - label)

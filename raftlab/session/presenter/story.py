@@ -271,7 +271,7 @@ class Story(Layer):
         elif offers.has_shown_effects() and not offers.next_question():
             hints = tuple(dict.fromkeys((*hints, *offers.next_action_hints())))
         is_what_if = self.presenter.player.has_acted
-        if self._offers_comparison():
+        if self._offers_comparison() and not reply.message:  # With keys, a message would hide the result.
             hints = (*hints, _RULE_OFF)
         if is_what_if and self.presenter.part.is_live:  # A question or the rule follows, and gets an empty mark.
             scene = replace(scene, terms=(*scene.terms, 0))
