@@ -17,7 +17,7 @@ from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene
-from raftlab.scene.shapes import Box, Text
+from raftlab.scene.shapes import Box, Path, Text
 from raftlab.scene.show import Show
 from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
 from raftlab.session.parts import lecture_parts, lesson_parts, scenario_part
@@ -131,6 +131,7 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
         'First press "Cut the network" (`/`).',
         'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
         'On a small screen, "term 1" becomes `t1`.',
+        "On a small screen, the label can be `joint`.",
     }
 
 
@@ -594,10 +595,7 @@ def test_a_solution_names_its_command_and_then_each_result() -> None:
     it = step_of("exactly-once", "safe-command")
 
     assert [(it.sentence, it.reason) for it in it.player.show.sheets[it.part.task.last_slide + 1 :][:3]] == [
-        (
-            "The answer is B. We will send `if x==1 then x=2` twice.",
-            "In the next pictures, a small box shows only the part after `then`.",
-        ),
+        ("The answer is B. We will send `if x==1 then x=2` twice.", ""),
         ("n1 commits entry 2.", "The condition `x==1` is true (✓). `x` becomes `2`."),
         ("n1 commits entry 3.", "The condition `x==1` is false (✗). Nothing changes."),
     ]
@@ -745,6 +743,7 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
         ("split-votes", "elect-n3", "1 e", "This try has failed. There is a leader, but it isn't n3."),
         ("split-votes", "elect-n3", "1 e end 3 e", "This try is over."),
         ("exactly-once", "safe-command", "vote pagedown w end w", "the second time it changed a value"),
+        ("exactly-once", "safe-command", "vote pagedown w end w", "Try a command with a condition"),
         ("exactly-once", "safe-command", "vote pagedown pagedown w end w", "You have reached the goal."),
         ("exactly-once", "safe-command", "vote pagedown pagedown pagedown w", "Your condition was false"),
         ("exactly-once", "safe-command", "w", "During the vote, press w"),
@@ -774,6 +773,20 @@ def test_a_try_ends_with_the_picture_that_decides_it() -> None:
 
     assert it.player.current_beat.kind == "elect.win"
     assert "n3 becomes the leader" in it.view().heading
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "heading"),
+    [
+        ("commit", "crash-it-now", "w pagedown pagedown pagedown pagedown pagedown 1 c", "Leader n1 crashes."),
+        ("joint-consensus", "three-enough", "/ 4 5 enter end w", "n3 sends `x=2`, but only n1 and n2 can answer."),
+    ],
+)
+def test_no_later_election_comes_before_the_verdict(lesson: str, step: str, keys: str, heading: str) -> None:
+    it = after_keys(lesson, step, keys)
+
+    assert it.offers.verdict()
+    assert it.view().heading == heading
 
 
 def test_the_notice_about_a_replaced_partition_hides_no_caption_of_a_task() -> None:
@@ -917,3 +930,55 @@ def test_the_preview_of_a_cut_does_not_write_over_the_text_of_a_slide() -> None:
 
     assert it.view().scene.slide.text
     assert (it.view().scene.sentence, it.view().scene.reason) == ("We will cut off n4.", "")
+
+
+@pytest.mark.parametrize("name", lesson_names())
+def test_the_explanation_of_a_task_also_fits_the_lessons_own_solution(name: str) -> None:
+    lesson, words = open_lesson(name)
+    about_own_run = r"\bYour |(?<!after )\b[Yy]ou (?:have|had|got|didn't)\b|told you"
+
+    assert [it.id for it in lesson.steps if it.allow and re.search(about_own_run, words.steps[it.id].right)] == []
+
+
+def test_no_lesson_names_a_step_by_its_number() -> None:
+    files = [it for name in ("text.*.md", "lesson.yaml") for it in data_path("lessons").glob(f"*/{name}")]
+
+    assert files
+    assert [it for it in files if re.search(r"[Ss]teps? \d|第 [\d、]+ 步", it.read_text("utf-8"))] == []
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "words"),
+    [("exactly-once", "accident", "an answer needs 240 ms"), ("exactly-once", "safe-command", "has a `?` until")],
+)
+def test_a_hall_hears_about_a_surprise_before_the_teachers_try(lesson: str, step: str, words: str) -> None:
+    it = step_of(lesson, step)
+
+    assert any(words in f"{it.sentence} {it.reason}" for it in it.player.show.sheets[: it.part.task.last_slide])
+
+
+@pytest.mark.parametrize(("step", "rule"), [("one-majority", "any 3 of 5"), ("two-candidates", "only 2 of 3 old")])
+def test_a_vote_shows_the_wrong_rule_that_it_is_about(step: str, rule: str) -> None:
+    show = step_of("joint-consensus", step).player.show
+
+    assert rule in words_on(LectureScreen(show.scene(question_of(show).beat, 0, lit=0, is_revealed=False)))
+
+
+def test_the_message_at_the_end_of_a_scenario_keeps_its_result() -> None:
+    it = Presenter([scenario_part("check-quorum")])
+    it.player.go_to_end()
+
+    it.press("pagedown")
+
+    assert "This is the end" in words_on(it.view())
+    assert "instead of 1025 ms" in words_on(it.view())
+
+
+def test_the_arrow_of_a_teachers_entry_ends_before_the_label_of_a_voter() -> None:
+    it = after_keys("joint-consensus", "three-enough", "/ 1 4 enter end w")
+    it.player.go(0)
+
+    arrows = [it for it in LectureDrawing(DARK).frame(it.view()).moving if isinstance(it, Path) and " way" in it.key]
+    label = next(it for it in texts(it.view()) if it.key == "n2 group")
+
+    assert max(x for it in arrows for x in it.points[::2]) < box(label)[0]

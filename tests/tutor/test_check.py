@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from functools import reduce
 from pathlib import Path
 
@@ -18,7 +17,6 @@ from raftlab.tutor import lesson_names, open_lesson
 from raftlab.tutor.lesson_file import read_lesson
 from raftlab.tutor.steps import ActStep, ReadStep
 from raftlab.tutor.steps.questions import QuestionStep
-from tests.expected import check_expected
 from tests.tutor.small import STRUCTURE, TEXT, small
 
 
@@ -43,20 +41,6 @@ def test_a_lesson_lets_the_learner_act_and_ends_with_exam_questions(name: str) -
     assert all(len({it.leads_to for it in step.wrong} - {"not-yet"}) >= 2 for step in lesson.steps if step.allow)
     exam = [step for step in lesson.steps if not isinstance(step, ReadStep)][-2:]  # a summary can follow
     assert any(step.id.startswith("exam-") for step in exam)
-
-
-def test_a_step_number_in_a_text_still_means_the_same_step() -> None:
-    rows = []
-    for name in lesson_names():
-        lesson, _ = open_lesson(name)
-        assert lesson.folder is not None
-        found = re.findall(
-            r"\b[Ss]teps? (\d+)(?: (?:to|and) (\d+))?", (lesson.folder / "text.en.md").read_text("utf-8")
-        )
-        numbers = sorted({int(it) for pair in found for it in pair if it})
-        rows += [f"{name}: step {it} is {lesson.steps[it - 1].id}" for it in numbers]
-
-    check_expected("step-numbers", "\n".join(rows))
 
 
 def test_the_last_lesson_is_the_exam_and_mostly_asks() -> None:

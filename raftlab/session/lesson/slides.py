@@ -62,6 +62,9 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if step is play.lesson.steps[0]:
         about = tr("In this lesson: {text}", text=plain(play.words.summary))  # It doesn't describe this picture.
         slides.insert(0, _with_caption(page, play.words.title, about))
+    if any(" then " in it for it in step.offer):  # not translated
+        short = tr("If a command has `if`, a small box in the log shows only the part after `then`.")
+        slides.append(_with_caption(page, short, tr("This part has a `?` until the entry is committed.")))
     task = _task(play, len(slides), title) if step.allow else None
     if task:
         slides += _task_slides(page, tr("Goal: {text}", text=title), step)
@@ -95,9 +98,7 @@ def _task_slides(page: Slide, goal: str, step: LessonStep) -> list[Slide]:
     slides = [replace(_with_caption(page, goal, which), question=vote), *(_with_caption(page, it) for it in chosen)]
     if chosen and _proposed(step)[0] in step.offer:
         answer = sentences(tr("The answer is {answer}.", answer=LETTERS[right]), chosen[0])
-        has_condition = " then " in step.offer[right]  # not translated
-        reason = tr("In the next pictures, a small box shows only the part after `then`.") if has_condition else ""
-        slides[1] = replace(_with_caption(page, answer, reason), answered=vote)
+        slides[1] = replace(_with_caption(page, answer), answered=vote)
     return slides
 
 
