@@ -64,6 +64,8 @@ def _earlier_restarts(cases: list[Case]) -> str:
     """
     ran = (it for it in cases if not it.has("exits") or "start" in kinds()[it.kind].steps)
     nodes = sorted(it.node for it in ran if it.has("start"))
+    if min(cases, key=lambda it: it.first.at_us).node not in nodes:
+        return ""  # The trouble is older than these restarts.
     return fill(tr("This trouble appears soon after a restart of {nodes}."), {"nodes": nodes})
 
 

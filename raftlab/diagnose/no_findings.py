@@ -8,7 +8,7 @@ from raftlab.diagnose.ending.sentences import LAST_LEADER
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Diagnosis
-from raftlab.diagnose.history import UNNAMED, ClusterHistory
+from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, transfer_remark, zone_remark
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
@@ -93,6 +93,11 @@ def _doubt(known: Evidence, leader: Sign) -> str:
             "Check whether its process still runs. During a shutdown, requests to {node} can fail."
         )
         return fill(text, {"node": signal.node})
+    if known.history.is_etcd and is_majority(known.history.gone(), known.history.files):
+        return tr(
+            "raftlab can't tell whether the cluster is healthy: most nodes in these files were removed. "
+            "A start with `--force-new-cluster` is one possible cause."
+        )
     if known.timeline.cut_short:
         return tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")
     return ""
@@ -122,7 +127,7 @@ def _other_events(known: Evidence) -> str:
     )
     restarted = sorted({it.node for it in history.all("started") if it.term})
     parts = [
-        fill(keep, {"nodes": unnamed}) or fill(tr("Somebody removed {nodes}."), {"nodes": removed}),
+        fill(keep if history.is_etcd else tr("Somebody removed {nodes}."), {"nodes": unnamed or removed}),
         fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),
     ]
     if broke := history.last("connection-broke"):

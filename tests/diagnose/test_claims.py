@@ -275,7 +275,7 @@ def test_a_made_up_outage_gets_its_cause(outage: str, files: str, true: str, fal
 
 
 def test_the_full_database_gets_its_name_from_a_later_line() -> None:
-    assert re.match(r"n\d's database reaches its limit", diagnosed(OUTAGES / "full-34").findings[0].steps[0].text)
+    assert re.match(r"The database of n\d reaches its limit", diagnosed(OUTAGES / "full-34").findings[0].steps[0].text)
 
 
 def test_a_copied_id_keeps_the_name_of_its_owner_without_the_owners_file() -> None:

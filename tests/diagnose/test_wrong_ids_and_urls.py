@@ -67,7 +67,7 @@ def test_the_final_state_comes_after_the_earlier_periods(render: Callable[[Diagn
         "sent an answer to PreVote",
         "sent an answer to RequestVote for term 2",
         " s ago, n",
-        "n1's commit index and log end can now change without a log line",
+        "raftlab no longer knows n1's commit index and log end, which is normal with log files",
     ],
 )
 def test_the_debugger_says_what_the_files_leave_open(words: str) -> None:

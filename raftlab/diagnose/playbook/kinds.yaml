@@ -310,7 +310,7 @@ no-space:
   headline: ["The database was full (NOSPACE) on {low_limit}, which had a lower size limit than other nodes.", "{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes from {time} on."]
   steps:
-    first: ["{first}'s database reaches its limit of {limit}. etcd then turns on an alarm.", "{owner}'s database reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
+    first: ["The database of {first} reaches its limit of {limit}. etcd then turns on an alarm.", "The database of {owner} reaches its limit.", "{first} reports a full database, but doesn't say on which node."]
     back: *disarmed
     removed: *disarmed
     start_in_alarm: "{start_in_alarm} restarts. A restart doesn't remove the alarm, even if the size limit is now higher."

@@ -66,6 +66,11 @@ class RepairFacts:
         return found or (name if self._history.is_etcd and is_etcd_id(name) else "")
 
     @property
+    def ends_down(self) -> bool:
+        """The node stops with the error of the case, or is down at the end for another reason."""
+        return self._case.has("exits") or self._case.node in self._known.ending.down
+
+    @property
     def still_down(self) -> list[str]:
         """The voters that need a restart, and have logged no fatal error."""
         return self._case.stops.still_down

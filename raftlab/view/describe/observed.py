@@ -54,7 +54,9 @@ def _observed(event: e.NodeObserved) -> str:
         known.append(config_text(event.config))
     unknown = ""
     if {*event.unknown} == {"commit", "applied", "last_index", "last_term"}:  # This is common, so keep it short.
-        unknown = tr("{node}'s commit index and log end can now change without a log line", node=event.node)
+        unknown = tr(
+            "raftlab no longer knows {node}'s commit index and log end, which is normal with log files", node=event.node
+        )
     elif event.unknown:
         fields = listed(_NAMES.get(name, name) for name in event.unknown)
         text = tr("From here on, raftlab doesn't know {node}'s {fields}: the files don't record every change")

@@ -49,8 +49,9 @@ NOISE: Final = re.compile(
     r"|unrecognized environment|Running http and grpc|serving (?:insecure )?client|found invalid file|check file perm"
     r"|failed to get version|cannot get the version|failed to find (?:remote peer|member)|failed to start etcd"
     r"|leader found higher|failed to (?:receive|send) watch|stop\w+ \w+ grpc server|\[(?:core|transport)\]|grpc: "
+    r"|retrying of unary invoker"
 )
-"""Matches the warnings that we skip: healthy nodes also write them, or they only repeat another line."""
+"""Matches the warnings that we skip: healthy nodes or clients also write them, or they only repeat another line."""
 
 UNIMPORTANT_FIELDS: Final = frozenset({
     "level", "ts", "logger", "caller", "msg", "stacktrace", "local-member-id", "round-tripper-name", "request",
