@@ -9,6 +9,7 @@ from typing import Protocol
 from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, PAUSED, UP, Cluster, Node
+from raftlab.core.operations import Opaque, parse
 from raftlab.language import tr
 from raftlab.session.actions import ACTIONS, next_value, node_refusal, present, refusal, why_not
 from raftlab.session.changes import OFFERED, link_changes, link_delay, link_state, parameter_change, parameter_text
@@ -264,3 +265,9 @@ class Menus:
             label = tr("new election timeout")
         hint = OFFERED.get(word, tr("the new value"))
         self._display.ask(Field(label, value, hint, change, lambda text: self._display.give(change(text))))
+
+
+def refuse_unknown(command: AnyCommand) -> None:
+    """Raise a CommandError if the command sends a text that means nothing to the state machine."""
+    if isinstance(command, Propose) and isinstance(parse(command.text), Opaque):
+        raise CommandError(tr("The nodes don't know this command. Write a command such as `x=1` or `del x`."))

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.commands import Partition
+from raftlab.core.commands import Partition, Propose
 from raftlab.core.errors import LessonError
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.sheet import Box
 from raftlab.scene.tables import Table
+from raftlab.session.lesson.controls import LessonControls
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
 from raftlab.tui.learn import LearnScreen
@@ -209,3 +210,17 @@ def test_a_table_changes_in_the_same_frame_as_the_entry_in_the_picture() -> None
         show.tick(50)
 
     assert seen == {("x=20", False), ("x=30", True)}
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "is_refused"),
+    [("exactly-once", "safe-command", True), ("reads", "provoke", True), ("why-logs", "break-one", False)],
+)
+def test_a_step_with_a_table_of_values_refuses_an_unknown_command(name: str, step: str, is_refused: bool) -> None:
+    play = LessonPlay(*open_lesson(name), Progress(), step)
+    controls = LessonControls(play, lambda: None, lambda: None)
+
+    controls.give(Propose("set x 2"))
+
+    assert ("don't know this command" in controls.remark) == is_refused
+    assert ("set x 2" in str([*play.session.timeline.events()])) != is_refused

@@ -12,7 +12,7 @@ from raftlab.core.model import LEADER, UP
 from raftlab.language import sentences, tr, tr_as
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
-from raftlab.session.menus import NOT_STORED
+from raftlab.session.menus import NOT_STORED, refuse_unknown
 from raftlab.tutor.exam import where_to_learn
 from raftlab.tutor.lesson import Give
 from raftlab.tutor.library import open_lesson
@@ -406,6 +406,8 @@ class LessonControls:
     def give(self, command: AnyCommand) -> None:
         """Give a command to the cluster in focus."""
         with self._attempt():
+            if any(it.kind in ("values", "keys") for it in self.play.step.tables):  # In other steps, any text will do.
+                refuse_unknown(command)
             self.show.hold()
             before = self.play.session.lanes[self.play.session.focus].position
             self.show.do(command)

@@ -8,11 +8,11 @@ from typing import Final
 
 from msgspec import DecodeError, json
 
-from raftlab.core.commands import AnyCommand, Heal, Propose
+from raftlab.core.commands import AnyCommand, Heal
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
-from raftlab.core.operations import Opaque, parse
 from raftlab.language import tr
+from raftlab.session.menus import refuse_unknown
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.definitions import Definitions
 from raftlab.session.room.experiments import OWN, Move, all_experiments, commands_of, moves_of, run_of, whole_run
@@ -173,8 +173,7 @@ class Game:
             )
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Try another experiment."))
-        if isinstance(command, Propose) and isinstance(parse(command.text), Opaque):
-            raise CommandError(tr("The nodes don't know this command. Write a command such as `x=1` or `del x`."))
+        refuse_unknown(command)
         timeline = self.run.player.lane.timeline
         cluster = timeline.state(len(timeline) - 1)
         if isinstance(command, Heal) and not cluster.has_cut_link():
