@@ -59,6 +59,7 @@ class Acting:
         self.cluster, self._give, self._hold, self._step, self._resume = cluster, give, hold, step, resume
         self._player = player
         self.question: Question | None = None
+        self._own_text = Field("", "", "", str, lambda _: None)  # the field below a list of options
         self._asked = 0  # Each dialog gets a new number, so that the browser builds it again.
         self._refusals = 0  # Each refusal gets a new number, so that the browser moves the focus again.
         self._was_refused = False
@@ -71,7 +72,7 @@ class Acting:
     # -- what `Menus` needs -------------------------------------------------------------------------------------------
 
     def ask(self, question: Question) -> None:
-        self.question, self._asked = question, self._asked + 1
+        self.question, self._asked, self._own_text.value = question, self._asked + 1, ""
 
     def give(self, command: AnyCommand) -> None:
         self._give(command)
@@ -193,9 +194,10 @@ class Acting:
         ask(Menus(self, read_key=self._step().only_key if self._step else ""))
 
     def _dialog(self, hint: Child) -> Element | None:
+        body: Child
         match question := self.question:
             case Choice():
-                title, body = question.title, _options(question)
+                title, body = question.title, (_options(question), question.takes_text and self._own_answer(question))
             case Field():
                 title, body = capital(question.label), _field(question)
             case Writing():
@@ -207,6 +209,9 @@ class Acting:
             case _:
                 return None
         return dialog(title, self.close, hint, body, id=f"question-{self._asked}")
+
+    def _own_answer(self, choice: Choice) -> Element:
+        return _input(self._own_text, choice.options[-1].label, tr("Send"), choice.then, is_extra=True)
 
     def _cut(self, draft: Cut) -> Child:
         nodes = []
@@ -275,13 +280,7 @@ def _options(choice: Choice) -> Child:
             "button.button", it.label, " ", tag("small", it.note), on_click=partial(choice.then, it.value),
             disabled=not it.possible, data_focus=it is first, data_keys=it.value[-1] if are_nodes else str(number),
         ))  # fmt: skip
-    other = choice.options[-1].label
-    field = choice.takes_text and tag(
-        "input", on_enter=lambda text: choice.then(typed(text).strip()), placeholder=other, aria_label=other,
-        autocapitalize="off", spellcheck="false", maxlength=_LONGEST_TEXT,
-    )  # fmt: skip
-    menu = tag("div.menu", options, data_nodes=are_nodes)
-    return bool(choice.hint) and tag("p.muted", choice.hint), menu, field and tag("div.row", field)
+    return bool(choice.hint) and tag("p.muted", choice.hint), tag("div.menu", options, data_nodes=are_nodes)
 
 
 def _field(field: Field) -> Child:
@@ -306,7 +305,9 @@ def _writing(writing: Writing, cluster: Cluster) -> Child:
     return warning, field, tag("div.row", nodes)
 
 
-def _input(question: Field | Writing, label: str, verb: str, then: Callable[[str], None]) -> Element:
+def _input(
+    question: Field | Writing, label: str, verb: str, then: Callable[[str], None], *, is_extra: bool = False
+) -> Element:
     def send(text: str) -> None:
         if not text.strip():
             raise CommandError(tr("The field is empty. Type something first."))
@@ -314,6 +315,7 @@ def _input(question: Field | Writing, label: str, verb: str, then: Callable[[str
 
     field = tag(
         "input", value=question.value, aria_label=label, on_input=partial(setattr, question, "value"), on_enter=send,
-        data_focus=True, autocapitalize="off", spellcheck="false", maxlength=_LONGEST_TEXT,
+        data_focus=not is_extra, placeholder=is_extra and label, autocapitalize="off", spellcheck="false",
+        maxlength=_LONGEST_TEXT,
     )  # fmt: skip
     return tag("div.row", field, button(verb, lambda: send(question.value), main=True))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from functools import partial
 
@@ -40,6 +41,8 @@ def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Ele
         bar_style = f"--part:{min(1, box.part):.3f};--start:{box.start:.3f}"
         name, sign, value = box.text.partition("=")  # A long setting must break here, and not inside a number.
         text = box.text.replace(": ", "\n", 1) if box.starts_with_term else box.text
+        if box.short_text and box.look == "strong" and browser.is_phone:  # Each node needs its own line.
+            text = re.sub("  +", "\n", text)
         yield tag(
             f"td.is-{box.look}",
             is_bar and box.part > 0 and tag("i.later" if box.start else "i", style=bar_style),

@@ -119,3 +119,20 @@ def test_the_dialog_for_a_value_warns_if_there_is_no_leader():
     learner.use("Write a value")
 
     assert "no node can store your entry" in learner.view.text
+
+
+def test_a_phone_shows_the_session_of_each_node_in_its_own_line():
+    text = at("exactly-once", "who-remembers", width=360, height=640).view.text
+
+    assert "n1: down\nn2: #1 (result 1)\nn3: #1 (result 1)" in text
+
+
+def test_the_field_below_the_offered_commands_has_a_button():
+    learner = at("exactly-once", "safe-command")
+    learner.press("p")
+
+    learner.use("type something else", "input", "x=2")
+    learner.use("Send")
+
+    learner.see_all()
+    assert "x=2 → n1" in learner.view.text

@@ -154,6 +154,7 @@ class LessonPage(Page):
         present = tag("a", tr("Present"), href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
         back = tag("a", tr("All lessons"), href="#/learn")
         links = tag("nav.muted", legend(self._browser, play.lesson), not self._browser.is_phone and present, back)
+        title.attributes["data-reveal"] = self._begun  # Each step opens at the top of the page.
         return header(tag("div.steps", title, tag("div", marks)), links)
 
     def _way_to_task(self) -> Child:
