@@ -404,7 +404,7 @@ experiments:
     harm: *obeys
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
-    symptom: A node acts as the leader of a term, although another node has won this term's election.
+    symptom: A node acts as the winner of an election, although another node has won this election.
     damage: [cut n3, write n1]
     damage_notes:
       - n1 still leads, so it has ignored `x=1`. But n2 is a follower, so it stores the entry.

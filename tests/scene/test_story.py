@@ -60,7 +60,7 @@ def test_figure_8_says_that_three_copies_are_not_enough() -> None:
     drop = next(beat for beat in beats if beat.kind == "log.drop")
 
     assert old.sentence == "3 of 5 nodes have `x=2`. It is still not committed."
-    assert drop.sentence == "Part (d): s5 sends `x=3`. So s2 and s3 delete `x=2`."
+    assert drop.sentence == "s5 sends `x=3`. So s2 and s3 delete `x=2`."
     assert old.position < drop.position
     assert beats[beats.index(drop) - 2].question is not None
 
@@ -312,7 +312,7 @@ def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:
     copy = next(number for number, beat in enumerate(beats) if beat.kind == "entry.copy")
     act = show("figure-8").act(copy)
 
-    assert beats[copy].sentence == "Part (c): s1 sends `x=2` to s3."
+    assert beats[copy].sentence == "s1 sends `x=2` to s3."
     assert [[len(row.log) for row in picture.rows if row.name == "s3"] for picture in (act.start, act.end)] == [
         [1],
         [2],
@@ -842,3 +842,10 @@ def test_a_transfer_says_who_has_told_the_candidate_to_start() -> None:
     beat = next(it for it in show("leadership-transfer").beats if it.kind == "elect.start")
 
     assert beat.reason.startswith("The leader has told n3 to start an election now.")
+
+
+def test_figure_8_explains_terms_and_needs_no_copy_of_the_paper() -> None:
+    beats = show("figure-8").beats
+
+    assert beats[0].reason.startswith("A term is the number of an election.")
+    assert [it.sentence for it in beats if "(a)" in it.sentence or "also refuses" in it.reason] == []

@@ -1103,7 +1103,7 @@ def test_a_caption_about_an_empty_entry_begins_with_a_capital_letter() -> None:
 
     assert (
         it.player.show.beats[0].reason == "Entry 1 stays filled: it is committed, so it is safe. "
-        "You changed the run, so the scenario skips its planned network changes."
+        "You changed the run, so the scenario skips the rest of its plan."
     )
 
 

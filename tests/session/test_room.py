@@ -1750,7 +1750,7 @@ def test_the_picture_of_a_read_has_a_client_and_names_the_lost_heartbeats() -> N
 def test_the_problem_for_step_down_does_not_point_at_two_candidates() -> None:
     room = game_with("lead-on-in-higher-term")
 
-    assert "another node has won this term's election" in room.panel().text
+    assert "another node has won this election" in room.panel().text
 
 
 def site_after_a_good_experiment() -> Reader:

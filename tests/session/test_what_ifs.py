@@ -581,9 +581,9 @@ def test_a_heartbeat_shows_whom_the_leader_reaches_before_it_steps_down() -> Non
 
 
 def test_a_caption_says_that_an_action_drops_the_partition_of_the_scenario() -> None:
-    assert "skips its planned network changes" in scene_after(TWO_CUT_OFF, "n1 commits", "3 c").reason
-    assert "skips its planned network changes" in scene_after(TWO_CUT_OFF, "cut off", "3 c").reason
-    assert "skips its planned network changes" not in scene_after(TWO_CUT_OFF, "delete", "3 c").reason
+    assert "skips the rest of its plan" in scene_after(TWO_CUT_OFF, "n1 commits", "3 c").reason
+    assert "skips the rest of its plan" in scene_after(TWO_CUT_OFF, "cut off", "3 c").reason
+    assert "skips the rest of its plan" not in scene_after(TWO_CUT_OFF, "delete", "3 c").reason
 
 
 def test_a_transfer_leaves_no_gap_in_the_commands() -> None:

@@ -658,3 +658,29 @@ def test_a_phone_shows_a_win_and_the_reason_for_the_rule(visit, width, height):
     page.get_by_text("You found it!").wait_for()
 
     assert all(is_between(page, it, 0, height - 56) for it in ("h1", ".news.right"))
+
+
+def test_the_next_step_opens_at_its_top_on_a_phone(visit):
+    page = at_step(visit, "exactly-once", "who-remembers")
+    page.set_viewport_size({"width": 360, "height": 640})
+    page.locator(".keyless .option").last.click()
+    page.locator("#enter").click()
+
+    page.locator("#enter[data-leaves-reply]").click()
+
+    page.get_by_text("step 6 of").wait_for()
+    assert page.evaluate("scrollY") == 0
+
+
+def test_a_scenario_has_a_language_button_on_a_small_phone(visit):
+    assert visit("#/watch/figure-8", 360, 640).locator("button.language").is_visible()
+
+
+@pytest.mark.parametrize(("label", "selector"), [("Legend", "#legend"), ("Break a rule", ".dialog")])
+def test_no_dialog_covers_the_card_of_a_scenario_on_a_laptop(visit, label, selector):
+    page = visit("#/watch/figure-8", 1366, 768)
+
+    page.get_by_role("button", name=label).click()
+
+    box = page.locator(selector).bounding_box()
+    assert box["x"] + box["width"] <= page.locator(".card").bounding_box()["x"]

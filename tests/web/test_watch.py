@@ -647,3 +647,34 @@ def test_a_redirect_stays_only_where_it_does_not_cover_the_client(width, is_show
     shapes = [it for name, layer in reader.now.items() if name.startswith("draw") for it in layer]
     assert any("must ask n1" in it for it in shapes)
     assert any("ask n1" in it for it in shapes) == is_shown
+
+
+def test_a_phone_shows_where_the_extra_entries_begin_and_says_how_to_replace_them():
+    actions = [[7, {"do": "Propose", "text": "x=8", "node": "n1"}], [1, {"do": "Heal"}]]
+    link = f"#/watch/symmetric-partition?step=3&do={urlsafe_b64encode(json.dumps(actions).encode()).decode()}"
+    reader = Reader(link, width=390, height=844)
+    reader.wait()
+
+    assert "Entry 1 is off screen." in str(reader.now["draw The cluster still"])
+    assert 'To give n4 its next entry, use "Write a value".' in reader.view.text
+
+    reader.use("Write a value")
+    reader.use("Send")
+    reader.send({"key": "end"})
+    assert "have the same log" in reader.view.text
+    assert "To give" not in reader.view.text
+
+
+def test_the_list_of_rules_marks_each_mistake():
+    reader = Reader("#/watch/figure-8")
+    reader.use("Break a rule")
+
+    assert "Use random timeouts The mistake: All nodes use the same" in reader.view.text
+
+
+def test_a_caption_says_that_an_action_drops_a_planned_crash():
+    reader = Reader("#/watch/leader-crash")
+    reader.use("Write a value")
+    reader.use("Send")
+
+    assert "skips the rest of its plan" in reader.host.page._player.show.beats[0].reason

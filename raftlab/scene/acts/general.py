@@ -162,7 +162,7 @@ def show_fault(director: Director, beat: Fault) -> Act:
 
 def show_stays(director: Director, beat: Beat) -> Act:
     """Show a still picture. If a leader can't reach all voters, a bar shows the voters that it can reach."""
-    end = director.show(beat.position)
+    end = director.show(beat.position, beat.look.lit_index)
     bars = leader_bars(director, director.state(beat.position), end)
     end = replace(end, bars=tuple(bar for bar in bars if len(bar.counted) < len(bar.voters)))
     return Act(end, end)

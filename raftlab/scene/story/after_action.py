@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.commands import Heal, Partition, Propose, TransferLeadership
+from raftlab.core.commands import Crash, Heal, Partition, Propose, Restart, TransferLeadership
 from raftlab.core.configuration import config_at
 from raftlab.core.events import ClientAnswered, ClientAsked, CommandGiven
 from raftlab.core.quorum import is_quorum
@@ -68,13 +68,13 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
 
 
 def skipped_command(earlier: Timeline, action: int) -> str:
-    """If the `earlier` run's script has a transfer, a cut or a repair after the `action`, say that it won't run."""
+    """If the `earlier` run's script has a fault, a repair or a transfer after the `action`, say that it won't run."""
     later = (earlier.event(at) for at in earlier.postings("CommandGiven") if at > action)
     skipped = {type(it.command) for it in later if isinstance(it, CommandGiven) and it.scripted}
     if TransferLeadership in skipped:
         return tr("After your action, the scenario skips its leadership transfer.")
-    text = tr("You changed the run, so the scenario skips its planned network changes.")
-    return text if skipped & {Partition, Heal} else ""
+    text = tr("You changed the run, so the scenario skips the rest of its plan.")
+    return text if skipped & {Partition, Heal, Crash, Restart} else ""
 
 
 def _voters_state(timeline: Timeline, commits: Commits, position: int) -> tuple[Config, bool]:

@@ -8,6 +8,7 @@ from raftlab.core import events as e
 from raftlab.core.origin import RANDOM_RUN
 from raftlab.language import sentences, tr
 from raftlab.scene.kinds import ALWAYS
+from raftlab.scene.reach import longer_logs
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.invariants import broken_words
 from raftlab.scene.story.searched.broken import broken_sentence
@@ -54,6 +55,8 @@ def last_beat(timeline: Timeline, observed: Observed, teaches: str, *, is_lectur
     elif not teaches and timeline.header.is_simulation:
         because = why_nobody_takes_over(cluster) or no_majority(cluster) or why_nobody_wins(cluster)
         because = because or why_logs_differ(cluster)
+        if not is_lecture and longer_logs(cluster) and (leader := cluster.leader()):
+            beat.look.lit_index = leader.log.last_index + 1  # A narrow picture must show where the extra entries begin.
         if not (because or is_lecture):  # A lecture's last picture says what has become of the buyers.
             because = why_request_waits(cluster) or why_leader_is_stuck(cluster)
     beat.draft = Draft(text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text), because)

@@ -11,6 +11,7 @@ from raftlab.core.model import CANDIDATE, UP
 from raftlab.core.rulebook import RULES_BY_SUBJECT, VARIANTS_BY_ID
 from raftlab.language import sentences, tr
 from raftlab.scene.colours import term_colour
+from raftlab.scene.reach import longer_logs
 from raftlab.scene.scene import LETTERS, Scene
 from raftlab.scene.story.ending import damage_in
 from raftlab.session.experiment import Experiment, Replay, act_within_limits
@@ -128,12 +129,13 @@ class ScenarioPage(Page):
         others: list[Option] = []
         for subject, rules in RULES_BY_SUBJECT.items():
             for it in (variant for rule in rules for variant in rule.variants):
+                mistake = tr("The mistake: {sentence}", sentence=it.sentence)
                 if it.scenario == self._name:
-                    own.append(Option(it.id, it.title, it.sentence, group=tr("Rules that this scenario shows")))
+                    own.append(Option(it.id, it.title, mistake, group=tr("Rules that this scenario shows")))
                 else:
-                    others.append(Option(it.id, it.title, it.sentence, group=subject))
+                    others.append(Option(it.id, it.title, mistake, group=subject))
         title = tr("Which rule should the nodes break?")
-        hint = tr("Below each rule, you see the mistake that breaks it. A mistake does harm only in some runs.")
+        hint = tr("A mistake does harm only in some runs.")
         self._acting.ask(Choice(title, own + others, then=partial(self._change, "off"), hint=hint))
 
     def _share(self, copied: str = "") -> None:
@@ -174,8 +176,10 @@ class ScenarioPage(Page):
             text = tr('Next, watch "{title}".')
             return [tag("a", text.format(title=it.title), href=f"#/watch/{it.name}") for it in sequels]
         cluster = self._player.state()
-        if cluster.leader() and not any(it.role is CANDIDATE and it.status is UP for it in cluster.nodes.values()):
-            return None
+        leader = cluster.leader()
+        if leader and not any(it.role is CANDIDATE and it.status is UP for it in cluster.nodes.values()):
+            advice = tr('To give {leader} its next entry, use "Write a value".', leader=leader.name)
+            return advice if longer_logs(cluster) and not self._is_embedded else None
         return tr('If the elections don\'t end, restart crashed nodes, repair the network, or use "Undo".')
 
     def _verdict(self) -> Child:
