@@ -6,7 +6,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use",
 "new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits", "tls-versions", "killed-then-locked",
 "killed-then-locked-repaired", "empty-cluster-restarted", "late-mount-repaired", "wrong-host-name",
-"wrong-token-restored", "second-starts-wrong-flag" and "cut-off-in-turn" have other paths.
+"wrong-token-restored", "second-starts-wrong-flag", "cut-off-in-turn", "defrag-fills-disk" and
+"two-wrong-host-names" have other paths.
 """
 
 from __future__ import annotations
@@ -68,7 +69,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-lines-of-forced-start", "most nodes in these files were removed", "no trouble"),
         ("last-lines-of-forced-start", "keep the data", "no trouble"),
         ("defrag-fills-disk", "start n2 with its old data", "The disks of"),
-        ("two-wrong-host-names", "1  12:21:48  Somebody sets the peer URL of n2", "soon after a restart"),
+        ("two-wrong-host-names", "(n1.log.gz:90)\n  2  12:21:48  n3 logs", "soon after a restart"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),
@@ -120,10 +121,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         (
             "databases-deleted-after-restore",
             "Don't start the nodes together",
-            "If you are sure, try the quick way: start the nodes together",
+            "For the quick way, start the nodes together",
         ),
         ("restored-then-damaged", "Don't start the nodes together", "first start these nodes together"),
-        ("no-databases", "If you are sure, try the quick way: start the nodes together", "The files show a restore"),
+        ("no-databases", "For the quick way, start the nodes together", "The files show a restore"),
         ("two-empty-cannot-join", "n2 also failed to start", "Also repair n2"),
         ("../member-changes/ghost-removed", "Also found: n1, n2 and n3 could not reach", "Also found: n2 could not"),
         ("../outages/stopall-34/n[12]*", "Also found: n1 could not reach", "Also found: n1 and n2 were down"),
