@@ -45,9 +45,10 @@ def with_changes(known: Evidence, finding: Finding, case: Case) -> Finding:
     """
     main_us = known.timeline.time_of(finding.main)
     changes = changes_before(known.history, finding.from_us, main_us + MOMENT) if known.history.is_etcd else []
-    changes = [it for it in changes if _can_cause(known, it, finding, case)]
     host = case.logged.host  # A new URL with the name that has failed is the best suspect.
-    changes.sort(key=lambda it: (not (host and host in it.sign.logged.text), it.node not in finding.nodes))
+    with_host = [it for it in changes if host and f"//{host}:" in it.sign.logged.url]
+    changes = with_host or [it for it in changes if _can_cause(known, it, finding, case)]
+    changes.sort(key=lambda it: it.node not in finding.nodes)
     shown = changes or _new_addresses(known, case)
     steps = [_change_step(known, it, finding) for it in shown[:MOST_STEPS]]
     # If the case has found the wrong address or directory, its own advice says how to undo this change.
