@@ -107,9 +107,10 @@ class ActOrder:
         return max(map(self._director.after, counts), default=start)
 
     def _is_interrupted_commit(self, beat: Beat, number: int) -> bool:
-        """Return whether the beat shows a commit whose first messages can have arrived before the user's action."""
+        """Return whether the beat shows a commit whose first messages can have arrived before this beat."""
         has_waited = isinstance(beat, Commit) and beat.resume_position is not None
-        return (number == 0 and beat.is_about("entry.commit")) or (self._is_lecture and has_waited)
+        follows_sending = number == 0 or self._beats[number - 1].is_about("entry.send")
+        return (follows_sending and beat.is_about("entry.commit")) or (self._is_lecture and has_waited)
 
     def _stop_inside_step(self, act: Act, beat: Beat, following: Beat, shown: int, last: int) -> Stop | None:
         """If the following beat shows the rest of a node's step, return a stop that doesn't show this rest yet.

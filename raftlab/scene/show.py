@@ -121,6 +121,16 @@ class Show:
         self.terms = tuple(map(self._term, self.beats))
         self._acts.forget_after(number)
 
+    def join_majorities(self) -> None:
+        """Remove each beat that stops between a majority and its result. The next beat then shows both."""
+        for number in reversed(range(len(self.beats))):
+            if self.beats[number].is_about("entry.yes", "elect.votes") and self.is_inside_step(number):
+                del self.beats[number]
+                if isinstance(commit := self.beats[number], Commit) and number:
+                    commit.has_shown_confirmations, commit.resume_position = False, self.last_of(number - 1)
+                self._acts.forget_after(number - 1)
+        self.terms = tuple(map(self._term, self.beats))
+
     def end_at(self, position: int) -> None:
         """Remove the beats after the first one that stops at or after `position`. The rest of its node's step stays."""
         stops = [self.last_of(number) for number in range(len(self.beats))]

@@ -740,7 +740,7 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "You have reached the goal. The goal was: "),
         ("quorum-math", "stop-it", "3 c", "Goal: One node is down"),
         ("exactly-once", "accident", "1 c", "This task doesn't allow the action “crash”."),
-        ("split-votes", "elect-n3", "1 e", "This try has failed. There is a leader, but it isn't n3."),
+        ("split-votes", "elect-n3", "1 e", "There is a leader, but it isn't n3."),
         ("split-votes", "elect-n3", "1 e end 3 e", "This try is over."),
         ("exactly-once", "safe-command", "vote pagedown w end w", "the second time it changed a value"),
         ("exactly-once", "safe-command", "vote pagedown w end w", "Try a command with a condition"),
@@ -778,7 +778,7 @@ def test_a_try_ends_with_the_picture_that_decides_it() -> None:
 @pytest.mark.parametrize(
     ("lesson", "step", "keys", "heading"),
     [
-        ("commit", "crash-it-now", "w pagedown pagedown pagedown pagedown pagedown 1 c", "Leader n1 crashes."),
+        ("commit", "crash-it-now", "w pagedown pagedown 1 c", "Leader n1 crashes."),
         ("joint-consensus", "three-enough", "/ 4 5 enter end w", "n3 sends `x=2`, but only n1 and n2 can answer."),
     ],
 )
@@ -786,7 +786,82 @@ def test_no_later_election_comes_before_the_verdict(lesson: str, step: str, keys
     it = after_keys(lesson, step, keys)
 
     assert it.offers.verdict()
-    assert it.view().heading == heading
+    assert it.view().heading.removesuffix(" This try has failed.") == heading
+
+
+def test_a_failure_has_its_reason_in_large_letters_and_no_status_of_the_cluster() -> None:
+    view = after_keys("commit", "crash-it-now", "w").view()
+
+    assert view.heading == "This try has failed."
+    assert view.scene.sentence == "Too late: another node already knows that entry 2 is committed."
+    assert "reaches" not in words_on(view)
+
+
+def test_no_bar_distracts_from_bobs_lost_value() -> None:
+    words = words_at("exactly-once", "exam-bob", "Bob's value is gone")
+
+    assert "reaches" not in words
+    assert step_of("exactly-once", "exam-bob").player.show.slides[-1].values.of_node == {"n2": "5", "n3": "5"}
+
+
+def test_the_goal_says_that_the_commit_comes_before_the_crash() -> None:
+    assert step_of("commit", "crash-it-now").part.task.goal.startswith("n1 commits `x=2`, and crashes")
+
+
+@pytest.mark.parametrize(("steps", "is_committed"), [(0, False), (1, True)])
+def test_a_crash_in_a_try_hits_the_state_on_the_screen(steps: int, is_committed: bool) -> None:
+    it = step_of("commit", "crash-it-now")
+    it.press("w")
+    it.player.go(steps)
+    assert ("commit index 2" in words_on(it.view())) == is_committed
+
+    it.press("1")
+    it.press("c")
+
+    assert "Just before that" not in words_on(it.view())
+    assert it.offers.outcome().is_solved == is_committed
+
+
+def test_the_commit_of_a_try_shows_the_confirmations_and_sends_no_entry_again() -> None:
+    flights = after_keys("commit", "crash-it-now", "w").player.show.act(1).flights
+
+    assert [(it.source, it.target) for it in flights] == [("n2", "n1"), ("n3", "n1")]
+
+
+@pytest.mark.parametrize("keys", ["1 c", "w", "?"])
+def test_a_task_that_the_keys_cannot_solve_offers_no_try(keys: str) -> None:
+    it = after_keys("joint-consensus", "remove-leader", keys)
+
+    assert not it.player.has_acted
+    assert not {key for key, _ in it.view().keys} & set("cw")
+
+
+def test_a_cut_during_joint_consensus_names_the_missing_majority() -> None:
+    it = after_keys("joint-consensus", "write-new", "/ 3 5 enter")
+
+    assert it.player.show.beats[0].reason.endswith("1 of 3 old voters is not a majority.")
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "words", "entry"),
+    [
+        ("commit", "until-done", "dashed border", "x=1"),
+        ("commit", "until-done", "filled box", "x=1"),
+    ],
+)
+def test_a_slide_explains_a_box_only_if_it_shows_one(lesson: str, step: str, words: str, entry: str) -> None:
+    show = step_of(lesson, step).player.show
+    number = next(at for at, it in enumerate(show.beats) if words in it.sentence + it.reason)
+
+    assert any(entry in cell.text for row in show.act(number).end.rows for cell in row.log)
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "words"),
+    [("joint-consensus", "one-majority", "Then n3 will write"), ("exactly-once", "safe-command", "the log will show")],
+)
+def test_a_slide_uses_the_future_for_what_it_cannot_show_yet(lesson: str, step: str, words: str) -> None:
+    assert any(words in it.sentence + it.reason for it in step_of(lesson, step).player.show.sheets)
 
 
 def test_the_notice_about_a_replaced_partition_hides_no_caption_of_a_task() -> None:

@@ -63,7 +63,7 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         about = tr("In this lesson: {text}", text=plain(play.words.summary))  # It doesn't describe this picture.
         slides.insert(0, _with_caption(page, play.words.title, about))
     if any(" then " in it for it in step.offer):  # not translated
-        short = tr("If a command has `if`, a small box in the log shows only the part after `then`.")
+        short = tr("If we send a command with `if`, the log will show only the part after `then`.")
         slides.append(_with_caption(page, short, tr("This part has a `?` until the entry is committed.")))
     task = _task(play, len(slides), title) if step.allow else None
     if task:

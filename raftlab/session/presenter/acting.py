@@ -68,6 +68,8 @@ class TeacherAction:
         except CommandError as error:
             reply.message = str(error)
             return
+        if self._offers.open_task():  # The next action must hit the very state that the students see.
+            player.show.join_majorities()
         if (outcome := self._offers.outcome()) and outcome.position is not None:
             player.show.end_at(outcome.position)  # The verdict is the last picture of a try.
         if self.skipped:  # After two quick keys, the students haven't read that beat.

@@ -7,11 +7,12 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.commands import Crash, Partition, Propose, Restart
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.lecture.screens import Key
 from raftlab.scene.reach import has_majority, longer_logs, members, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.status import why_request_waits
+from raftlab.session.lesson.slide_texts import sentences_of
 from raftlab.session.presenter.keys import (
     COMMAND_HINTS,
     CRASH,
@@ -118,19 +119,25 @@ class Offers:
         last_prepared_beat = actions[0].beat if actions else self.player.beat
         return task if task and last_prepared_beat <= task.last_slide else None
 
+    def can_act(self) -> bool:
+        """Return whether the teacher can give commands. A task offers no try if the keys can't solve it."""
+        task = self.open_task()
+        return self.player.can_act and (not task or bool(task.offered) or has_keys_for(task))
+
     def outcome(self) -> Outcome | None:
         """Return how the teacher's try at a task ends, or None if there is no such try or raftlab can't judge it."""
         task, lane = self.open_task(), self.player.lane
         return task.outcome(lane.timeline, lane.position) if task and task.outcome and self.player.has_acted else None
 
-    def verdict(self) -> tuple[str, str] | None:
-        """If the picture is the end of a decided try, return the verdict and its reason."""
+    def verdict(self) -> tuple[str, str, str] | None:
+        """If the picture is the end of a decided try, return words for the top line, a sentence and a reason."""
         task, outcome = self.open_task(), self.outcome() if self.player.at_end else None
         if not task or not outcome or outcome.position is None:
             return None
         if outcome.is_solved:
-            return tr("You have reached the goal."), tr("The goal was: {text}", text=task.goal)
-        return tr("This try has failed."), task.reasons[outcome.failure]
+            return "", tr("You have reached the goal."), tr("The goal was: {text}", text=task.goal)
+        first, *rest = sentences_of(task.reasons[outcome.failure]) or [""]
+        return tr("This try has failed."), first, sentences(*rest)
 
     def allowed(self, hints: Iterable[Key]) -> tuple[Key, ...]:
         """Return the hints without the commands that an open task doesn't allow."""

@@ -15,6 +15,7 @@ from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture.screens import Key, LectureScreen
 from raftlab.scene.lecture.slides import Slide, SlideScene, SlideShow, with_tables
 from raftlab.scene.picture import COLUMNS
+from raftlab.scene.reach import has_majority
 from raftlab.scene.sheet import Sheet
 from raftlab.session.lesson.shown_position import position_on_screen
 from raftlab.session.presenter.acting import PlannedCut, TeacherAction
@@ -141,7 +142,7 @@ class Story(Layer):
         """Handle a node's number, or the key of a command."""
         presenter, reply, action = self.presenter, self.presenter.reply, TeacherAction(self.presenter)
         player, task = presenter.player, presenter.offers.open_task()
-        if not player.can_act:
+        if not presenter.offers.can_act():
             reply.message = self._why_no_action()
         elif refusal := presenter.offers.refusal(key):
             reply.message = refusal
@@ -168,6 +169,8 @@ class Story(Layer):
 
     def _why_no_action(self) -> str:
         presenter, player = self.presenter, self.presenter.player
+        if player.can_act:
+            return tr("This window has no keys for this task. PageDown leads to a solution.")
         later = (at + 1 for at, part in enumerate(presenter.parts) if at > presenter.at and part.begin().can_act)
         if "members" in player.show.hidden and (number := next(later, None)):
             return tr(
@@ -222,7 +225,7 @@ class Story(Layer):
             hints = (("o", tr("rule on")), *hints)
         elif presenter.part.without is not None:
             hints = (_RULE_OFF, *hints)
-        if not player.can_act:
+        if not presenter.offers.can_act():
             return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
         commands = (it for it in (*COMMAND_HINTS.values(), UNDO) if player.lane.can_fork or it not in (ELECT, UNDO))
         hints = (presenter.offers.digits_hint(), *presenter.offers.allowed(commands), *hints)
@@ -239,15 +242,20 @@ class Story(Layer):
     def _task_view(self, scene: Scene, task: Task) -> LectureScreen:
         """Return the picture of a task. A message goes into the top line, so that it hides no goal and no reason."""
         offers, player = self.presenter.offers, self.presenter.player
-        heading = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD
+        heading, failed = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD, ""
         if verdict := offers.verdict():
-            heading, scene = scene.sentence, replace(scene, sentence=verdict[0], reason=verdict[1])
+            is_status = player.current_beat.is_about("stays")  # The cluster's status doesn't explain a verdict.
+            heading, failed = "" if is_status else scene.sentence, verdict[0]
+            scene = replace(scene, sentence=verdict[1], reason=verdict[2])
+            if is_status and has_majority(player.state()) and not offers.is_network_cut():
+                scene = replace(scene, before=replace(scene.before, bars=()), after=replace(scene.after, bars=()))
         elif player.at_end and offers.outcome():
             heading = sentences(tr("The task isn't solved yet."), _HOW_TO_UNDO)
             scene = replace(scene, reason=tr("Goal: {text}", text=task.goal))
         elif task.offered and scene.lit is not None:
             heading = _TRY_COMMAND
-        return LectureScreen(scene, heading=self.presenter.reply.message or heading, keys=offers.task_hints(task))
+        heading = sentences(self.presenter.reply.message or heading, failed)
+        return LectureScreen(scene, heading=heading, keys=offers.task_hints(task))
 
     def _offers_comparison(self) -> bool:
         """Return whether a scenario has ended, and `o` can show it without its rule."""

@@ -9,7 +9,17 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Config
 from raftlab.core.quorum import configuration, is_quorum, majority, voters_of
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.reach import config_of, has_majority, loses_all, members, reached, runs, share_in_words, sides
+from raftlab.scene.reach import (
+    config_of,
+    has_majority,
+    loses_all,
+    members,
+    reached,
+    runs,
+    share_in_words,
+    sides,
+    weakest,
+)
 from raftlab.scene.story.beat import Beat, Draft
 from raftlab.scene.story.faults.majority import can_reach_majority, no_part, weak_leader
 from raftlab.scene.words import list_or_count
@@ -120,6 +130,8 @@ def _side_of_leader(cluster: Cluster, away: list[str]) -> str:
     if config.learners or not {*away, *members(cluster)} <= set(voters_of(config)):
         side = tr("Leader {leader} has {count} voters on its side.")
     verdict = tr("That is a majority.") if is_quorum(config, reachable) else tr("That is not a majority.")
+    if config.outgoing and not is_quorum(config, reachable):
+        verdict = tr("{share} is not a majority.", share=share_in_words(*weakest(config, reachable)))
     return sentences(side.format(leader=leader, count=count_words(config, reachable)), verdict)
 
 
