@@ -52,10 +52,10 @@ async def test_a_task_with_many_keys_still_offers_its_hint() -> None:
 
 
 async def test_the_sign_for_more_text_covers_no_word() -> None:
-    async with showing(lambda: screen_at("commit", 1), size=SMALL) as (app, pilot):
-        await pilot.press("n", "up", "up")
+    async with showing(lambda: screen_at("exactly-once", 7), size=SMALL) as (app, pilot):
+        await pilot.press("s", "n")
 
-        assert "safe for" in words_in(app, "#text")
+        assert "without a session. What is x?" in words_in(app, "#text")
         assert "↑" in words_in(app, "#text")
 
 

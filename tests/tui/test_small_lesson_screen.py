@@ -580,9 +580,9 @@ async def test_the_list_of_commands_leaves_out_what_the_step_does_not_allow() ->
 
 
 async def test_a_term_in_a_low_entry_does_not_look_like_an_index() -> None:
-    async with showing(lambda: screen_at("exactly-once", 7), SMALL) as (app, pilot):
-        await pilot.press("s", "n")
-        assert "t2 x=6" in " ".join(words_on(app).split())
+    async with showing(lambda: screen_at("commit", 1), SMALL) as (app, pilot):
+        await pilot.press("n")
+        assert "t1 x=1" in " ".join(words_on(app).split())
 
 
 async def test_the_label_of_the_terms_can_use_the_last_line_of_the_picture() -> None:
