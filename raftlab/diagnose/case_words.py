@@ -132,7 +132,7 @@ def _example_time(known: Evidence, groups: list[list[Case]], time: str) -> str:
     if not usual:
         return ""
     if all(cases[-1].first.logged.fatal for cases in groups):  # "Several times" would sound like repeated crashes.
-        return tr("Each of these nodes logs an error. One of them does so at {time}.", time=time)
+        return tr("Each of these nodes logs an error.")
     if groups[0][-1].kind == "not-listening":  # Its headline names two things, so "this trouble" is unclear.
         return tr("Several connections fail, for example at {time}.", time=time)
     return usual

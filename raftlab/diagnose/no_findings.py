@@ -96,7 +96,7 @@ def _doubt(known: Evidence, leader: Sign) -> str:
     if known.history.is_etcd and is_majority(known.history.gone(), known.history.files):
         return tr(
             "raftlab can't tell whether the cluster is healthy: most nodes in these files were removed. "
-            "A start with `--force-new-cluster` is one possible cause."
+            "If nobody planned this, check whether the leader was started with `--force-new-cluster`."
         )
     if known.timeline.cut_short:
         return tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")

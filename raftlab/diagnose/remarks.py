@@ -18,7 +18,7 @@ from raftlab.diagnose.ending.support import unreached_voters
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.history import is_majority
+from raftlab.diagnose.history import UNNAMED, is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, LAST_MOMENT, MOMENT, SLACK
@@ -171,7 +171,9 @@ def _missing_voters(known: Evidence) -> str:
         "If etcd runs with `--log-level=warn`, it logs neither voters nor elections."
     )
     peers = {it.peer for it in history.all("unreachable")} - history.gone()
-    return fill(text, {"nodes": unreached_voters(history, peers)})
+    nodes = unreached_voters(history, peers)
+    unnamed = [it for it in history.files if it.startswith(UNNAMED)]  # An ID in `nodes` can belong to such a node.
+    return fill(text, {"nodes": nodes}) if len(nodes) > len(unnamed) else ""
 
 
 def address_remarks(known: Evidence) -> str:

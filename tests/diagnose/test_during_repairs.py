@@ -70,6 +70,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-lines-of-forced-start", "keep the data", "no trouble"),
         ("defrag-fills-disk", "start n2 with its old data", "The disks of"),
         ("two-wrong-host-names", "(n1.log.gz:90)\n  2  12:21:48  n3 logs", "soon after a restart"),
+        ("only-warnings-without-id", "is down", "have failed too"),
+        ("second-start-wrong-flag", "raftlab can't tell whether writes succeed", "seems to be over"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

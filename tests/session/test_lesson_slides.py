@@ -746,6 +746,8 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
         ("exactly-once", "safe-command", "vote pagedown w end w", "Try a command with a condition"),
         ("exactly-once", "safe-command", "vote pagedown pagedown w end w", "You have reached the goal."),
         ("exactly-once", "safe-command", "vote pagedown pagedown pagedown w", "Your condition was false"),
+        ("uses", "token", "vote pagedown pagedown pagedown w end w", "You have reached the goal."),
+        ("joint-consensus", "write-new", "1 / end ?", "This try is over."),
         ("exactly-once", "safe-command", "w", "During the vote, press w"),
     ],
 )

@@ -86,16 +86,22 @@ class Offers:
             groups += [tuple(it for it in side if it in nodes), tuple(it for it in side if it not in nodes)]
         return Partition(tuple(group for group in groups if group))
 
-    def _request_count(self) -> int:
-        """Return how many commands the teacher has sent in this part."""
-        return sum(isinstance(it.command, Propose) for it in self.player.actions)
+    def _sent(self) -> tuple[str, ...]:
+        """Return the commands that the teacher has sent in this part."""
+        return tuple(it.command.text for it in self.player.actions if isinstance(it.command, Propose))
+
+    def _next_offered(self, task: Task) -> str:
+        """Return the highlighted command. After a right beginning, go on with the solution. Otherwise repeat."""
+        if not (sent := self._sent()):
+            return task.offered[self.player.scene().lit or 0]
+        rest = task.entries[len(sent) :] if task.entries[: len(sent)] == sent else ()
+        return rest[0] if rest else sent[-1]
 
     def next_request(self, leader: str | None) -> Propose:
         """Return what the key `w` sends: the task's next entry, a lecture's next buyer, or a command such as `z=7`."""
-        task, count = self.open_task(), self._request_count()
-        if task and task.offered:  # Each later `w` repeats the command.
-            sent = (it.command.text for it in self.player.actions if isinstance(it.command, Propose))
-            return Propose(next(sent, task.offered[self.player.scene().lit or 0]), leader)
+        task, count = self.open_task(), len(self._sent())
+        if task and task.offered:
+            return Propose(self._next_offered(task), leader)
         if task and count < len(task.entries):
             return Propose(task.entries[count], leader)
         if self.player.show.is_lecture:
@@ -108,7 +114,7 @@ class Offers:
 
     def next_buyer(self, leader: str | None = None) -> Propose:
         """Return a new buyer's request for a free seat. In a live part, an entry has only the buyer's name."""
-        rounds, place = divmod(self._request_count(), len(_BUYERS))
+        rounds, place = divmod(len(self._sent()), len(_BUYERS))
         suffix = str(rounds + 1) if rounds else ""
         name, seat = _BUYERS[place] + suffix, ascii_letters[place] + suffix
         return Propose(name if self.part.is_live else f"{seat}={name}", leader, client=name)
@@ -237,7 +243,8 @@ class Offers:
         if self.verdict():
             return (UNDO, go_on)
         if player.has_acted and task.offered:
-            return (("w", tr("send the command again")), UNDO, go_on)
+            is_same = self._next_offered(task) in self._sent()
+            return (("w", tr("send the command again") if is_same else tr("send the next command")), UNDO, go_on)
         own = self.allowed(COMMAND_HINTS.values()) if player.can_act else ()
         return (self.digits_hint(), *own, go_on) if own and has_keys_for(task) else (go_on,)
 

@@ -227,6 +227,8 @@ class Story(Layer):
             hints = (_RULE_OFF, *hints)
         if not presenter.offers.can_act():
             return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
+        if presenter.offers.verdict():
+            return LectureScreen(self.scene(), keys=(UNDO, *hints), message=tr("This try is over."))
         commands = (it for it in (*COMMAND_HINTS.values(), UNDO) if player.lane.can_fork or it not in (ELECT, UNDO))
         hints = (presenter.offers.digits_hint(), *presenter.offers.allowed(commands), *hints)
         text = _HELP if CUT in hints else tr("Press a node's number, and then a command's key.")
