@@ -86,3 +86,30 @@ def test_the_advice_asks_a_silent_leader_first_and_only_once(tmp_path: Path) -> 
 
     assert "Do this first: Ask b whether it is still the leader" in text
     assert (text.count("a and e were probably cut off"), text.count("Ask b whether")) == (1, 1)
+
+
+WRONG_KEY = "a gets-error b tls: private key does not match public key"
+CUT_OFF = "0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2; " + "; ".join(
+    f"{it} e pre-asks 2; {it} a times-out e" for it in range(20, 36, 2)
+)
+
+
+@pytest.mark.parametrize(
+    ("outage", "words", "is_said"),
+    [
+        (f"healthy; 20 {WRONG_KEY}; 20.1 a connects b", "could not load", False),
+        (f"healthy; 10 {WRONG_KEY}; 20 {WRONG_KEY}; 20.1 a connects b", "could not load", True),
+        (CUT_OFF.replace("; 20 e", "; 15 e times-out d; 16 e times-out d; 20 e"), "could not reach d", False),
+        (
+            CUT_OFF.replace("; 20 e", "; 15 e times-out d; 16 b times-out d; 17 e times-out d; 20 e"),
+            "could not reach d",
+            True,
+        ),
+    ],
+)
+def test_a_side_effect_is_a_finding_only_if_more_has_happened(
+    outage: str, words: str, is_said: bool, tmp_path: Path
+) -> None:
+    write_logs(outage, tmp_path / "logs")
+
+    assert (words in as_text(diagnosed(tmp_path / "logs"), 500)) == is_said
