@@ -126,6 +126,9 @@ def changes_before(history: ClusterHistory, start_us: int, end_us: int) -> list[
     since_us = start_us - RECENT_CHANGE
     # `--initial-corrupt-check` causes no trouble. It only finds old damage.
     found = [it for it in _of_settings(history, since_us, end_us) if it.flag != "initial-corrupt-check"]
+    # The default of `--pre-vote` depends on the version, so a new version can change it without any flag.
+    with_new_version = {it.node for it in found if it.flag == "etcd-version"}
+    found = [it for it in found if it.flag != "pre-vote" or it.node not in with_new_version]
     found += (it for it in _commands(history) if since_us <= it.sign.at_us <= end_us)
     return sorted(found, key=lambda it: -it.sign.at_us)
 

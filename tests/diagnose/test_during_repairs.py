@@ -6,8 +6,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use",
 "new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits", "tls-versions", "killed-then-locked",
 "killed-then-locked-repaired", "empty-cluster-restarted", "late-mount-repaired", "wrong-host-name",
-"wrong-token-restored", "second-starts-wrong-flag", "cut-off-in-turn", "defrag-fills-disk" and
-"two-wrong-host-names" have other paths.
+"wrong-token-restored", "second-starts-wrong-flag", "cut-off-in-turn", "defrag-fills-disk", "read-only-starts",
+"downgrade-changes-default", "dns-server-gone" and "two-wrong-host-names" have other paths.
 """
 
 from __future__ import annotations
@@ -72,6 +72,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("two-wrong-host-names", "(n1.log.gz:90)\n  2  12:21:48  n3 logs", "soon after a restart"),
         ("only-warnings-without-id", "is down", "have failed too"),
         ("second-start-wrong-flag", "raftlab can't tell whether writes succeed", "seems to be over"),
+        ("read-only-starts", "no successful restart of n3", "that n3 restarted"),
+        ("downgrade-changes-default", "first: Start n3 with the version", "--pre-vote"),
+        ("dns-server-gone", "n1, n2 and n3 could not reach the DNS server", "member update"),
+        ("dns-server-gone", "repair DNS", "another problem"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

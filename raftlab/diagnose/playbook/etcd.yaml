@@ -1093,7 +1093,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   dns:
     - text: "{?!srv}Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."
       command: "getent hosts {host}"
-    - text: "{?!srv}Run `etcdctl member list`. If a peer URL has a wrong host name, correct it."
+    - text: "{?!srv}If the host name is right, repair DNS. Until then, you can put the addresses of all nodes into `/etc/hosts` on each machine."
+    - text: "{?!srv}{?!dns_server}If the cluster has a leader, run `etcdctl member list`. If a peer URL has a wrong host name, correct it."
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: "{?srv}Look up the SRV records on {node}'s machine. If {node} runs in a container, do this in the container."
       command: "dig SRV _etcd-server{srv}\ndig SRV _etcd-server-ssl{srv}"

@@ -693,8 +693,8 @@ dns:
   until: works-again
   symptom: true
   headline: ["{node} could not reach the DNS server at {dns_server}.", "{node} could not look up `{host}` in DNS.", "{node} could not find a name in DNS."]
-  together: "{nodes} could not look up `{host}` in DNS."
-  steps: *error-steps
+  together: ["{nodes} could not reach the DNS server at {dns_server}.", "{nodes} could not look up `{host}` in DNS."]
+  steps: {<<: *error-steps, first: ["{?dns_server}{first} can't look up `{host}`, because it can't reach the DNS server.", *logs]}
 wrong-flags:
   traits: [only-at-a-start, cleanup-matters]
   until: works-again
@@ -1188,7 +1188,7 @@ killed:
     - "{?unseen}{node} ended at {time} or earlier."
     - "At {time}, {node} went down for {length}.{?back}"
     - "{node} restarts at {back.time}."
-    - "The files don't show that {node} restarted after {time}."
+    - "The files show no successful restart of {node} after {time}."
   steps:
     first: ["{?unseen}{observer} can't connect to {node}.", *seen-to-end, "{node}'s log file shows a new start, but no shutdown before it."]
     long_timeout: "{long_timeout} starts with an election timeout of {timeout}."
@@ -1237,8 +1237,8 @@ stopped:
     - "{?back.is_no_start}{node} got the signal at {time}. At {back.time}, it seems to be running, but the files show no start."
     - "{node} got the signal at {time}, and restarted {length} later.{?back}"
     - "{node} restarts at {back.time}."
-    - "{node} got the signal at {time}. The files show no restart in the next {length}."
-    - "The files don't show that {node} restarted after {time}."
+    - "{node} got the signal at {time}. The files show no successful restart in the next {length}."
+    - "The files show no successful restart of {node} after {time}."
   steps:
     first: "{node} gets a signal and begins to shut down."
     handover: "{node} tries to transfer its leadership to {handover.peer}."
