@@ -20,6 +20,8 @@ from raftlab.web.pages import PAGES
 
 WORDS_MS: Final = 100
 """During an animation, the text of the page is updated only once in this many milliseconds."""
+_ERROR_MS: Final = 4000
+"""After this much animation, an error message disappears. It would cover newer captions."""
 _DEBUG: Final = "#/debug"
 _WITH_FILES: Final = (_DEBUG, "#/check")
 _FILES: Final = "on-files "
@@ -43,7 +45,7 @@ class Host:
         self._actions: dict[str, Callable[..., Any]] = {}
         self._sent: dict[str, Any] = {}
         self._stored: dict[str, str] = {}
-        self._words_age_ms = 0.0
+        self._words_age_ms = self._error_age_ms = 0.0
         self._error = ""
 
     def hear(self, text: str) -> str:
@@ -52,13 +54,16 @@ class Host:
         try:
             self._do(message)
         except (RaftlabError, OSError) as error:
-            self._error = problem_text(error)
+            self._error, self._error_age_ms = problem_text(error), 0
         only_pictures = "tick" in message and self._words_age_ms < WORDS_MS and self.page.is_moving()
         return self._answer(with_words=not only_pictures)
 
     def _do(self, message: dict[str, Any]) -> None:
         if "tick" in message:
             self._words_age_ms += message["tick"]
+            self._error_age_ms += message["tick"]
+            if self._error_age_ms > _ERROR_MS:
+                self._error = ""
             self.page.tick(message["tick"])
             return
         self._error = ""

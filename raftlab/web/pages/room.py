@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from functools import partial
 from itertools import groupby
@@ -117,7 +118,8 @@ class RoomPage(Page):
         words = next((it for it in panel.buttons if it.label == tr("Raft words")), None)
         for paragraph in prose(panel.text):
             if words and words.label in paragraph.text:
-                before, name, after = paragraph.text.partition(words.label)
+                # A line can break before a button, so the quotation marks belong inside.
+                before, name, after = re.split(f'(["“]?{words.label}["”]?)', paragraph.text, maxsplit=1)
                 yield tag("p", before, self._element("link", words, name, data_keys=None), after)
             else:
                 yield paragraph
