@@ -105,7 +105,8 @@ class ActionEffects(Struct, frozen=True):
             show.add_detail(with_commit_news)
         self._explain(show)
         if not show.is_lecture:  # A lecture returns to its own story after the action.
-            show.beats[0].reason = sentences(show.beats[0].reason, skipped_command(earlier.timeline, self.position))
+            skipped = skipped_command(earlier.timeline, self.position, end=earlier.beats[-1].position)
+            show.beats[0].reason = sentences(show.beats[0].reason, skipped)
         for question in open_questions(questions, show, self.seen):
             ask_if_due(question, show, self.command)
         if show.is_lecture:

@@ -67,13 +67,13 @@ def result_of_change(timeline: Timeline, commits: Commits, action: int) -> str:
     return tr("The voters have changed: they are now {voters}.", voters=voters)
 
 
-def skipped_command(earlier: Timeline, action: int) -> str:
-    """If the `earlier` run's script has a fault, a repair or a transfer after the `action`, say that it won't run."""
-    later = (earlier.event(at) for at in earlier.postings("CommandGiven") if at > action)
+def skipped_command(earlier: Timeline, action: int, end: int) -> str:
+    """If the `earlier` script has a fault, a repair or a transfer between `action` and `end`, say that it won't run."""
+    later = (earlier.event(at) for at in earlier.postings("CommandGiven") if action < at <= end)
     skipped = {type(it.command) for it in later if isinstance(it, CommandGiven) and it.scripted}
     if TransferLeadership in skipped:
         return tr("After your action, the scenario skips its leadership transfer.")
-    text = tr("You changed the run, so the scenario skips the rest of its plan.")
+    text = tr("Now you control the run, so the scenario skips the rest of its plan.")
     return text if skipped & {Partition, Heal, Crash, Restart} else ""
 
 
