@@ -322,7 +322,7 @@ experiments:
       - *commit
       - n1 is a leader, too, and knows nothing about `x=1`. n1 has the same term as n2, so n2 follows it.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
+      - "With one leader in a term, an entry's number and term are enough to recognize it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 and n3 committed different commands. So `x` is 2 on n1, but 1 on n3. Repairing the network doesn't help, because a node never undoes an applied command."
     hint: No node has restarted. Which candidates get a vote from n2?
@@ -411,7 +411,7 @@ experiments:
       - *commit
       - n1 is a leader, too, and knows nothing about `x=1`. n1 has the same term as n2, so n2 follows it.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
+      - "With one leader in a term, an entry's number and term are enough to recognize it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 and n3 committed different commands. So `x` is 2 on n1, but 1 on n3. Repairing the network doesn't help, because a node never undoes an applied command."
     hint: n1 has won only term 1. Should n1 be a leader in term 2?

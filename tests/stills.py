@@ -100,7 +100,7 @@ WINDOW = {
 SITE = [
     *(it for it in PAGES if it != "present"),
     "learn/elections",
-    "watch/figure-8?step=9",
+    "watch/figure-8?step=10",
     "present/lecture?scene=1",
     "break/game",
     "debug/figure-8",

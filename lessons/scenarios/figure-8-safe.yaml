@@ -1,4 +1,4 @@
-title: "Figure 8: the safe ending"
+title: "Figure 8: with a safe ending"
 topic: the log
 teaches: The leader commits an entry of its own term. This also commits the older entry, and no later leader can replace it.
 nodes: [s1, s2, s3, s4, s5]

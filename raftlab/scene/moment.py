@@ -275,7 +275,7 @@ def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
     own = own_copy(leader, index) if leader.name in voters else ()
     have = (*own, *(name for name in others if leader.progress[name].match_index >= index))
     blocked = leader.current_term if term != leader.current_term and not done else 0
-    title = tr("from an older term") if blocked else tr("majority")
+    title = tr("majority isn't enough") if blocked else tr("majority")
     label = share_of(len(have), len(voters), "confirmed-entry", index=index)
     return _for_each_group(cluster, Bar(leader.name, voters, have, term, label, blocked=blocked, title=title))
 

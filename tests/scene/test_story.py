@@ -29,7 +29,7 @@ def kinds(name: str) -> list[str]:
 def test_a_scenario_is_told_in_4_to_16_short_sentences(name: str) -> None:
     beats = show(name).beats
 
-    assert 4 <= len(beats) <= (21 if all(it.wording.is_written for it in beats) else 16)
+    assert 4 <= len(beats) <= (23 if all(it.wording.is_written for it in beats) else 16)
     assert [beat.sentence for beat in beats if not 0 < len(beat.sentence) <= SENTENCE] == []
     assert [beat.reason for beat in beats if len(beat.reason) > REASON] == []
     assert [beat.position for beat in beats] == sorted(beat.position for beat in beats)
@@ -847,5 +847,5 @@ def test_a_transfer_says_who_has_told_the_candidate_to_start() -> None:
 def test_figure_8_explains_terms_and_needs_no_copy_of_the_paper() -> None:
     beats = show("figure-8").beats
 
-    assert beats[0].reason.startswith("A term is the number of an election.")
+    assert beats[1].reason.startswith("A term is the number of an election.")
     assert [it.sentence for it in beats if "(a)" in it.sentence or "also refuses" in it.reason] == []

@@ -741,7 +741,7 @@ def test_a_majority_must_be_on_one_side_of_the_cut() -> None:
 
 
 def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
-    it = scenario_at("figure-8", 13)
+    it = scenario_at("figure-8", 14)
     it.player.act(Propose("z=3"))
 
     reasons = [beat.reason for beat in it.player.show.beats]
@@ -803,13 +803,13 @@ def scenario_at(name: str, step: int) -> Presenter:
     return it
 
 
-@pytest.mark.parametrize(("step", "lost"), [(10, "term 3"), (15, "term 4")])
+@pytest.mark.parametrize(("step", "lost"), [(11, "term 3"), (16, "term 4")])
 def test_figure_8_names_the_term_that_a_winner_has_lost_before(step: int, lost: str) -> None:
     assert lost in scene_of(scenario_at("figure-8", step)).sentence
 
 
 def test_a_restart_in_figure_8_adds_no_partition_line() -> None:
-    it = scenario_at("figure-8", 13)
+    it = scenario_at("figure-8", 14)
     before = scene_of(it).after.cuts
     press(it, "5", "r")
 
@@ -939,7 +939,7 @@ def test_a_live_scene_shows_its_keys_outside_of_the_text_for_the_handout() -> No
 def test_a_new_crown_stays_below_the_caption() -> None:
     show = scenario_at("figure-8", 1).player.show
     frames = (
-        LectureDrawing(DARK).frame(LectureScreen(show.scene(0, at_ms))) for at_ms in range(0, show.result_ms(0), 20)
+        LectureDrawing(DARK).frame(LectureScreen(show.scene(1, at_ms))) for at_ms in range(0, show.result_ms(1), 20)
     )
     crowns: list[Any] = [it for frame in frames for it in frame.still if it.key == "s1 crown"]
 
@@ -968,7 +968,7 @@ def test_a_changed_scenario_says_what_if_until_home_returns_to_the_story() -> No
 
 @pytest.mark.parametrize("key", ["home", "pageup"])
 def test_the_first_picture_agrees_with_its_sentence_and_the_next_key_goes_on(key: str) -> None:
-    it = scenario_at("figure-8", 1)
+    it = scenario_at("symmetric-partition", 1)
     it.press(key)
     assert (scene_of(it).change, scene_of(it).after.rows[0].role) == (1, "leader")
 
@@ -977,7 +977,7 @@ def test_the_first_picture_agrees_with_its_sentence_and_the_next_key_goes_on(key
 
 
 def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
-    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (15, 17))
+    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (16, 19))
 
     assert [(lost.role, lost.term), (won.role, won.term)] == [("candidate", 4), ("leader", 5)]
 
@@ -1019,7 +1019,7 @@ def test_each_time_is_beside_its_node_and_the_shortest_time_is_highlighted() -> 
 
 
 def test_the_key_o_shows_how_figure_8_loses_a_committed_entry() -> None:
-    it = scenario_at("figure-8", 13)
+    it = scenario_at("figure-8", 14)
     press(it, "o")
     it.player.go(99)
 
@@ -1029,11 +1029,11 @@ def test_the_key_o_shows_how_figure_8_loses_a_committed_entry() -> None:
         ("s3", "x=2", True),
     ]
     press(it, "o")
-    assert (it.player.beat, it.view().is_modified) == (12, False)
+    assert (it.player.beat, it.view().is_modified) == (13, False)
 
 
 def test_the_mark_of_a_question_appears_with_its_answer() -> None:
-    it = scenario_at("figure-8", 16)
+    it = scenario_at("figure-8", 18)
     assert not scene_of(it).after.marked
 
     it.player.reveal()
@@ -1041,7 +1041,7 @@ def test_the_mark_of_a_question_appears_with_its_answer() -> None:
 
 
 def test_the_help_leaves_the_nodes_free() -> None:
-    it = scenario_at("figure-8", 17)
+    it = scenario_at("figure-8", 19)
     press(it, "?")
 
     keys = [shape for shape in LectureDrawing(DARK).frame(it.view()).moving if shape.key.startswith("key")]
@@ -1089,7 +1089,7 @@ def test_a_caption_says_why_a_shorter_log_wins() -> None:
 
 
 def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> None:
-    it = scenario_at("figure-8", 13)
+    it = scenario_at("figure-8", 14)
     press(it, "x", "w")
     it.player.go([beat.kind for beat in it.player.show.beats].index("entry.commit"))
     press(it, "1", "c")
@@ -1103,12 +1103,12 @@ def test_a_caption_about_an_empty_entry_begins_with_a_capital_letter() -> None:
 
     assert (
         it.player.show.beats[0].reason == "Entry 1 stays filled: it is committed, so it is safe. "
-        "You changed the run, so the scenario skips the rest of its plan."
+        "Now you control the run, so the scenario skips the rest of its plan."
     )
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:
-    it = scenario_at("figure-8", 13)
+    it = scenario_at("figure-8", 14)
     press(it, "w")
 
     start = next(beat for beat in it.player.show.beats if beat.kind == "elect.start")
@@ -1208,11 +1208,11 @@ def test_a_lost_election_names_its_start_and_the_colours_are_explained_once(monk
 
 @pytest.mark.parametrize("keys", ["u", "pagedown home", "pagedown 2 c home"])
 def test_u_and_home_switch_the_rule_on_again(keys: str) -> None:
-    it = scenario_at("figure-8", 13)
+    it = scenario_at("figure-8", 14)
 
     press(it, "o", *keys.split())
 
-    assert (it.view().message, it.player.beat, given(it)) == ("The rule is on again.", 12, [])
+    assert (it.view().message, it.player.beat, given(it)) == ("The rule is on again.", 13, [])
 
 
 def test_a_vote_request_that_is_still_on_its_way_gets_no_whole_arrow() -> None:

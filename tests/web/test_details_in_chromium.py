@@ -55,7 +55,7 @@ def test_f5_presents_the_step_that_the_reader_watches(visit):
 
 
 def test_no_dotted_link_runs_through_the_label_of_a_vote(visit):
-    page = visit("#/watch/figure-8?step=1", reduced_motion="reduce")
+    page = visit("#/watch/figure-8?step=2", reduced_motion="reduce")
     page.wait_for_selector(".links path", state="attached")
     colours = page.locator(".links path + path").evaluate_all("all => all.map((it) => getComputedStyle(it).stroke)")
     assert [it == "rgba(0, 0, 0, 0)" for it in colours] == [True, True, False, False]

@@ -373,6 +373,19 @@ def area_of(learner):
     return next(it.attributes["data-area"] for it in learner.view.walk() if it.label == "The cluster").split()
 
 
+def test_an_error_does_not_cover_the_news_of_the_next_election():
+    learner = at("why-logs", "break-one")
+    learner.use("Crash n1")
+    learner.press("p")
+    learner.write("x=1")
+    learner.send({"tick": 1000})
+    assert learner.now["error"]
+
+    learner.wait()
+
+    assert not learner.now["error"]
+
+
 def test_a_value_without_a_leader_closes_the_dialog_and_promises_no_election():
     learner = at("why-logs", "break-one")
     learner.use("Crash n1")
@@ -611,4 +624,4 @@ def test_the_lesson_about_sessions_explains_a_crashed_nodes_filled_entry_and_a_s
     learner.solve()
 
     assert "filled even on crashed n1" in learner.view.text
-    assert "A snapshot's colour shows the term" in at("exactly-once", "exam-snapshot").view.text
+    assert "green because entry 6 was from term 3" in at("exactly-once", "exam-snapshot").view.text

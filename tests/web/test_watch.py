@@ -76,7 +76,7 @@ def test_figure_8_states_the_vote_rule_just_before_its_question():
     beats = experiment.Experiment("figure-8", {}).player.show.beats
     asked = next(at for at, it in enumerate(beats) if it.question)
 
-    assert "refuses to vote if its log ends with a higher term" in beats[asked - 1].reason
+    assert beats[asked - 1].sentence == "A node never votes for a candidate with an older log."
 
 
 @pytest.mark.parametrize(("options", "has_link"), [("step=99", True), ("step=3", False), ("seed=9&step=99", False)])
@@ -170,7 +170,7 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader("#/watch/figure-8?step=99")
     assert "an entry of its own term" in reader.view.text
-    reader.use("Change the seed")
+    reader.use("Change the random times")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
     assert "an entry of its own term" not in reader.view.text
@@ -670,6 +670,30 @@ def test_the_list_of_rules_marks_each_mistake():
     reader.use("Break a rule")
 
     assert "Use random timeouts The mistake: All nodes use the same" in reader.view.text
+
+
+def test_after_the_last_step_no_caption_speaks_of_a_skipped_plan():
+    reader = Reader("#/watch/figure-8?step=99")
+    reader.use("Let time pass")
+
+    assert "plan" not in reader.host.page._player.show.beats[0].reason
+
+
+def test_figure_8_names_its_paper_and_comes_before_its_safe_ending():
+    listed = Reader("#/watch").view.text
+
+    assert listed.index("the Raft paper's Figure 8") < listed.index("safe ending")
+    assert "The paper names its 5 nodes s1 to s5." in Reader("#/watch/figure-8?step=1").view.text
+
+
+def test_the_red_line_of_an_old_entry_still_marks_the_majority():
+    (bar,) = Reader("#/watch/figure-8?step=14").host.page._player.scene().after.bars
+
+    assert bar.title == "majority isn't enough"
+
+
+def test_the_link_to_the_raft_words_keeps_its_quotation_marks():
+    assert '"Raft words"' in [it.text for it in Reader("#/break/game").view.walk()]
 
 
 def test_a_caption_says_that_an_action_drops_a_planned_crash():

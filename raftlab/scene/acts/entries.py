@@ -134,7 +134,7 @@ def show_old_entry(director: Director, beat: OldEntry) -> Act:
     """Show an entry of an older term that is on a majority, but isn't committed (Figure 8)."""
     position = director.after(beat.position)
     node, old = beat.node, beat.entry_term
-    title = tr("from an older term")
+    title = tr("majority isn't enough")
     bars = tuple(
         replace(bar, blocked=beat.term, title=title)
         for bar in majority_bars(director.state(position), node, beat.voters, old, "old-term")
