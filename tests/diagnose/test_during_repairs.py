@@ -1,6 +1,7 @@
 """Answers for real etcd log files that end before, during or just after a repair.
 
-Only "second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
+"second-stop" is edited: it begins like "all-restarted", but then n2 gets a signal and stays down.
+"only-warnings-without-id" is the outage "wipe-34" without its lines of the level `info`.
 "foreign-directory", "own-cluster-repaired" and "directories-before-restore" lack most of the repeated lines about
 different cluster IDs. "outage-then-restart" has another path for the program.
 "leader-cannot-send", "start-during-shutdown", "start-during-shutdown-repaired", "shutdown-hangs", "port-in-use",

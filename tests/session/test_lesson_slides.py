@@ -717,7 +717,7 @@ def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
 
 @pytest.mark.parametrize(("number", "has_failed"), [("1", False), ("2", True)])
 def test_a_teacher_hears_that_a_try_hasnt_reached_the_goal(number: str, has_failed: bool) -> None:
-    assert ("This try has failed." in words_on(after_cutting_off(number).view())) == has_failed
+    assert ("Your try has failed." in words_on(after_cutting_off(number).view())) == has_failed
 
 
 def after_keys(lesson: str, step: str, keys: str) -> Presenter:
@@ -788,13 +788,13 @@ def test_no_later_election_comes_before_the_verdict(lesson: str, step: str, keys
     it = after_keys(lesson, step, keys)
 
     assert it.offers.verdict()
-    assert it.view().heading.removesuffix(" This try has failed.") == heading
+    assert it.view().heading.removesuffix(" Your try has failed.") == heading
 
 
 def test_a_failure_has_its_reason_in_large_letters_and_no_status_of_the_cluster() -> None:
     view = after_keys("commit", "crash-it-now", "w").view()
 
-    assert view.heading == "This try has failed."
+    assert view.heading == "Your try has failed."
     assert view.scene.sentence == "Too late: another node already knows that entry 2 is committed."
     assert "reaches" not in words_on(view)
 

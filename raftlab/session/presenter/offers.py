@@ -143,7 +143,7 @@ class Offers:
         if outcome.is_solved:
             return "", tr("You have reached the goal."), tr("The goal was: {text}", text=task.goal)
         first, *rest = sentences_of(task.reasons[outcome.failure]) or [""]
-        return tr("This try has failed."), first, sentences(*rest)
+        return tr("Your try has failed."), first, sentences(*rest)
 
     def allowed(self, hints: Iterable[Key]) -> tuple[Key, ...]:
         """Return the hints without the commands that an open task doesn't allow."""
