@@ -249,4 +249,6 @@ def other_trouble(known: Evidence, findings: Sequence[Finding]) -> str:
     """Return a sentence with the voters whose trouble goes on, unless the main finding or the ending names them."""
     nodes = {node for it in findings for node in known.still_troubled(it)}
     others = sorted(nodes.difference(findings[0].nodes, known.ending.down))
+    if {it.kind for it in findings if known.still_troubled(it).intersection(others)} == {findings[0].kind}:
+        return fill(tr("On {nodes}, trouble of this kind seems to go on (see below)."), {"nodes": others})
     return fill(tr("{nodes} <nodes:has|have> another problem, which seems to go on (see below)."), {"nodes": others})

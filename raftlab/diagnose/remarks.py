@@ -168,7 +168,7 @@ def _missing_voters(known: Evidence) -> str:
     text = tr(
         "Connections to {nodes} have failed too, and raftlab can't tell whether they work again. "
         "The files don't list the voters, so perhaps the cluster has no majority. "
-        "If etcd runs with `--log-level=warn`, it logs neither voters nor elections."
+        "If etcd 3.5 runs with `--log-level=warn`, it logs neither voters nor elections."
     )
     peers = {it.peer for it in history.all("unreachable")} - history.gone()
     nodes = unreached_voters(history, peers)

@@ -1144,7 +1144,7 @@ def test_after_random_actions_each_node_that_confirms_an_entry_has_it(full: bool
 
 
 def test_figure_8_counts_the_copies_of_the_old_entry() -> None:
-    (bar,) = scene_of(at_step(scenario_part("figure-8"), 12)).after.bars
+    (bar,) = scene_of(at_step(scenario_part("figure-8"), 13)).after.bars
     assert (bar.is_open, bar.label) == (False, "3 of 5 have the old entry")
 
 

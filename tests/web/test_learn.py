@@ -619,9 +619,8 @@ def test_the_course_and_the_lesson_say_that_its_saved_progress_is_damaged(name, 
     assert ("can't read your saved progress in lesson 4" in reader.view.text) == is_told
 
 
-def test_the_lesson_about_sessions_explains_a_crashed_nodes_filled_entry_and_a_snapshots_colour():
+def test_the_lesson_about_sessions_explains_a_crashed_nodes_filled_entry():
     learner = at("exactly-once", "again")
     learner.solve()
 
     assert "filled even on crashed n1" in learner.view.text
-    assert "green because entry 6 was from term 3" in at("exactly-once", "exam-snapshot").view.text

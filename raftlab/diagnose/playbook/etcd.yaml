@@ -317,7 +317,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?was_restored}If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. The rest of this step is a quick way. Skip it, unless you know that nobody has ever restored this cluster. For the quick way, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. Use the following quick way only if you know that this cluster was never restored. Otherwise go to the next step. For the quick way, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       wipes: true
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
@@ -1094,7 +1094,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!srv}Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."
       command: "getent hosts {host}"
     - text: "{?!srv}If the host name is right, repair DNS. Until then, you can put the addresses of all nodes into `/etc/hosts` on each machine."
-    - text: "{?!srv}{?!dns_server}If the cluster has a leader, run `etcdctl member list`. If a peer URL has a wrong host name, correct it."
+    - text: "{?!srv}{?enough}If the cluster has a leader, run `etcdctl member list`. If a peer URL has a wrong host name, correct it."
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: "{?srv}Look up the SRV records on {node}'s machine. If {node} runs in a container, do this in the container."
       command: "dig SRV _etcd-server{srv}\ndig SRV _etcd-server-ssl{srv}"

@@ -67,8 +67,15 @@ class RepairFacts:
 
     @property
     def ends_down(self) -> bool:
-        """The node stops with the error of the case, or is down at the end for another reason."""
-        return self._case.has("exits") or self._case.node in self._known.ending.down
+        """The node stops with this error, or crashes just after it. Nobody has restored a node since then.
+
+        After a restore, the node's old data could overwrite the restored data.
+        """
+        case, history = self._case, self._history
+        crash = history.first("down", case.node, case.first.at_us - SLACK, case.last.at_us + SLACK)
+        has_crashed = crash is not None and not (crash.is_signal or crash.is_back)
+        is_restored = any(it.restored for it in history.all("started", start_us=case.first.at_us))
+        return (case.has("exits") or has_crashed) and not is_restored
 
     @property
     def still_down(self) -> list[str]:
