@@ -106,7 +106,7 @@ async def test_keys_delay_one_direction_and_the_story_has_the_true_reasons() -> 
         old, start = faults.settle(live), len(live.timeline)
         new = "n2" if old == "n1" else "n1"
         faults.insist(live, c.TransferLeadership(new), lambda state: state.nodes[old].leader == new)
-        assert any("leader has asked" in beat.reason for beat in tell(live.timeline, start=start).beats)
+        assert any("The leader has told" in beat.reason for beat in tell(live.timeline, start=start).beats)
 
 
 def test_the_keys_of_the_window_act_on_a_real_node() -> None:
