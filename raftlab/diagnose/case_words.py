@@ -127,7 +127,7 @@ def _joined_effect(known: Evidence, groups: list[list[Case]], steps: list[ProofS
 
 
 def _example_time(known: Evidence, groups: list[list[Case]], time: str) -> str:
-    """Return a sentence with one time of the trouble, or "" if the files have no times. `time` is the first step's."""
+    """Return a sentence about the logged trouble, or "" if the files have no times. `time` is the first step's."""
     usual = _when_shown(known, [case.first.at_us for cases in groups for case in cases], repeats=True)
     if not usual:
         return ""

@@ -201,7 +201,7 @@ class Election(Struct):
     needed: int = 0  # The number of voters that a majority needs.
     leader: str = ""  # This node leads while the node asks for votes.
     others_can_lead: bool = False  # The other voters can still have a leader.
-    has_company: bool = False  # Another node looks for a leader in the middle of the case.
+    others_search: bool = False  # Another node looks for a leader in the middle of the case.
     leaderless_us: int = 0  # The node or the cluster has had no leader for this long.
     nobody_leads_us: int = 0  # The time from the last leader's step-down to the end of the case.
     until_leader_us: int = 0  # The time from a simulated cut to the next leader.

@@ -72,7 +72,7 @@ def add_time_since_restart(case: Case) -> None:
 
 
 def outlasts_a_renewal(case: Case) -> bool:
-    """Check that the node doesn't connect again at once. While somebody copies new files, they don't match."""
+    """Check that the error lasts. During a renewal, the key and the certificate don't match for a moment."""
     is_short = case.last.at_us < case.first.at_us + SLACK
     return not (is_short and case.history.first("connected", case.node, case.last.at_us, case.last.at_us + SLACK))
 

@@ -227,11 +227,11 @@ def _was_paused_or_down(case: Case, leader: str, last_try: Sign) -> bool:
     return line is not None and line.at_us > last_try.at_us and line.name in names
 
 
-def add_company(case: Case) -> None:
+def add_other_searches(case: Case) -> None:
     """Add whether another node looks for a leader at the same time."""
     middle_us = (case.start_us + case.end_us) // 2
     others = (it for it in case.history.files if it != case.node)
-    case.election.has_company = any(case.history.period("search", it, middle_us) for it in others)
+    case.election.others_search = any(case.history.period("search", it, middle_us) for it in others)
 
 
 def add_other_candidates(case: Case) -> None:

@@ -194,7 +194,7 @@ def _down_nodes(history: ClusterHistory, nodes: list[str], mix_up: _MixUp) -> li
 def _unsure_nodes(history: ClusterHistory, nodes: list[str]) -> list[str]:
     """Return the etcd nodes whose last start fails, if the files don't show whether the old process still runs.
 
-    Only another running node notices a killed process. Without such a node, any program can be using the port.
+    A port in use can belong to the old process, or to another program. Only a running node would log a crash.
     """
     lasts = [line for it in nodes if history.is_etcd and (line := history.last("line", it))]
     failed = {it.node: it for it in lasts if it.logged.fatal}

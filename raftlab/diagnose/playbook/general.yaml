@@ -26,7 +26,7 @@ advice:
     - {text: "{?read_only}Check whether {node}'s disk is mounted as read-only (`ro`).", command: findmnt -O ro, reason: Linux can make a file system read-only after a disk error.}
     - {text: "{?io_error}Look for disk errors on {node}'s machine. Don't delete files in the data directory.", command: dmesg | tail -n 50}
     - {text: "{?!io_error}Check that {node}'s disk has free space and reports no errors.", command: df -h; df -i; dmesg | tail, reason: "`df -i` shows whether the disk has room for more files (inodes). Don't delete files in the data directory."}
-    - text: "{?ends_down}{?!back}When the disk works and has free space, start {node} with its old data."
+    - text: "{?needs_a_start}{?!back}When the disk works and has free space, start {node} with its old data."
       starts: [node]
       reason: If you replace the disk, copy the data directory to the new disk. If the data is lost, remove the node and add it again. This works only while the other nodes have a leader.
   damaged-files:

@@ -1453,14 +1453,14 @@ cut-off:
   sign: search
   each: sign
   when: [keeps_asking, find_too_few_answers, find_leader_of_the_others]
-  add: [add_arriving_requests, add_company]
+  add: [add_arriving_requests, add_other_searches]
   unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
     - "{?arrival}{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{?log_is_missing}{node} could not hear leader {leader}."
     - "{?quiet_winner}{node} was probably cut off from the majority. The majority elected {leader} as the new leader."
     - "{node} was probably cut off from the majority. The other nodes continued with leader {leader}."
-  together: "{?has_company}{?!arrival}{?!log_is_missing}{?!quiet_winner}{nodes} were probably cut off from the majority. The other nodes continued with leader {leader}."
+  together: "{?others_search}{?!arrival}{?!log_is_missing}{?!quiet_winner}{nodes} were probably cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
     first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From this time on, {node} asks for votes at least {tries}, and gets no answer from {silent}.", "From this time on, {node} asks for votes at least {tries}."]

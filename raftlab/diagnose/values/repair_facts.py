@@ -66,7 +66,7 @@ class RepairFacts:
         return found or (name if self._history.is_etcd and is_etcd_id(name) else "")
 
     @property
-    def ends_down(self) -> bool:
+    def needs_a_start(self) -> bool:
         """The node stops with this error, or crashes just after it. Nobody has restored a node since then.
 
         After a restore, the node's old data could overwrite the restored data.

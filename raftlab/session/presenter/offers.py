@@ -91,7 +91,7 @@ class Offers:
         return tuple(it.command.text for it in self.player.actions if isinstance(it.command, Propose))
 
     def _next_offered(self, task: Task) -> str:
-        """Return the highlighted command. After a right beginning, go on with the solution. Otherwise repeat."""
+        """Return the highlighted command first. Later, go on with the solution, or else repeat the last command."""
         if not (sent := self._sent()):
             return task.offered[self.player.scene().lit or 0]
         rest = task.entries[len(sent) :] if task.entries[: len(sent)] == sent else ()
@@ -145,17 +145,20 @@ class Offers:
         first, *rest = sentences_of(task.reasons[outcome.failure]) or [""]
         return tr("Your try has failed."), first, sentences(*rest)
 
+    def _forbidden(self) -> dict[str, str]:
+        """Return the key and the name of each action that an open task doesn't allow."""
+        task = self.open_task()
+        return dict(hint for word, hint in COMMAND_HINTS.items() if task and word not in task.allowed)
+
     def allowed(self, hints: Iterable[Key]) -> tuple[Key, ...]:
         """Return the hints without the commands that an open task doesn't allow."""
-        task = self.open_task()
-        forbidden = {key for word, (key, _) in COMMAND_HINTS.items() if task and word not in task.allowed}
+        forbidden = self._forbidden()
         return tuple(it for it in hints if it[0] not in forbidden)
 
     def refusal(self, key: str) -> str:
         """If the key gives a command that an open task doesn't allow, return a sentence that says so."""
-        hint = next((it for it in COMMAND_HINTS.values() if it[0] == key), None)
-        is_forbidden = hint and not self.allowed((hint,))
-        return tr("This task doesn't allow the action “{action}”.", action=hint[1]) if hint and is_forbidden else ""
+        action = self._forbidden().get(key)
+        return tr("This task doesn't allow the action “{action}”.", action=action) if action else ""
 
     def is_stuck(self) -> bool:
         """Return whether the teacher's actions have left no majority, and no question is still to come."""
