@@ -8,8 +8,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "new-ca-on-two-nodes", "second-start-while-hanging", "second-start-waits", "tls-versions", "killed-then-locked",
 "killed-then-locked-repaired", "empty-cluster-restarted", "late-mount-repaired", "wrong-host-name",
 "wrong-token-restored", "second-starts-wrong-flag", "cut-off-in-turn", "defrag-fills-disk", "read-only-starts",
-"downgrade-changes-default", "dns-server-gone", "full-disk-then-restore", "dns-after-add" and
-"two-wrong-host-names" have other paths.
+"downgrade-changes-default", "dns-server-gone", "full-disk-then-restore", "dns-after-add",
+"full-disk-then-wiped" and "two-wrong-host-names" have other paths.
 """
 
 from __future__ import annotations
@@ -80,6 +80,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("dns-server-gone", "repair DNS", "another problem"),
         ("full-disk-then-restore", "disk was full", "start n3 with its old data"),
         ("dns-after-add", "On n1, trouble of this kind seems to go on", "another problem"),
+        ("full-disk-then-wiped", "This step is for an earlier error", "Follow the rest of that advice"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),
