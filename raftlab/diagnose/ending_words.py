@@ -250,5 +250,5 @@ def other_trouble(known: Evidence, findings: Sequence[Finding]) -> str:
     nodes = {node for it in findings for node in known.still_troubled(it)}
     others = sorted(nodes.difference(findings[0].nodes, known.ending.down))
     if {it.kind for it in findings if known.still_troubled(it).intersection(others)} == {findings[0].kind}:
-        return fill(tr("On {nodes}, trouble of this kind seems to go on (see below)."), {"nodes": others})
+        return fill(tr("{nodes} still <nodes:seems|seem> to have a similar problem (see below)."), {"nodes": others})
     return fill(tr("{nodes} <nodes:has|have> another problem, which seems to go on (see below)."), {"nodes": others})

@@ -9,6 +9,7 @@ from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Diagnosis
 from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.outcome import comeback
 from raftlab.diagnose.remarks import file_remarks, last_stop, lost_connections, transfer_remark, zone_remark
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import MOMENT, REPORT_DELAY, SLACK
@@ -125,9 +126,12 @@ def _other_events(known: Evidence) -> str:
     keep = tr(
         "Somebody removed {nodes}. If you didn't expect this, keep the data, even if etcd tells you to delete it."
     )
+    last_us = {it.node: it.at_us for it in history.all("removed")}
+    back = sorted(node for node, at_us in last_us.items() if comeback(history, node, at_us))
     restarted = sorted({it.node for it in history.all("started") if it.term})
     parts = [
         fill(keep if history.is_etcd else tr("Somebody removed {nodes}."), {"nodes": unnamed or removed}),
+        fill(tr("Later, {nodes} joined the cluster again."), {"nodes": back}),
         fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),
     ]
     if broke := history.last("connection-broke"):

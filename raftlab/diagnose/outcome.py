@@ -228,7 +228,8 @@ def _later_starts(case: Case) -> list[Sign]:
         return []
     others = () if case.kind == "file-limit" else (*case.voters, *case.others)  # Each process has its own limit.
     names = {original_name(it) for it in (*case.nodes, *others)}
-    after_us = max(_shown_us(case), _last_trouble_us(case) - REPORT_DELAY)
+    delay_us = 0 if case.kind == "dns" else REPORT_DELAY  # etcd logs a failed lookup at once.
+    after_us = max(_shown_us(case), _last_trouble_us(case) - delay_us)
     lasts = {it.node: it for it in history.all("started", start_us=after_us + 1) if it not in case.signs}
     starts = sorted((it for it in lasts.values() if original_name(it.node) in names), key=lambda it: it.position)
     return [it for it in starts if comeback(history, it.node, it.at_us - 1)]

@@ -110,9 +110,9 @@ def transfer_remark(known: Evidence, trouble_us: int = 0) -> str:
         return ""
     one = tr("At {time}, {old} transferred its leadership to {new}.")
     if found[0].at_us < trouble_us:
-        one = tr("Before this trouble, at {time}, {old} transferred its leadership to {new}.")
+        one = tr("Earlier, at {time}, {old} transferred its leadership to {new}. This is usually harmless.")
     several = tr(
-        "The files show {count} leadership transfers that no shutdown explains. "
+        "The files show {count} leadership transfers without any sign of a shutdown. "
         "The first was at {time} ({line}): {old} transferred its leadership to {new}. "
         "The last was at {last} ({last_line}). "
         "If you didn't expect these transfers, find out who or what asked for them."

@@ -358,7 +358,7 @@ def test_if_there_is_no_trouble_the_answer_begins_with_the_transfers(tmp_path: P
     write_logs("healthy; 20 a hands-over b; 21 b leads 3; 23 b hands-over c; 24 c leads 4", tmp_path / "logs")
 
     assert diagnosed(tmp_path / "logs").headline.startswith(
-        "The files show 2 leadership transfers that no shutdown explains."
+        "The files show 2 leadership transfers without any sign of a shutdown."
     )
 
 
@@ -399,7 +399,7 @@ def test_of_several_transfers_the_diagnosis_names_the_first_and_the_last(tmp_pat
 
     remarks = diagnosed(tmp_path / "logs").remarks
 
-    assert "2 leadership transfers that no shutdown explains. The first was at 02:00:10" in remarks
+    assert "2 leadership transfers without any sign of a shutdown. The first was at 02:00:10" in remarks
     assert re.search(r"The last was at 02:00:20 \(b.log:\d+\)\.", remarks)
 
 

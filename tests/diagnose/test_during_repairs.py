@@ -9,7 +9,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "killed-then-locked-repaired", "empty-cluster-restarted", "late-mount-repaired", "wrong-host-name",
 "wrong-token-restored", "second-starts-wrong-flag", "cut-off-in-turn", "defrag-fills-disk", "read-only-starts",
 "downgrade-changes-default", "dns-server-gone", "full-disk-then-restore", "dns-after-add",
-"full-disk-then-wiped" and "two-wrong-host-names" have other paths.
+"full-disk-then-wiped", "two-wrong-host-names", "two-replaced", "address-gone" and "disk-stays-slow" have other paths.
 """
 
 from __future__ import annotations
@@ -79,8 +79,13 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("dns-server-gone", "n1, n2 and n3 could not reach the DNS server", "member update"),
         ("dns-server-gone", "repair DNS", "another problem"),
         ("full-disk-then-restore", "disk was full", "start n3 with its old data"),
-        ("dns-after-add", "On n1, trouble of this kind seems to go on", "another problem"),
+        ("dns-after-add", "n1, n2 and n3 could not reach the DNS server", "n4 starts again"),
         ("full-disk-then-wiped", "This step is for an earlier error", "Follow the rest of that advice"),
+        ("two-wrong-host-names", "n2 still seems to have a similar problem", "another problem"),
+        ("two-replaced", "Later, n2 and n3 joined the cluster again", "is down"),
+        ("only-warnings-with-restart", "dc7a4b probably crashed", "was running, but"),
+        ("address-gone", "has the address `10.9.9.9`", "Correct the setting"),
+        ("disk-stays-slow", "n1's disk is still slow at 12:47:39", "Before this trouble"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

@@ -176,6 +176,8 @@ def find_proof_that_it_runs(case: Case) -> bool:
     history, node, at_us = case.history, case.node, case.marks["first"].at_us
     if not (case.connection.refused and history.first("line", node, end_us=at_us - _PORT_OPENS)):
         return False
+    if history.is_etcd and not any(history.first(it, node) for it in ("started", "connected", "follows", "leads")):
+        return False  # With `--log-level=warn`, a restart can hide between two lines.
     case.start_us -= REPORT_DELAY
     if after := history.first("line", node, at_us + MOMENT):
         return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("still_logs", after)

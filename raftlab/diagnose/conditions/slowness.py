@@ -124,6 +124,14 @@ def add_lasting_slowness(case: Case) -> None:
         case.mark("still_slow", slow[-1])
 
 
+def add_lasting_slow_disk(case: Case) -> None:
+    """Add the node's last slow write to disk, if only this node's disk has been slow for a while at the end."""
+    history = case.history
+    slow = history.all("slow-disk", start_us=history.end_us - REPORT_DELAY)
+    if {it.node for it in slow} == {case.node} and case.start_us + _LONG_AFTER < case.end_us and slow[-1] in case.signs:
+        case.mark("disk_still_slow", slow[-1])
+
+
 def find_end_of_defragmentation(case: Case) -> bool:
     """Find the end of a long defragmentation, or else the node's last line until it fails or stops."""
     history, node = case.history, case.node

@@ -74,7 +74,7 @@ signs:
     - '^fatal: (?P<error>((?P<unknown_flag>flag provided but not defined)|flag needs an argument|invalid (boolean )?value ").*)'
     - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
     - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)(…(?P<variable>ETCD_\w+))?'
-    - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \S+)?: (permission denied|bind: cannot assign).*)'
+    - '^fatal: …(?P<error>(open|listen|mkdir) \S+( (?P<address>\S+):\d+(?=: bind: cannot)| \S+)?: (permission denied|bind: cannot assign).*)'
     - '^fatal: …(?P<error>open (?P<tls_file>\S+(crt|key|pem)): no such file or directory)'
     - '^fatal: …(?P<error>(error (parsing Compaction|setting up(?!.*DNS))|unexpected TLS cipher|auth: invalid auth (options|signature)).*)'
     - '^fatal: …(?P<error>(initial cluster (unset|\S+ has duplicate url)|discovery URL should not|expected IP in URL).*)'
@@ -393,7 +393,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
           risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a node without the old data became the leader, other WALs can end with its writes. To find these writes, also list that node's WAL alone."
-          reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, give each directory alone. Don't use `--after`, because each version of the data numbers its own entries. Save the commands in `writes.sh`. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+          reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, run the command once for each directory. Keep `--last`, because `--after` can skip writes here. Save the commands in `writes.sh`. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
       - text: "If you have kept the restored cluster of {later_restore}, add each node that this cluster lacks."
@@ -1107,7 +1107,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!other_error}Set `--{in_ms}` to a number of milliseconds without a unit, and start {node}."
     - text: "{?!other_error}Put the file `{tls_file}` back, or correct the TLS flag that names it. Then start {node}."
       reason: The TLS flags end with `cert-file`, `key-file` or `ca-file`. In a container, also check the mount. Don't delete any data.
-    - text: "{?!other_error}{?!in_bytes}{?!in_ms}{?!tls_file}Correct the setting that the error describes, and start {node}."
+    - text: "{?!other_error}Check whether {node}'s machine has the address `{address}`. If this address should be there, repair the network, and start {node}."
+      command: ip -brief address
+      starts: [node]
+      reason: "If the address is wrong, correct `--listen-peer-urls`, `--listen-client-urls` or `--listen-metrics-urls`, and start {node}. If the machine has a new address, also correct the node's advertised URLs, and run `etcdctl member update`. Don't delete any data."
+    - text: "{?!other_error}{?!in_bytes}{?!in_ms}{?!tls_file}{?!address}Correct the setting that the error describes, and start {node}."
       starts: [node]
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
     - text: "{?unknown_flag}{?!other_error}Before you restart another node with this flag, check that its version of etcd knows the flag."
@@ -1284,6 +1288,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "Measure the speed of the <same_trouble:disk|disks> on {same_trouble}."
       command: curl -s {client_url}/metrics | grep -E 'wal_fsync.*(0.008"|count)'
       reason: Run this command twice, one minute apart. It counts all fsyncs of etcd's log (`_count`), and those that took at most 8 ms (`le="0.008"`). Subtract the first results from the second results. If over 1% of the fsyncs in this minute took longer, the disk is probably too slow.
+    - text: "{?!already_down}{node}'s disk is still slow at {disk_still_slow.time}, so {node}'s clients can get timeouts. If the other nodes answer quickly, send the clients there."
     - {text: "Look for disk errors in the kernel's log, at about {time}.", command: journalctl -t kernel}
     - text: Move other programs to another disk, or give etcd its own SSD.
     - text: "{?already_down}Until {node}'s disk is fast again, don't stop any other node, for example for an update."

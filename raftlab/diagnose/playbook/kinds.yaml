@@ -1043,7 +1043,7 @@ needed-voter-removed:
 slow-disk:
   merges_into: slow-disks
   includes: overloaded
-  add: [add_earlier_delay]
+  add: [add_earlier_delay, add_lasting_slow_disk]
   headline:
     - "{already_down} <already_down:was|were> down, so the cluster needed {node} for a majority. But {node}'s disk was slow."
     - "{node}'s disk was slow, and {successor} replaced it as the leader."
