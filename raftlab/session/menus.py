@@ -107,7 +107,9 @@ class Menus:
         if suggestions := self._display.suggestions():
             options = [*(Option(text, text) for text in suggestions), Option("", tr("type something else"))]
             title = tr("What does the client send to the leader?")
-            self._display.ask(Choice(title, options, then=self._send_or_ask, takes_text=True))
+            last = {it.text for node in self._cluster.nodes.values() for it in node.log.tail(1)}
+            place = next((place for place, text in enumerate(suggestions) if text in last), 0)  # A task can repeat it.
+            self._display.ask(Choice(title, options, place, self._send_or_ask, takes_text=True))
         else:
             self._send_or_ask("")
 

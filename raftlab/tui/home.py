@@ -110,6 +110,10 @@ class HomeScreen(Screen[None]):
         self._typed = 0  # The user has just typed this number. Another digit can follow.
         self._rows: list[int | None] = []
 
+    def unused_symbols(self) -> list[str]:
+        """Return the symbols that the help window leaves out, because a newcomer doesn't know their words yet."""
+        return ["● ✎ ⚑", "?n3  2", "┆n4  2┆"]
+
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
         with Container(id="home", classes="row"):

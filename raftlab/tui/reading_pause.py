@@ -48,6 +48,6 @@ class ReadingPause:
 
     def _show(self) -> None:
         left_s = self._end_s - monotonic()
-        self._keys.say(tr("Read the text first.") if left_s > 0 else "")
+        self._keys.say(tr("Take a moment to read.") if left_s > 0 else "")
         if left_s > 0:
             self._keys.set_timer(left_s, self._show)

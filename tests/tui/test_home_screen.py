@@ -198,6 +198,15 @@ async def test_the_list_counts_hidden_lessons_and_not_lines(key: str, arrow: str
     assert f"{arrow} {hidden} more" in shown
 
 
+async def test_the_first_help_has_no_words_from_late_lessons() -> None:
+    async with showing(HomeScreen) as (app, pilot):
+        await pilot.press("question_mark")
+        text = " ".join(piece.text for line in app.screen.lines() for piece in line)
+
+    assert "the leader" in text
+    assert not any(word in text for word in ("PreVote", "voter", "breakpoint"))
+
+
 async def test_the_help_keeps_the_chosen_lesson_and_ends_its_number() -> None:
     async with showing(HomeScreen) as (app, pilot):
         await pilot.press("2", "question_mark", "escape")

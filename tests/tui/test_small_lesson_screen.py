@@ -45,7 +45,7 @@ async def test_a_quick_key_does_not_skip_an_explanation_that_has_just_appeared(
     async with showing(lambda: screen, SMALL) as (app, pilot):
         await pilot.press(*keys.split(), key)
         assert screen.play.index == step - 1
-        assert "Read the text first." in words_in(app, "#keys")
+        assert "Take a moment to read." in words_in(app, "#keys")
 
         now_s = 2.0
         await pilot.press(key)
@@ -59,10 +59,10 @@ async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytes
     async with showing(lambda: screen, SMALL) as (app, pilot):
         await pilot.press(*["enter"] * 30)
         assert "enter" not in words_in(app, "#keys")
-        assert "Read the text first." in words_in(app, "#keys")
+        assert "Take a moment to read." in words_in(app, "#keys")
 
         now_s = 2.0
-        while "Read" in words_in(app, "#keys"):  # A timer ends the pause, without any key.
+        while "Take a moment" in words_in(app, "#keys"):  # A timer ends the pause, without any key.
             await pilot.pause(0.05)
         assert "enter next step" in words_in(app, "#keys")
 
@@ -598,3 +598,11 @@ async def test_a_long_command_and_a_snapshot_have_room_for_their_words() -> None
         await pilot.press("2", "enter", "n")
 
         assert "snapshot 1–6   ✗#2 add x 1" in words_on(app)
+
+
+async def test_the_menu_starts_at_the_command_that_you_have_just_sent() -> None:
+    screen = screen_at("exactly-once", 6)
+    async with showing(lambda: screen, SMALL) as (_, pilot):
+        await pilot.press("p", "down", "enter", "p", "enter")
+
+    assert [it.text for it in screen.play.session.state().nodes["n1"].log.tail(2)] == ["if x==1 then x=2"] * 2

@@ -180,7 +180,7 @@ class LessonControls:
         if not self.show.learners_turn:
             return ""
         if self.show.stops_early:
-            return tr("It is still your turn. Act now, or press `space` to watch.")
+            return tr("It is still your turn. Do something, or press `space` to let time go on.")
         return self.wanted_test or tr("It is your turn. The simulation waits until you act or press `space`.")
 
     @property
