@@ -59,7 +59,7 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
         spread = [(layout.places.top + 50 + rank * step, bar) for rank, bar in enumerate(ordered)]
         lines = [layout.cut_y(it) for it in layout.picture.cuts]
         crosses_cut = any((y < line) != (layout.y[bar.node] < line) for y, bar in spread for line in lines)
-        if step >= 150 and not (layout.picture.client or crosses_cut):
+        if step >= _BAR_STEP and not (layout.picture.client or crosses_cut):
             for rank, (y, bar) in enumerate(spread):  # Not every bar can be beside its node, so name the node.
                 named = replace(bar, label=tr("{node}: {quotation}", node=bar.node, quotation=bar.label))
                 found += _bar(layout, named, bars.index(bar), y, 56, "" if rank else bar.title)
@@ -182,7 +182,7 @@ def draw_client(layout: Layout, client: Client) -> list[Shape]:
             name, has_line = with_node, False
         y = places.top - 150
     else:
-        label = width_of(row.group, 32) + 8 if row.group and row.role == "follower" else 0
+        label = width_of(row.group, SMALLEST) + 8 if row.group and row.role == "follower" else 0
         way = (max(430, 190 + width_of(client.words, SMALLEST)), y, x - layout.size(row) - 26 - label, y)
     body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
     key = f"client {client.name}"  # not translated

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.language import listed, tr, tr_as
 from raftlab.scene.colours import term_line
 from raftlab.scene.drawing.deleted import draw_deleted, has_deleted_below
-from raftlab.scene.drawing.layout import ENTRY_GAP, Layout
+from raftlab.scene.drawing.layout import ENTRY_GAP, SMALLEST, Layout
 from raftlab.scene.drawing.nodes import draw_beside
 from raftlab.scene.drawing.parts import draw_label
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
@@ -166,12 +166,12 @@ def _group_at_left(layout: Layout, row: Row, y: float) -> list[Shape]:
     if not row.group or has_votes or has_deleted or layout.picture.is_cut(row):
         return []
     x = layout.places.follower_x - (PILL[0] / 2 if layout.has_pills else layout.radius) - 16
-    width = width_of(row.group, 32)
+    width = width_of(row.group, SMALLEST)
     if row.role != "follower":  # In a narrow picture, the node would cover the label.
         x = max(x, min(layout.x(row) + layout.half_width(row) + 24 + width, layout.places.log_x - 12))
     return [
         Box(f"{row.name} group gap", 1, x - width - 12, y - 5, width + 20, 10, 0, layout.theme.ground),  # Hides dots.
-        Text(f"{row.name} group", 1, x, y + 11, row.group, 32, layout.theme.muted, "end"),
+        Text(f"{row.name} group", 1, x, y + 12, row.group, SMALLEST, layout.theme.ink, "end"),
     ]
 
 

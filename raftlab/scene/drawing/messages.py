@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour, term_line, text_on_term
-from raftlab.scene.drawing.layout import Curve
+from raftlab.scene.drawing.layout import SMALLEST, Curve
 from raftlab.scene.drawing.parts import (
     arrow_shapes,
     draw_ballot,
@@ -45,7 +45,7 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
     way = layout.way(flight.source, flight.target, back=flight.back)
     stays = flight.is_slow or (flight.stays and flight.kind == "entry" and way.start_x < way.end_x)
     if stays and way.start_x <= way.end_x and not layout.groups:  # It stays left of the nodes' labels.
-        label = width_of(layout.rows[flight.target].group, 32)
+        label = width_of(layout.rows[flight.target].group, SMALLEST)
         if way.start_x == way.end_x:
             way = way._replace(start_x=way.start_x - label, in_x=way.in_x - label, out_x=way.out_x - label)
         way = way._replace(end_x=way.end_x - label)

@@ -82,6 +82,9 @@ def describe_links(walk: Walk, links: list[e.LinkChanged], position: int) -> Dra
         # We use the list of voters that the `rest` had when the partition began.
         voters = voters_of(configuration(walk.timeline.state(position), rest))
         because = _side_of_leader(cluster, away) or _side_of_rest(cluster, rest, voters)
+        inside = [event for event in links if {event.source, event.target} <= {*rest}]
+        if inside and {*sides(walk.timeline.state(position - 1))[-1]} < {*rest}:  # The largest part has only grown.
+            return Draft(_repaired(cluster, inside), sentences(_cut_off(cluster, away, rest), because))
         return Draft(_cut_off(cluster, away, rest), because)
     if len(smaller) > 1:
         text = tr("The network is in {count} parts.", count=len(smaller) + 1)
