@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.language import tr
+from raftlab.scene.details.times import with_timers
 from raftlab.scene.drawing.caption import draw_caption, draw_progress
 from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.drawing.options import draw_options, draw_options_below, options_top
@@ -77,6 +78,15 @@ def _height(picture: Picture) -> float:
     return _ABOVE + rows + GAP * len(picture.cuts) + _BELOW if rows else 0
 
 
+def _with_timers_at_nodes(scene: SlideScene) -> SlideScene:
+    """If a slide's only table has timers, put them beside their nodes. The table would take half of the height."""
+    slide, rows = scene.slide, scene.slide.sheet.rows
+    if [it.kind for it in slide.tables] != ["timers"]:
+        return scene
+    slide = replace(slide, sheet=replace(slide.sheet, rows=()))
+    return replace(scene, before=with_timers(scene.before, rows), after=with_timers(scene.after, rows), slide=slide)
+
+
 def _has_bar_in_last_row(picture: Picture) -> bool:
     return any(it.node == picture.rows[-1].name for it in picture.bars)
 
@@ -124,6 +134,7 @@ class SlideDrawing(Drawing):
         if not isinstance(scene, SlideScene):
             self._nodes = None
             return super().frame(scene)
+        scene = _with_timers_at_nodes(scene)
         slide, question = scene.slide, scene.question
         pictures = [picture for _, picture in slide.clusters] or [scene.after]
         nodes_height = max(map(_height, pictures))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -24,14 +23,12 @@ from raftlab.scene.details.nodes import (
     with_voter_roles,
     without_pale_nodes,
 )
-from raftlab.scene.sheet import Box
 from raftlab.scene.show import Show
 from raftlab.scene.story.explanations.lessons import explain_late_votes, explain_results, name_old_candidates
 
 if TYPE_CHECKING:
     from raftlab.scene.acts.director import Act
-    from raftlab.scene.picture import Check, Picture
-    from raftlab.scene.sheet import Rows
+    from raftlab.scene.picture import Check
     from raftlab.tutor.lesson import Lesson
     from raftlab.tutor.steps import LessonStep
 
@@ -84,31 +81,6 @@ def add_details(
         show.add_detail(with_check)
         if not show.has_bar_or_client():
             show.add_detail(lambda act, *_: act.changed(lambda it: replace(it, has_rows_only=True)))
-
-
-@lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
-def with_trips(picture: Picture, table: Rows) -> Picture:
-    """Return the picture with the round trips of a table."""
-    labels = {name: tr("round trip: {time}", time=it.text) for name, it in _time_bars(table).items()}
-    rows = tuple(replace(it, remark=labels.get(it.name, "")) for it in picture.rows)
-    return replace(picture, rows=rows, lit=0)  # In a highlighted column, a label would shrink.
-
-
-@lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
-def with_timers(picture: Picture, table: Rows) -> Picture:
-    """Return the picture with the timers of a table."""
-    bars = _time_bars(table)
-    rows = (
-        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=False, is_dim=False)
-        if (bar := bars.get(row.name)) and row.role != "leader" and row.status == "up"
-        else row
-        for row in picture.rows
-    )
-    return replace(picture, rows=tuple(rows))
-
-
-def _time_bars(table: Rows) -> dict[str, Box]:
-    return {row[0].text: row[1] for row in table if len(row) == 2 and row[1].look == "bar"}
 
 
 def check_and_entry(sent: MessageSent) -> str:

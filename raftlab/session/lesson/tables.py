@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.language import tr
-from raftlab.session.lesson.details import with_timers, with_trips
+from raftlab.scene.details.times import with_timers, with_trips
 
 if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
