@@ -32,6 +32,7 @@ class Task(Struct, frozen=True):
         reasons: For the name of each failure, this has the lesson's explanation.
         outcome: This function returns whether a run has reached the goal, or has failed, up to a position.
             It is None if one run isn't enough to tell this.
+        solved_slide: The solution ends with this slide. Its explanation follows.
     """
 
     allowed: tuple[str, ...]
@@ -42,6 +43,7 @@ class Task(Struct, frozen=True):
     goal: str
     reasons: dict[str, str]
     outcome: Callable[[Timeline, int], Outcome] | None
+    solved_slide: int = 0
 
 
 class Part(Struct):

@@ -777,7 +777,6 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
     [
         ("01-why-logs", "**applies** the entry", "## two-people"),
         ("02-quorum-math", "`x=2` sets the value of x to 2", "Both entries are committed"),
-        ("04-elections", "The candidate will get a border", "## two-candidates"),
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),

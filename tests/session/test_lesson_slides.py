@@ -209,7 +209,7 @@ def test_a_crown_below_a_partition_is_between_its_node_and_the_line() -> None:
 def test_the_next_leader_has_the_shortest_timer_during_the_question() -> None:
     show = parts_of("elections")[3].open().show
 
-    timers = [it.text for it in texts(LectureScreen(question_of(show))) if it.text.endswith(" ms")]
+    timers = [it.text for it in texts(LectureScreen(question_of(show))) if it.text.endswith(" ms left")]
 
     assert timers.index(min(timers)) == 2  # n1 has no timer, so this is n4.
     assert "n4 becomes the leader of term 2." in [it.sentence for it in show.beats]
@@ -278,18 +278,18 @@ def test_a_teacher_solves_a_task_with_its_own_entry_and_without_terms() -> None:
 
 
 @pytest.mark.parametrize(("keys", "is_solved"), [("2cw", True), ("2c", False), ("w", False)])
-def test_a_teacher_hears_whether_a_task_is_solved_and_then_sees_the_solution(keys: str, is_solved: bool) -> None:
+def test_a_teacher_hears_whether_a_task_is_solved_and_sees_the_solution_only_if_not(keys: str, is_solved: bool) -> None:
     it = Presenter([replace(part, player=None) for part in parts_of("why-logs") if part.name == "break-one"])
     for key in keys:
         it.press(key)
-    while ("PageDown", "show a solution") not in it.view().keys:
-        it.press("pagedown")
-    it.player.finish()
+    to_verdict(it)
     assert (it.view().scene.sentence == "You have reached the goal.") == is_solved
+    assert (("PageDown", "show a solution") in it.view().keys) != is_solved
 
     it.press("pagedown")
 
-    assert it.view().scene.sentence == "n3 crashes."
+    explanation = paragraphs(open_lesson("why-logs")[1].steps["break-one"].right)[0]
+    assert explanation.startswith(it.view().scene.sentence) if is_solved else it.view().scene.sentence == "n3 crashes."
     assert "Write a value" not in it.part.notes
 
 
@@ -382,6 +382,14 @@ def step_of(lesson: str, step: str) -> Presenter:
     return Presenter([replace(part, player=None) for part in parts_of(lesson) if part.name == step])
 
 
+def to_verdict(it: Presenter) -> Presenter:
+    """Go to the end of a try. If the try is decided, go on to its verdict."""
+    it.player.go_to_end()
+    if it.offers.verdict():
+        it.press("pagedown")
+    return it
+
+
 def words_at(lesson: str, step: str, sentence: str) -> str:
     it = step_of(lesson, step)
     it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if sentence in beat.sentence))
@@ -395,10 +403,8 @@ def test_a_teacher_starts_an_election_on_a_chosen_node() -> None:
     it.press("4")
     assert ("e", "election") in it.view().keys
     it.press("e")
-    it.player.finish()
-    it.player.go_to_end()
 
-    assert it.view().scene.sentence == "You have reached the goal."
+    assert to_verdict(it).view().scene.sentence == "You have reached the goal."
 
 
 @pytest.mark.parametrize(
@@ -614,7 +620,9 @@ def test_the_question_of_a_lesson_does_not_read_like_a_caption_of_the_first_pict
 def test_the_label_of_the_last_bar_keeps_its_distance_from_the_table() -> None:
     it = step_of("split-votes", "own-range")
     it.player.go_to_end()
-    found = {text.text: box(text) for text in texts(it.view())}
+    scene = it.view().scene
+    with_table = replace(scene, slide=replace(scene.slide, tables=()))  # Now the timers stay in their table.
+    found = {text.text: box(text) for text in texts(LectureScreen(with_table))}
 
     assert found["The time until each election timer runs out"][1] - found["3 of 5 votes"][3] > 12
 
@@ -717,7 +725,7 @@ def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
 
 @pytest.mark.parametrize(("number", "has_failed"), [("1", False), ("2", True)])
 def test_a_teacher_hears_that_a_try_hasnt_reached_the_goal(number: str, has_failed: bool) -> None:
-    assert ("Your try has failed." in words_on(after_cutting_off(number).view())) == has_failed
+    assert ("Your try has failed." in words_on(to_verdict(after_cutting_off(number)).view())) == has_failed
 
 
 def after_keys(lesson: str, step: str, keys: str) -> Presenter:
@@ -748,11 +756,15 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
         ("exactly-once", "safe-command", "vote pagedown pagedown pagedown w", "Your condition was false"),
         ("uses", "token", "vote pagedown pagedown pagedown w end w", "You have reached the goal."),
         ("joint-consensus", "write-new", "1 / end ?", "This try is over."),
+        ("joint-consensus", "write-new", "x", "but n1 must keep only the old list"),
         ("exactly-once", "safe-command", "w", "During the vote, press w"),
     ],
 )
 def test_the_verdict_about_a_teachers_try_fits_the_task(lesson: str, step: str, keys: str, words: str) -> None:
-    assert words in words_on(after_keys(lesson, step, keys).view())
+    it = after_keys(lesson, step, keys)
+    is_answer_to_key = words.startswith(("This t", "During"))
+
+    assert words in words_on((it if is_answer_to_key else to_verdict(it)).view())
 
 
 @pytest.mark.parametrize("keys", ["c", "w", "1 c", "1 z", "1 e", "3 w"])
@@ -774,25 +786,43 @@ def test_a_try_ends_with_the_picture_that_decides_it() -> None:
     it = after_keys("split-votes", "elect-n3", "3 e")
 
     assert it.player.current_beat.kind == "elect.win"
-    assert "n3 becomes the leader" in it.view().heading
+    assert "n3 becomes the leader" in it.view().scene.sentence
+
+
+def test_page_up_leads_from_the_verdict_to_the_picture_that_decides_it() -> None:
+    it = to_verdict(after_keys("split-votes", "elect-n3", "3 e"))
+
+    it.press("pageup")
+
+    assert "n3 becomes the leader" in it.view().scene.sentence
+
+
+def test_one_view_judges_a_try_only_once() -> None:
+    it, calls = after_keys("quorum-math", "stop-it", "3 c"), list[int]()
+    judge = it.part.task.outcome
+    it.part.task = replace(it.part.task, outcome=lambda timeline, last: calls.append(last) or judge(timeline, last))
+
+    it.view()
+
+    assert len(calls) == 1
 
 
 @pytest.mark.parametrize(
-    ("lesson", "step", "keys", "heading"),
+    ("lesson", "step", "keys", "sentence"),
     [
         ("commit", "crash-it-now", "w pagedown pagedown 1 c", "Leader n1 crashes."),
         ("joint-consensus", "three-enough", "/ 4 5 enter end w", "n3 sends `x=2`, but only n1 and n2 can answer."),
     ],
 )
-def test_no_later_election_comes_before_the_verdict(lesson: str, step: str, keys: str, heading: str) -> None:
+def test_no_later_election_comes_before_the_verdict(lesson: str, step: str, keys: str, sentence: str) -> None:
     it = after_keys(lesson, step, keys)
 
     assert it.offers.verdict()
-    assert it.view().heading.removesuffix(" Your try has failed.") == heading
+    assert it.view().scene.sentence == sentence
 
 
 def test_a_failure_has_its_reason_in_large_letters_and_no_status_of_the_cluster() -> None:
-    view = after_keys("commit", "crash-it-now", "w").view()
+    view = to_verdict(after_keys("commit", "crash-it-now", "w")).view()
 
     assert view.heading == "Your try has failed."
     assert view.scene.sentence == "Too late: another node already knows that entry 2 is committed."
@@ -870,7 +900,7 @@ def test_the_notice_about_a_replaced_partition_hides_no_caption_of_a_task() -> N
     it = after_keys("joint-consensus", "write-new", "1 /")
 
     assert "Your partition replaces" in words_on(it.view())
-    assert "The goal was: " in words_on(it.view())
+    assert it.view().scene.reason in words_on(it.view())
 
 
 def test_a_partition_line_crosses_no_label_of_a_bar() -> None:
@@ -1059,3 +1089,48 @@ def test_the_arrow_of_a_teachers_entry_ends_before_the_label_of_a_voter() -> Non
     label = next(it for it in texts(it.view()) if it.key == "n2 group")
 
     assert max(x for it in arrows for x in it.points[::2]) < box(label)[0]
+
+
+def test_each_of_two_candidates_has_a_bar_for_the_old_and_for_the_new_voters() -> None:
+    words = words_at("joint-consensus", "exam-removed", "can't win")
+
+    assert all(f"{it}: 1 of 3 old voters" in words and f"{it}: 0 of 3 new voters" in words for it in ("n1", "n2"))
+
+
+def test_the_last_row_can_read_which_list_a_voter_is_in() -> None:
+    shown = texts(LectureScreen(first_scene("joint-consensus", "one-two-four")))
+
+    assert {(it.size, it.colour) for it in shown if it.text == "old voter"} == {(36, DARK.ink)}
+
+
+def test_a_partition_that_only_brings_a_node_back_says_so_first() -> None:
+    it = step_of("joint-consensus", "write-new")
+    first = it.player.show.sheets[it.part.task.last_slide + 1]
+
+    assert (first.sentence, first.reason) == ("n2 reaches n3, n4 and n5 again.", "n1 is cut off from the others.")
+
+
+@pytest.mark.parametrize("step", ["leader-crashes", "exam-refused"])
+def test_the_timers_leave_room_for_large_nodes_and_options_during_a_vote(step: str) -> None:
+    shown = texts(LectureScreen(question_of(step_of("elections", step).player.show)))
+
+    assert min(it.size for it in shown if it.key.startswith("option") or it.text == "n2") >= 36
+
+
+def test_a_slide_explains_the_border_of_a_candidate_only_if_it_shows_one() -> None:
+    show = step_of("elections", "first-leader").player.show
+
+    (number,) = (at for at, it in enumerate(show.beats) if "border" in it.sentence + it.reason)
+
+    assert show.act(number).end.row("n1").role == "candidate"
+
+
+def test_a_teacher_sees_the_commit_before_a_crash_that_comes_after_it() -> None:
+    it = step_of("commit", "until-done")
+    it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if "gets confirmations" in beat.sentence))
+
+    it.press("1")
+    assert it.view().scene.sentence == "n1 commits `x=1`."
+    it.press("c")
+
+    assert it.view().message.startswith("Just before that: n1 commits x=1.")

@@ -44,6 +44,7 @@ class Slide(Struct, frozen=True):
         earlier: This sentence of the previous slide stays above the sheet's sentence, which needs it.
         is_bold: If true, the sentence is bold in the lesson. On the slide, it is golden.
         is_still: If true, the slide doesn't continue the animation of the slide before.
+        is_inside_step: If true, the picture shows only the first part of a node's step.
         tables: The sheet's rows and the `values` come from these tables.
     """
 
@@ -58,6 +59,7 @@ class Slide(Struct, frozen=True):
     waiting: tuple[Flying, ...] = ()
     is_still: bool = False
     is_bold: bool = False
+    is_inside_step: bool = False
     lead_in: str = ""
     earlier: str = ""
     values: Values | None = None
@@ -96,6 +98,9 @@ class SlideShow(SheetShow):
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:
         return self.slides[number].moment
+
+    def is_inside_step(self, number: int) -> bool:
+        return self.slides[number].is_inside_step and number + 1 < len(self.slides) and self._goes_on(number + 1)
 
     def _goes_on(self, number: int) -> bool:
         """Return whether a slide continues the animation of the previous slide."""

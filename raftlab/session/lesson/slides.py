@@ -79,6 +79,7 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         slides.append(replace(asked, question=question, items=_parts_of_question(play, solved=False)))
     run = _solution(show)
     slides += run
+    task = task and replace(task, solved_slide=len(slides) - 1)
     if task and show.board and (rows := play.boards[-1].choices_on_slide()):
         slides[task.last_slide] = Slide(Sheet(slides[task.last_slide].sheet.sentence, rows=rows), is_still=True)
     page = _page(show)
@@ -260,6 +261,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     slide = Slide(
         Sheet(beat.sentence, beat.reason, act=act), title, moment, lead_in=story.lead_in(number), tables=tables
     )
+    slide = replace(slide, is_inside_step=story.is_inside_step(number))
     return with_tables(slide, story.timeline, pictured, has_room_for_values=has_room)
 
 
@@ -278,7 +280,8 @@ def _page(show: LessonShow) -> Slide:
         heading = slide.sheet.rows[:1] if len(show.play.step.tables) == 1 else ()
         slide = Slide(Sheet(rows=heading + rows), clusters=clusters)
     if board and not board.act and not _repeats_nodes(board, slide.sheet.act):
-        slide = replace(slide, sheet=replace(board, act=slide.sheet.act))
+        tables = tuple(it for it in slide.tables if it.kind != "timers")  # The board's rows must not go to the nodes.
+        slide = replace(slide, sheet=replace(board, act=slide.sheet.act), tables=tables)
     act, waiting = slide.sheet.act, show.players[0].show.waiting if slide.moment else ()
     if act and any(it.stays and (act.end.check or it.text == HEARTBEAT) for it in act.flights):
         waiting = tuple(Flying(it, STAYS_AT) for it in act.flights)  # The explanation is about these messages.

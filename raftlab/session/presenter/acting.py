@@ -71,7 +71,7 @@ class TeacherAction:
         if self._offers.open_task():  # The next action must hit the very state that the students see.
             player.show.join_majorities()
         if (outcome := self._offers.outcome()) and outcome.position is not None:
-            player.show.end_at(outcome.position)  # The verdict is the last picture of a try.
+            player.show.end_at(outcome.position)  # The verdict follows the beat that decides the try.
         if self.skipped:  # After two quick keys, the students haven't read that beat.
             reply.message = tr("Just before that: {quotation}", quotation=self.skipped)
 

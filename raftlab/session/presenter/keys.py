@@ -15,6 +15,7 @@ BLACK: Final = ("b", ".")
 HELP: Final = ("?", "h")
 
 GO_ON: Final = ("PageDown", tr("go on"))
+SHOW_SOLUTION: Final = ("PageDown", tr("show a solution"))
 CRASH: Final = ("c", tr("crash"))
 RESTART: Final = ("r", tr("restart"))
 PAUSE: Final = ("z", tr("pause"))

@@ -7,12 +7,11 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.commands import Crash, Partition, Propose, Restart
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
-from raftlab.language import sentences, tr, tr_as
+from raftlab.language import tr, tr_as
 from raftlab.scene.lecture.screens import Key
 from raftlab.scene.reach import has_majority, longer_logs, members, sides
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.status import why_request_waits
-from raftlab.session.lesson.slide_texts import sentences_of
 from raftlab.session.presenter.keys import (
     COMMAND_HINTS,
     CRASH,
@@ -22,6 +21,7 @@ from raftlab.session.presenter.keys import (
     REPAIR,
     RESTART,
     RUN_AGAIN,
+    SHOW_SOLUTION,
     UNDO,
     WRITE,
 )
@@ -135,15 +135,10 @@ class Offers:
         task, lane = self.open_task(), self.player.lane
         return task.outcome(lane.timeline, lane.position) if task and task.outcome and self.player.has_acted else None
 
-    def verdict(self) -> tuple[str, str, str] | None:
-        """If the picture is the end of a decided try, return words for the top line, a sentence and a reason."""
-        task, outcome = self.open_task(), self.outcome() if self.player.at_end else None
-        if not task or not outcome or outcome.position is None:
-            return None
-        if outcome.is_solved:
-            return "", tr("You have reached the goal."), tr("The goal was: {text}", text=task.goal)
-        first, *rest = sentences_of(task.reasons[outcome.failure]) or [""]
-        return tr("Your try has failed."), first, sentences(*rest)
+    def verdict(self) -> Outcome | None:
+        """If the picture is the end of a decided try, return the try's outcome."""
+        outcome = self.outcome() if self.player.at_end else None
+        return outcome if outcome and outcome.position is not None else None
 
     def _forbidden(self) -> dict[str, str]:
         """Return the key and the name of each action that an open task doesn't allow."""
@@ -242,9 +237,7 @@ class Offers:
             # During the vote, the call for hands needs the bottom line.
             return () if player.scene().calls_for_hands else (("PageDown", tr("start the vote")),)
         solution_follows = player.at_end if player.has_acted else player.beat == task.last_slide
-        go_on = ("PageDown", tr("show a solution")) if solution_follows else GO_ON
-        if self.verdict():
-            return (UNDO, go_on)
+        go_on = SHOW_SOLUTION if solution_follows else GO_ON
         if player.has_acted and task.offered:
             is_same = self._next_offered(task) in self._sent()
             return (("w", tr("send the command again") if is_same else tr("send the next command")), UNDO, go_on)

@@ -1,7 +1,8 @@
-"""The bottom layer plays the beats of the current part. Two more layers end a series of the teacher's actions.
+"""The bottom layer plays the beats of the current part. Three more layers end a series of the teacher's actions.
 
 The last beat of an action says what PageDown does next, unless a `NextActionQuestion` comes first. PageDown does the
 planned action, if there is one. Otherwise it returns to the prepared steps. A live part ends with its `PartRule`.
+A try at a task ends with its `Verdict`.
 """
 
 from __future__ import annotations
@@ -18,8 +19,22 @@ from raftlab.scene.picture import COLUMNS
 from raftlab.scene.reach import has_majority
 from raftlab.scene.sheet import Sheet
 from raftlab.session.lesson.shown_position import position_on_screen
+from raftlab.session.lesson.slide_texts import sentences_of
 from raftlab.session.presenter.acting import PlannedCut, TeacherAction
-from raftlab.session.presenter.keys import BACK, COMMAND_HINTS, COMMAND_KEYS, CRASH, CUT, ELECT, HELP, NEXT, UNDO, WRITE
+from raftlab.session.presenter.keys import (
+    BACK,
+    COMMAND_HINTS,
+    COMMAND_KEYS,
+    CRASH,
+    CUT,
+    ELECT,
+    GO_ON,
+    HELP,
+    NEXT,
+    SHOW_SOLUTION,
+    UNDO,
+    WRITE,
+)
 from raftlab.session.presenter.layer import Layer
 from raftlab.session.presenter.offers import has_dashed_entry, has_keys_for
 from raftlab.session.presenter.part_list import PartList
@@ -27,8 +42,10 @@ from raftlab.session.real_player import RealPlayer
 
 if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
+    from raftlab.session.lesson.outlook import Outcome
     from raftlab.session.part import Task
     from raftlab.session.player import Player
+    from raftlab.session.presenter import Presenter
 
 _NODE_FIRST: Final = tr(
     "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
@@ -40,6 +57,8 @@ _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 _HOW_TO_UNDO: Final = tr("The Home key undoes your actions.")
 _TRY_COMMAND: Final = tr("During the vote, press w to try the highlighted command.")
+_OWN_SOLUTION: Final = tr("We start again, with the lesson's own solution.")
+_OWN_PICTURE: Final = tr("The picture now shows the lesson's own solution.")
 _RULE_OFF: Final = ("o", tr("rule off"))
 
 
@@ -97,7 +116,10 @@ class Story(Layer):
         elif player.next():
             return
         elif task := presenter.offers.open_task():
-            self._show_solution(task)
+            if outcome := presenter.offers.verdict():
+                presenter.layers.append(Verdict(presenter, task, outcome))
+            else:
+                self.end_try(task, is_solved=False)
         elif player.has_acted and presenter.offers.next_question():
             presenter.layers.append(NextActionQuestion(presenter))
         elif player.has_acted:
@@ -105,13 +127,16 @@ class Story(Layer):
         else:
             self._end_actions()
 
-    def _show_solution(self, task: Task) -> None:
-        player = self.presenter.player
+    def end_try(self, task: Task, *, is_solved: bool) -> None:
+        """Show the lesson's solution. After a successful try, skip the solution, and show its explanation."""
+        presenter, player = self.presenter, self.presenter.player
         player.leave_actions()
-        player.go(task.last_slide)
+        player.go(task.solved_slide if is_solved else task.last_slide)
         player.reveal()  # This skips a vote on the task's commands.
-        player.next()
-        self.presenter.reply.message = tr("We start again, with the lesson's own solution.")
+        if player.next():
+            presenter.reply.message = _OWN_PICTURE if is_solved else _OWN_SOLUTION
+        else:
+            presenter.leave_forwards()
 
     def go_on_after_action(self) -> None:
         """Do the next planned action. Without one, show a live part's rule, or end the teacher's actions."""
@@ -244,20 +269,16 @@ class Story(Layer):
     def _task_view(self, scene: Scene, task: Task) -> LectureScreen:
         """Return the picture of a task. A message goes into the top line, so that it hides no goal and no reason."""
         offers, player = self.presenter.offers, self.presenter.player
-        heading, failed = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD, ""
-        if verdict := offers.verdict():
-            is_status = player.current_beat.is_about("stays")  # The cluster's status doesn't explain a verdict.
-            heading, failed = "" if is_status else scene.sentence, verdict[0]
-            scene = replace(scene, sentence=verdict[1], reason=verdict[2])
-            if is_status and has_majority(player.state()) and not offers.is_network_cut():
-                scene = replace(scene, before=replace(scene.before, bars=()), after=replace(scene.after, bars=()))
-        elif player.at_end and offers.outcome():
+        heading, hints = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD, offers.task_hints(task)
+        outcome = offers.outcome() if player.at_end else None
+        if outcome and outcome.position is not None:
+            hints = (UNDO, GO_ON)
+        elif outcome:
             heading = sentences(tr("The task isn't solved yet."), _HOW_TO_UNDO)
             scene = replace(scene, reason=tr("Goal: {text}", text=task.goal))
         elif task.offered and scene.lit is not None:
             heading = _TRY_COMMAND
-        heading = sentences(self.presenter.reply.message or heading, failed)
-        return LectureScreen(scene, heading=heading, keys=offers.task_hints(task))
+        return LectureScreen(scene, heading=self.presenter.reply.message or heading, keys=hints)
 
     def _offers_comparison(self) -> bool:
         """Return whether a scenario has ended, and `o` can show it without its rule."""
@@ -289,6 +310,33 @@ class Story(Layer):
         is_rule = bool(rule) and scene.sentence == rule
         message = _UNDONE if is_rule and reply.undone else reply.message
         return LectureScreen(scene, heading=heading, keys=hints, message=message, is_rule=is_rule)
+
+
+class Verdict(Layer):
+    """Says whether a try has solved its task. The students have just seen the beat that decides this."""
+
+    def __init__(self, presenter: Presenter, task: Task, outcome: Outcome) -> None:
+        super().__init__(presenter)
+        self._task, self._outcome = task, outcome
+
+    def press(self, key: str) -> None:
+        self.close()
+        if key in NEXT:
+            self.presenter.story.end_try(self._task, is_solved=self._outcome.is_solved)
+        elif key not in BACK:  # The verdict is no beat of the player, so the player must not go back.
+            self.presenter.story.press(key)
+
+    def view(self) -> LectureScreen:
+        scene, player, task = self.presenter.story.scene(), self.presenter.player, self._task
+        is_status = player.current_beat.is_about("stays")  # The cluster's status doesn't explain a verdict.
+        if is_status and has_majority(player.state()) and not self.presenter.offers.is_network_cut():
+            scene = replace(scene, before=replace(scene.before, bars=()), after=replace(scene.after, bars=()))
+        if self._outcome.is_solved:
+            sentence, reason = tr("You have reached the goal."), tr("The goal was: {text}", text=task.goal)
+            return LectureScreen(replace(scene, sentence=sentence, reason=reason), keys=(UNDO, GO_ON))
+        first, *rest = sentences_of(task.reasons[self._outcome.failure]) or [""]
+        scene = replace(scene, sentence=first, reason=sentences(*rest))
+        return LectureScreen(scene, heading=tr("Your try has failed."), keys=(UNDO, SHOW_SOLUTION))
 
 
 class NextActionQuestion(Layer):
