@@ -192,6 +192,8 @@ def _stuck(known: Evidence) -> list[str]:
     timed_out = {it.node for it in firsts if not history.first("started", it.node, it.first.at_us + 1)}
     still_slow = {it.node for it in known.outcomes if it.has("still_slow")}
     behind = {it.node for it in known.outcomes if it.has("snapshot") and it.addresses.is_last_update} & failing
+    if any(it.kind == "snapshot-slow" for it in known.outcomes):
+        behind = failing
     return sorted((timed_out | still_slow | behind) - {*known.ending.down})
 
 

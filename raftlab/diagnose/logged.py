@@ -71,6 +71,7 @@ class Logged(Struct, frozen=True):
     full: str = ""  # The disk is full.
     write_fails: str = ""  # A write to the Raft log ends with an I/O error.
     read_only: str = ""  # The file system is read-only.
+    at_start: str = ""  # The node finds this disk error during its start.
     size_limit: str = ""  # A file has reached the size limit of the process.
     ran_out: str = ""  # The process can't open more files.
     signal: str = ""  # The signal that has ended the process, such as "SIGABRT".

@@ -9,7 +9,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "killed-then-locked-repaired", "empty-cluster-restarted", "late-mount-repaired", "wrong-host-name",
 "wrong-token-restored", "second-starts-wrong-flag", "cut-off-in-turn", "defrag-fills-disk", "read-only-starts",
 "downgrade-changes-default", "dns-server-gone", "full-disk-then-restore", "dns-after-add",
-"full-disk-then-wiped", "two-wrong-host-names", "two-replaced", "address-gone" and "disk-stays-slow" have other paths.
+"full-disk-then-wiped", "two-wrong-host-names", "two-replaced", "address-gone", "disk-stays-slow",
+"read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
 from __future__ import annotations
@@ -86,6 +87,12 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("only-warnings-with-restart", "dc7a4b probably crashed", "was running, but"),
         ("address-gone", "has the address `10.9.9.9`", "Correct the setting"),
         ("disk-stays-slow", "n1's disk is still slow at 12:47:39", "Before this trouble"),
+        (
+            "read-only-after-kill",
+            "n2 could not start, because its file system was read-only",
+            "Leader n2's file system",
+        ),
+        ("snapshot-never-arrives", "Perhaps n3 still can't serve clients", "lease grant"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

@@ -53,7 +53,7 @@ signs:
     - '(?P<from_leader>tocommit)\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
   already-bootstrapped: ['has already been bootstrapped']
-  disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', '(?P<write_fails>failed to save Raft hard state)…input/output error', 'no space left on device|(?P<read_only>read-only file system)|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
+  disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', '(?P<write_fails>failed to save Raft hard state)…input/output error', '(?P<at_start>cannot access data directory)…(?P<read_only>read-only file system)', 'no space left on device|(?P<read_only>read-only file system)|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']
   no-memory: ['cannot allocate memory|out of memory']
   memory-fault: ['^fatal: (?P<error>fatal error: fault)(?P<in_bolt> \(in bolt\))?']
@@ -161,7 +161,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: &status etcdctl --endpoints=EACH_NODE endpoint status -w table  # `--cluster` fails if there is no leader.
       reason: This command changes nothing. It shows the leader, the terms and the alarms.
     - &all-files
-      text: "{?has_log_files}Give raftlab the log files of all nodes. Each file must include the same 5 minutes."
+      text: "{?has_log_files}If you haven't done so yet, give raftlab the log files of all nodes. Each file must include the same 5 minutes."
   leader-unknown:
     - text: Check whether the cluster has a leader now.
       command: *status
@@ -317,7 +317,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?was_restored}If you rebuild the cluster, move `member/snap` away on {with_bad_database}."
       wipes: true
       reason: "At the next start, etcd makes a new database if the WAL still has all entries. This database lacks the keys of any earlier restore."
-    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. After that, use the following quick way only if you know that nobody has ever restored this cluster. Otherwise go to the next step. For the quick way, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
+    - text: "{?!was_restored}If you rebuild the cluster, first move `member/snap` away on {with_bad_database}. After that, there is a quick way that needs no snapshot. Use it only if you know that nobody has ever restored this cluster. Otherwise go to the next step. For the quick way, start the nodes together. Check that a majority runs, and that the running nodes have the same hash and your oldest unchanged keys. If a check fails, stop all nodes again. If all checks pass, remove each node that is still down, add it again, and start the clients."
       wipes: true
       skips_through: restart-watchers
       command: etcdctl endpoint hashkv --cluster
@@ -392,7 +392,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a node without the old data became the leader, other WALs can end with its writes. To find these writes, also list that node's WAL alone."
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. Did a node lose its data and then become the leader? In that case, the last writes in the other WALs can come from this leader. To recognize them, also run the command for this node alone."
           reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, run the command once for each directory. Keep `--last`, because `--after` can skip writes here. Save the commands in `writes.sh`. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
@@ -1128,9 +1128,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
     - text: "{?cannot_commit}{?!is_second_voter}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
-    - text: "{?cannot_commit}{?is_second_voter}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
+    - text: "{?cannot_commit}{?is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`."
-    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. The steps for a rebuild are further below."
+    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. The finding about the lost majority has the steps for this."
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
@@ -1366,19 +1366,19 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {<<: *keep-address, text: "{?!corrected}{?enough}{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL.", is_fallback: true}
     - text: "{?!new_address}Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table
-      reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
+      reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall, a proxy, or another machine with the same IP address.
     - text: "{?still_searches}{?!new_address}If no node leads, `member update` fails. In that case, let each node listen at the peer URL that the cluster has stored."
   snapshot-fails:
     - text: "Check whether {node} answers now, and whether its `RAFT INDEX` is close to the leader's."
       command: etcdctl endpoint status --cluster -w table
       reason: "Until {node} gets a snapshot, it can't confirm new entries. Don't stop or defragment another node in this time."
     - text: "{?cannot_connect}Check that {node} is running, and that it listens at the address in the error."
-      reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
+      reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall, a proxy, or another machine with the same IP address.
     - text: "{?!cannot_connect}Look for a proxy or a firewall that ends large transfers to {node}. Also check the bandwidth, and {node}'s disk."
       reason: "The errors `connection reset` and `unexpected EOF` mean that the connection ended too early."
   snapshot-slow:
     - text: Check the bandwidth between the nodes. If the database is large, make it smaller with `etcdctl compact --physical` and `etcdctl defrag`.
-      risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`."
+      risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`. If another node is already missing, this can stop all writes."
   learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?!promoted}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Check whether a later try of this membership change has succeeded. If so, don't repeat the change.", command: etcdctl member list -w table}

@@ -196,7 +196,7 @@ advice:
       risk: "Risk: if this step leaves no majority running, nobody can write until you start enough nodes."
   leader-lost:
     - text: "{?log_is_missing}Also give raftlab the log file of {node}."
-    - {text: "{?still_slow}Send the clients to the other nodes. Then check whether {node}'s disk hangs.", command: iostat -x 1 5; dmesg | tail, reason: "raftlab doesn't know the cause. But a hanging disk can stop both heartbeats and requests."}
+    - {text: "{?still_slow}Send the clients to the other nodes. Then check {node}'s disk and its network.", command: iostat -x 1 5; dmesg | tail; sar -n DEV 1 5, reason: "raftlab doesn't know the cause. But a hanging disk or an overloaded network can delay both heartbeats and requests."}
     - text: "Check {node}'s network, CPU and disk at {time} and shortly before."
     - text: "{?lost_majority}Check the other nodes, too: {node} got too few answers from them."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]

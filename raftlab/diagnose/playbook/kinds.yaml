@@ -320,6 +320,7 @@ disk-error:
   traits: [stops-again, cleanup-matters]
   headline:
     - "{?full}{node}'s disk was full."
+    - "{?at_start}{node} could not start, because its file system was read-only."
     - "{?read_only}Leader {node}'s file system was read-only, and {new_leader} became the leader."
     - "{?read_only}{node}'s file system was read-only."
     - "{?write_fails}Leader {node} could not write to its disk, and {successor} replaced it."
@@ -1010,8 +1011,8 @@ majority-lost:
     - "{?is_untimed}This began at {time} or later. Nobody could write until at least {back.time}."
     - "{?is_untimed}This began at {time} or later."
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
-    - "{?back_by_force}From about {time} on, nobody could write. {back} started its own cluster {length} later."
-    - "{?back.restored}From about {time} on, nobody could write. {back} started from a restored snapshot {length} later."
+    - "{?back_by_force}From about {time} on, nobody could write for at least {length}. Then {back} started its own cluster."
+    - "{?back.restored}From about {time} on, nobody could write for at least {length}. Then {back} started from a restored snapshot."
     # A node can run without answering, and a node without a log file can be down. So a start doesn't prove the end.
     - "{?stays_without_leader}{?back}From about {time} on, nobody could write. The files show no new leader after that."
     - "From about {time} on, nobody could write for at least {length}.{?back}"
@@ -1724,6 +1725,7 @@ revision-back:
   steps: *error-steps
 snapshot-slow:
   headline: "{node} needed a long time to send a copy of its database."
+  effect: "At {time}, the copy was still on its way. It goes to a backup, or to a node that has fallen behind. Such a node can't catch up without it."
   steps: *line-steps
 client-expired:  # A port scan doesn't cause this error, so one log line is enough.
   traits: [refuses-clients]
