@@ -41,7 +41,7 @@ beats:
     why: "To commit `x=2`, s1 needs such an entry. In etcd, a new leader adds one at once."
   - see: entry.can
     say: "s1 commits `y=4`. This also commits `x=2`."
-    why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."
+    why: "A majority has this entry of s1's own term. No node without it can win an election."
   - {at: 850ms, say: "Leader s1 crashes.", why: "This time, s1 has committed `x=2`."}
   - {at: 900ms, say: "s5 restarts, and the partition ends.", why: "s5 still has `x=3` from term 3. It doesn't know about term 4."}
   - message: [s4, s5]
