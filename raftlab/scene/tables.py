@@ -54,6 +54,8 @@ class Table(Struct, frozen=True):
         names = [tr("you") if it == "you" else it for it in self.names]
         if self.kind == "round-trips":  # A name such as "n1 in Paris" has a translation.
             names = [tr(it) for it in self.names]
+        elif self.kind == "clients":  # The same name in two rows would look like two clients.
+            names = ["" if it in names[:row] else it for row, it in enumerate(names)]
         elif self.kind == "sessions":  # The table of the clients has a row with the client's name.
             names = [tr("last applied request of {client}", client=it) for it in names]
         elif self.kind == "remembers" and not heading:
@@ -296,11 +298,9 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
         row_count, rows_above = table.names.count(name), table.names[:row].count(name)
         shown = [it for it in requests if it.first.client == name][-row_count:]
         if rows_above >= len(shown):
-            is_second = rows_above == 1 and row_count == 2
-            text = tr("no second request yet") if is_second else tr("no request yet")
-            if name == "you":  # After "you", people expect a verb.
-                text = tr("haven't sent a second request yet") if is_second else tr("haven't sent a request yet")
-            yield (Box(text, "muted"),)
+            # After "you", people expect a verb.
+            text = tr("haven't sent a request yet") if name == "you" else tr("no request yet")
+            yield (Box(tr("no second request yet") if rows_above == 1 else text, "muted"),)
             continue
         request = shown[rows_above]
         command = tr("read {key}", key=request.last.text) if request.last.reads else request.last.text
@@ -318,7 +318,7 @@ def _result(request: _Request, now_us: int, timeout_us: int | None) -> Box:
         answer, took_us = Box(tr("timeout"), "bad"), timeout_us
     took_ms = took_us // 1000
     if answer is None:
-        return Box(tr("has waited {time} ms", time=took_ms) if took_ms > 0 else tr_as("request", "waits"))
+        return Box(tr("no answer for {time} ms", time=took_ms) if took_ms > 0 else tr("no answer yet"))
     if took_ms > 0:
         return Box(tr("{result} ({time} ms)", result=answer.text, time=took_ms), answer.look)
     return Box(tr("{result} (at once)", result=answer.text), answer.look)

@@ -600,7 +600,7 @@ def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:
     show.solve()
 
     assert "tea=4" in show.players[0].show.beats[0].sentence
-    assert "Bob tea=4 → n1 waits" in " ".join(box.text for row in show.tables() for box in row)
+    assert "Bob tea=4 → n1 no answer yet" in " ".join(box.text for row in show.tables() for box in row)
 
 
 def test_a_candidate_of_an_older_term_gets_no_bar_beside_the_winner() -> None:

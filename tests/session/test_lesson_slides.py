@@ -712,7 +712,7 @@ def test_the_tables_of_a_lesson_follow_a_teachers_action() -> None:
     it.player.go(0)
 
     assert it.view().scene.slide.values.of_node == {"n1": "0", "n2": "0", "n3": "0"}
-    assert "has waited" in words_on(it.view())
+    assert "no answer for" in words_on(it.view())
 
 
 @pytest.mark.parametrize(("number", "has_failed"), [("1", False), ("2", True)])
@@ -909,7 +909,7 @@ def test_a_what_if_keeps_the_lists_of_voters_free(scene: int, beat: int, keys: s
 @pytest.mark.parametrize(
     ("lesson", "sentence", "words"),
     [
-        ("commit", "n1 gets confirmations of `x=2`", "has waited 110 ms"),
+        ("commit", "n1 gets confirmations of `x=2`", "no answer for 110 ms"),
         ("commit", "n1 commits `x=2`", "done (110 ms)"),
         ("elections", "n2 and n3 vote for n1", "219 ms"),
         ("uses", "n1 commits entries 2 and 3", "= 2"),

@@ -74,9 +74,9 @@ def words(show: LessonShow) -> str:
         ("sessions: [you]", "{propose: {text: x=1, retry: 1s}}", "n3: #1"),
         ("clients: [you]", "{propose: if x==1 then x=2}", "condition false (20 ms)"),
         ("clients: [you]", "{propose: {text: x=1, node: n2}}", "x=1 → n2 refused (at once)"),
-        ("clients: [you, you]", "{propose: x=1}, {wait: 50ms}, {read: {key: x}}", "(20 ms) you read x → n1 got 1"),
-        ("clients: [you, you]", "{wait: 1ms}", "you haven't sent a request yet you haven't sent a second request yet"),
-        ("clients: [Bob, Bob]", "{wait: 1ms}", "Bob no request yet Bob no second request yet"),
+        ("clients: [you, you]", "{propose: x=1}, {wait: 50ms}, {read: {key: x}}", "(20 ms) read x → n1 got 1"),
+        ("clients: [you, you]", "{wait: 1ms}", "you haven't sent a request yet no second request yet"),
+        ("clients: [Bob, Bob]", "{wait: 1ms}", "Bob no request yet no second request yet"),
         ("sessions: [you]", "{propose: {text: add x 4, retry: 1s}}", "n3: #1 (result 4)"),
         ("clients: [you], timeout: 15ms", "{propose: x=1}", "timeout (15 ms)"),
     ],
@@ -85,7 +85,7 @@ def test_a_table_shows_the_result_only_after_the_picture(tables: str, actions: s
     show = LessonShow(play(tables, actions))
     before = words(show)
     show.watch()
-    assert words(show) == before or "→ n1 waits" in words(show)
+    assert words(show) == before or "→ n1 no answer yet" in words(show)
     show.finish()
     assert expected in words(show)
 
@@ -177,8 +177,8 @@ def watched(lesson: str, step: str) -> LessonShow:
 @pytest.mark.parametrize(
     ("lesson", "step", "kind", "expected"),
     [
-        ("reads", "old-answer", "entry.commit", "Alice x=2 → n2 waits"),
-        ("reads", "old-answer", "read.ask", "Bob read x → n1 waits"),
+        ("reads", "old-answer", "entry.commit", "Alice x=2 → n2 no answer yet"),
+        ("reads", "old-answer", "read.ask", "Bob read x → n1 no answer yet"),
         ("joint-consensus", "swap", "conf.joint", "voters: old n1 n2 n3, new n3 n4 n5"),
         ("joint-consensus", "swap", "conf.new", "voters: old n1 n2 n3, new n3 n4 n5"),
     ],
