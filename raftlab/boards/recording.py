@@ -174,9 +174,11 @@ class Recording(Board, frozen=True):
         cursor = self._places().index(self.at)
         # A small screen has no room for the picture, so the sentence repeats each node's role and term.
         nodes = (tr("{name}: {role}, term {term}", name=it.name, role=_role(it), term=it.term or 0) for it in line.rows)
-        files = tr("You see the main lines of all log files. Press 1, 2, … to see only one file.")
+        files = tr("You see the main lines of all log files. You can choose one file (`1`, `2`, …).")
         if self.only:
-            files = tr("You see the main lines of {node}'s log file. Press 0 to see all files.", node=self.only)
+            files = tr(
+                "You see the main lines of {node}'s log file. You can go back to all files (`0`).", node=self.only
+            )
         return Sheet(" · ".join(nodes), files, tuple(rows), cursor, act, tuple(moves))
 
     def _places(self) -> list[int]:

@@ -44,6 +44,7 @@ class Browser(Struct):
     height: int = 900
     is_dark: bool = False
     is_calm: bool = False
+    is_touch: bool = False
     site: str = ""
     can_store: bool = True
     storage: dict[str, str] = {}
@@ -61,6 +62,11 @@ class Browser(Struct):
     def is_phone(self) -> bool:
         """Whether the page has room for only one column."""
         return self.width < _PHONE_PX
+
+    @property
+    def has_keys(self) -> bool:
+        """Whether the reader probably has a keyboard."""
+        return not (self.is_phone or self.is_touch)
 
 
 class Page:

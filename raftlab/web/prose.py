@@ -26,7 +26,7 @@ def prose(text: str) -> Iterator[Element]:
 
 def without_keys(text: str) -> str:
     """Remove each key in brackets: 'Press "Watch" (`enter`)' becomes 'Press "Watch"'."""
-    return re.sub(r"\s?[(（]`(.|enter|space)`[)）]", "", text)  # not translated
+    return re.sub(r"\s?[(（]`(.|enter|space)`(, `2`, …)?[)）]", "", text)  # not translated
 
 
 def inline(line: str) -> list[Child]:

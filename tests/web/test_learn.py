@@ -342,6 +342,21 @@ def test_a_phone_names_no_keys():
     assert "keyless" in Learner("commit", width=390).view.attributes["class"]
 
 
+def test_a_wide_touch_screen_names_no_keys():
+    assert 'Press "Watch", and' in Learner("elections", is_touch=True).view.text
+    assert "F5" not in Reader("#/watch/figure-8", is_touch=True).view.text
+
+
+def test_a_touch_screen_names_no_keys_for_a_missing_answer():
+    learner = Learner("elections", is_touch=True)
+    while not learner.play.choices:
+        learner.press("enter")
+
+    learner.send({"key": "enter"})
+
+    assert "Choose an answer first." in learner.view.text
+
+
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_no_lesson_names_a_button_only_by_its_key(language):
     texts = (without_keys(it.read_text("utf-8")) for it in data_path("lessons").glob(f"*/text.{language}.md"))

@@ -240,7 +240,7 @@ class LessonControls:
             self._next_step()
         elif play.choices:
             if self.choice < 0:
-                self.message = tr("Choose an answer first: press its number, or ↓.")
+                self.message = tr("Choose an answer first (`1`, `2`, …).")
             else:
                 self.answer(play.choices[self.choice].name)
         elif play.asks_number:

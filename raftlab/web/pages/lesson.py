@@ -1,7 +1,7 @@
 """The page of one lesson, with its text and questions beside its pictures.
 
 Lesson texts name the keys of the terminal app. So each button shows its key from that app, and reacts to this key.
-A phone shows no keys, so a text must also name the button or its action.
+A touch screen shows no keys, so a text must also name the button or its action.
 """
 
 from __future__ import annotations
@@ -135,7 +135,7 @@ class LessonPage(Page):
     # -- the text -----------------------------------------------------------------------------------------------------
 
     def _for_screen(self, text: str) -> str:
-        return without_keys(text) if self._browser.is_phone else text
+        return text if self._browser.has_keys else without_keys(text)
 
     def _prose(self, text: str) -> Iterator[Element]:
         return prose(self._for_screen(text))
@@ -187,7 +187,7 @@ class LessonPage(Page):
                     "p", tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)
                 )
         name = f"**{tr('Let time pass')}**"
-        yield self._prose(controls.remark.replace("`space`", name) if self._browser.is_phone else controls.remark)
+        yield self._prose(controls.remark if self._browser.has_keys else controls.remark.replace("`space`", name))
 
     def _buttons(self) -> Iterator[Element]:
         play, controls, is_playing = self.play, self._controls, self._show.is_playing
@@ -317,7 +317,7 @@ class LessonPage(Page):
             stage.is_still &= self._lacks_room or step.goal is None or not (has_short_logs or step.allow)
 
     def _board(self, board: BoardShow) -> Iterator[Child]:
-        yield caption(board.sheet)
+        yield caption(replace(board.sheet, reason=self._for_screen(board.sheet.reason)))
         if scene := board.scene():
             stage = self._stage(self.play.step.board)
             yield tag("div.room", stage.view(lambda: board.scene() or scene, is_narrow=self._lacks_room))

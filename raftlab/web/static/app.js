@@ -113,7 +113,7 @@ function changeLanguage(wanted) {
 }
 
 function browser() {
-  const found = { width: innerWidth, height: innerHeight, is_dark: dark.matches, is_calm: calm.matches, site: addressIn(language).split("#")[0] };
+  const found = { width: innerWidth, height: innerHeight, is_dark: dark.matches, is_calm: calm.matches, is_touch: matchMedia("(hover: none)").matches, site: addressIn(language).split("#")[0] };
   try {
     const ours = Object.entries(localStorage).filter(([name]) => name.startsWith(PREFIX));
     return { ...found, storage: Object.fromEntries(ours.map(([name, text]) => [name.slice(PREFIX.length), text])) };
