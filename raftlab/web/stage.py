@@ -9,7 +9,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.language import tr
+from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.picture import Picture, Row
@@ -54,6 +54,18 @@ def caption(scene: Scene | Sheet) -> Element:
     return tag("div.caption", words, aria_live="polite", aria_atomic="true")
 
 
+def with_new_roles(scene: Scene, earlier: Picture) -> Scene:
+    """Name each leader and candidate that has appeared since the picture `earlier`, unless the caption names it."""
+    known, words = {(it.name, it.has_crown, it.is_real_candidate) for it in earlier.rows}, scene.sentence + scene.reason
+    rows = (it for it in calm(scene).after.rows if it.status == "up" and it.name not in words)
+    new = [it for it in rows if (it.name, it.has_crown, it.is_real_candidate) not in known]
+    news = [tr("{node} has won the election.", node=it.name) for it in new if it.role == "leader"]
+    if names := [it.name for it in new if it.is_real_candidate]:
+        nodes = listed(names)
+        news.append(tr_count("{nodes} is a candidate now.", "{nodes} are candidates now.", len(names), nodes=nodes))
+    return replace(scene, reason=sentences(scene.reason, *news))
+
+
 class Stage:
     """Draws the scenes of one cluster, in the size and the colours of the reader's browser.
 
@@ -66,9 +78,10 @@ class Stage:
         self.has_message = False  # If true, a still picture always reserves room for a message.
         self.has_rows_only = False  # If true, a narrow picture reserves no room for bars or a client.
         self.is_wide = False  # If true, even a phone gets the wide picture.
+        self.is_tall = False  # If true, a narrow picture gives the room of a second bar to its rows.
         self.zooms = False  # If true, a wide picture is enlarged while all logs are empty.
         self.was_crowded = False  # This stays true once it is set, so the rows don't jump up and down.
-        self._drawings: dict[tuple[bool, bool | Places], Drawing] = {}
+        self._drawings: dict[tuple[bool, Places | Callable[[int], Places]], Drawing] = {}
 
     def view(
         self,
@@ -109,8 +122,10 @@ class Stage:
         return picture(draw, area, tr("The cluster"), lines, description(shown), buttons)
 
     def _fixed_layout(self, shown: Picture, *, is_narrow: bool) -> tuple[Drawing, Area]:
-        new = Drawing(self._browser.theme, narrow if is_narrow else wide)
-        drawing = self._drawings.setdefault((self._browser.is_dark, is_narrow), new)
+        self.was_crowded |= is_crowded(shown)
+        is_tall = self.is_tall and len(shown.rows) > 3 and not self.was_crowded
+        layout = wide if not is_narrow else _tall if is_tall else narrow
+        drawing = self._drawings.setdefault((self._browser.is_dark, layout), Drawing(self._browser.theme, layout))
         if is_narrow:
             return drawing, _NARROW
         has_logs = any(it.log or it.last or it.snapshot for it in shown.rows)
@@ -133,6 +148,10 @@ class Stage:
         has_label = shown.check or shown.deleted or shown.has_commit_indices
         below = 64 if has_label or not is_still or (is_narrow and drawing.painting(shown).has_pills) else 12
         return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
+
+
+def _tall(columns: int) -> Places:
+    return replace(narrow(columns), top=310)
 
 
 def is_crowded(shown: Picture) -> bool:

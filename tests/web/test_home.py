@@ -152,15 +152,41 @@ def test_all_frames_of_a_step_share_their_pictures():
     assert home._plain(player.scene().after) is home._plain(player.scene().after)
 
 
-def test_the_caption_names_the_confirmations_that_are_on_their_way():
-    assert "n4 gets confirmations of x=4 from n3 and n5." in sentences(Reader(""), 8)
+def test_the_caption_claims_no_confirmation_that_the_bar_lacks():
+    told = sentences(Reader(""), 8)
+
+    assert "n4 counts the confirmations." in told
+    assert "gets confirmations" not in told
+
+
+def test_the_caption_names_a_second_candidate():
+    reader = Reader("")
+    reader.send({"tick": 3000})
+    reader.use("Crash n4")
+
+    reader.send({"tick": 5000})
+
+    assert "n2 starts a new election" in reader.view.text
+    assert "n5 is a candidate now." in reader.view.text
+
+
+def test_a_click_just_before_a_win_does_not_hide_the_win():
+    reader = Reader("")
+    reader.use("Crash n4")
+    while (beat := reader.host.page._player.current_beat).kind != "elect.win":
+        reader.send({"tick": 100})
+
+    reader.use("Restart n4")
+    reader.send({"tick": 1000})
+
+    assert f"n4 restarts.{beat.node} has won the election." in reader.view.text
 
 
 def test_the_caption_says_why_the_bar_counts_fewer_nodes_than_the_logs_show():
     reader = Reader("")
     for _ in range(80):
         reader.send({"tick": 100})
-        if "gets confirmations of x=4" in reader.view.text:
+        if "counts the confirmations" in reader.view.text:
             break
 
     assert "n4 can't see what the others have stored." in reader.view.text

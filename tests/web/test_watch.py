@@ -169,11 +169,11 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader("#/watch/figure-8?step=99")
-    assert "an entry of its own term" in reader.view.text
+    assert "would have saved x=2" in reader.view.text
     reader.use("Change the random times")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
-    assert "an entry of its own term" not in reader.view.text
+    assert "would have saved x=2" not in reader.view.text
     reader.use("Break a rule")
     reader.use("Count only in your own term")
     assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
@@ -702,3 +702,42 @@ def test_a_caption_says_that_an_action_drops_a_planned_crash():
     reader.use("Send")
 
     assert "skips the rest of its plan" in reader.host.page._player.show.beats[0].reason
+
+
+def test_each_fast_press_of_next_goes_to_the_next_step():
+    reader = Reader("#/watch/figure-8")
+
+    for _ in range(5):
+        reader.use("Next")
+
+    assert reader.now["address"].endswith("step=6")
+
+
+def test_one_button_leads_from_several_actions_back_to_the_scenario():
+    reader = Reader("#/watch/figure-8?step=4")
+    assert "Back to the scenario" not in reader.view.text
+    for name in ("s3", "s4"):
+        reader.use(f"Crash {name}")
+        reader.wait()
+
+    reader.use("Back to the scenario")
+
+    assert reader.now["address"] == "#/watch/figure-8?step=4"
+
+
+def test_after_an_action_the_caption_names_a_candidate_that_has_no_step_of_its_own():
+    reader = Reader("#/watch/figure-8?step=14")
+    reader.use("Crash s1")
+
+    reader.send({"key": "end"})
+
+    assert "s3 is a candidate now." in reader.view.text
+
+
+def test_on_a_phone_the_nodes_of_figure_8_are_circles():
+    page = Reader("#/watch/figure-8?step=14", width=390).host.page
+    shown = page._player.scene().after
+
+    drawing, _ = page._stage._fixed_layout(shown, is_narrow=True)
+
+    assert not drawing.painting(shown).has_pills

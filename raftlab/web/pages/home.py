@@ -23,7 +23,7 @@ from raftlab.session.player import Player
 from raftlab.web.elements import Element, button, header, lecture_links, menu, tag
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.prose import inline
-from raftlab.web.stage import Stage, caption
+from raftlab.web.stage import Stage, calm, caption, with_new_roles
 
 _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
 """The times of the first commands. Only the last command is animated. The others fill the logs."""
@@ -66,18 +66,21 @@ class Home(Page):
         self._player = _prepared.pop() if _prepared else _new_player()
         self._browser, self._stage, self._cards = browser, Stage(browser), _cards(browser)
         self._commands = len(_FIRST_COMMANDS_US)
+        self._seen = self._player.show.shown_before(0)  # The visitor saw this picture at the last command.
         self._since_click = 0  # The page has given this many commands since the visitor's last click.
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
 
     def view(self) -> Element:
-        scene, beat = self._player.scene(), self._player.current_beat
-        if beat.kind == "entry.yes":  # The picture shows more copies of the entry than the bar counts.
-            text = tr("{node} can't see what the others have stored. So it waits until they confirm the entry.")
-            scene = replace(scene, reason=text.format(node=beat.node))
+        player = self._player
+        scene, beat = player.scene(), player.current_beat
+        if beat.kind == "entry.yes":  # These words must fit each number in the bar.
+            text = tr("{node} can't see what the others have stored. So it waits until their answers arrive.")
+            sentence = tr("{node} counts the confirmations.", node=beat.node)
+            scene = replace(scene, sentence=sentence, reason=text.format(node=beat.node))
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
             scene = replace(scene, reason=text.format(node=beat.node))
-        words = caption(scene)
+        words = caption(with_new_roles(scene, player.show.shown_before(player.beat) if player.beat else self._seen))
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._since_click else "off"
         if self._has_clicked and self._browser.is_phone:  # On a low screen, the caption is below the edge.
@@ -155,6 +158,7 @@ class Home(Page):
 
     def _give(self, command: Crash | Restart | Propose, *, at_start: bool = False) -> None:
         """Give a command, and explain its result to a visitor who has done no lesson yet."""
+        self._seen = calm(self._player.scene()).after
         self._player.act(command, at_start=at_start)
         self._player.show.simplify_commits()
         self._player.show.hide_terms()

@@ -23,7 +23,7 @@ from raftlab.web.elements import Child, Element, button, header, marked, menu, t
 from raftlab.web.legend import legend
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
-from raftlab.web.stage import Stage, caption
+from raftlab.web.stage import Stage, caption, with_new_roles
 
 
 class ScenarioPage(Page):
@@ -31,7 +31,7 @@ class ScenarioPage(Page):
 
     def __init__(self, browser: Browser, address: Address) -> None:
         self._browser, self._name, self._stage = browser, address.name, Stage(browser)
-        self._is_embedded = "embed" in address.options
+        self._is_embedded, self._stage.is_tall = "embed" in address.options, True
         self._acting = Acting(
             lambda: self._player.state(),
             lambda it: act_within_limits(self._player, it),
@@ -92,11 +92,14 @@ class ScenarioPage(Page):
         return close_and_act
 
     def _next(self) -> None:
-        scene = self._player.scene()
+        player, scene = self._player, self._player.scene()
         if scene.question and not scene.is_revealed:
             self._answer(None)
-        elif not self._player.next():
-            act_within_limits(self._player, None)
+            return
+        if player.next_beat and not player.keeps_picture and player.moving:
+            player.finish()  # Otherwise this press would only end the animation.
+        if not player.next():
+            act_within_limits(player, None)
 
     def _play(self) -> None:
         if self._player.scene().is_revealed:
@@ -157,12 +160,16 @@ class ScenarioPage(Page):
         return tag("div.scenario", header(menu("watch")), body, id=f"scenario-{self._name}")
 
     def _card(self) -> Element:
-        scene = self._player.scene()
+        player, scene = self._player, self._player.scene()
+        if player.has_acted and not player.keeps_picture:
+            scene = with_new_roles(scene, player.show.shown_before(player.beat))
+        leave = button(tr("Back to the scenario"), self._closing(player.leave_actions), id="leave")
         picture = tag("div.room", self._acting.picture(self._stage, lambda: self._player.scene()))
         label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
         # On a phone, the buttons are below the card. So scroll back to the picture after each action.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
-        parts = (label, caption(scene), picture, self._options(scene), self._outcome(), self._controls(scene))
+        top = tag("div.way-back", player.has_acted and not self._is_embedded and leave)
+        parts = (top, label, caption(scene), picture, self._options(scene), self._outcome(), self._controls(scene))
         return tag("div.card", parts, data_reveal=run, data_opens_in_place=True)
 
     def _outcome(self) -> Element:
@@ -252,7 +259,13 @@ class ScenarioPage(Page):
                 note = tr("Break a rule to see why Raft needs it.")
         again = button(tr("Start again"), lambda: self._begin(run.setup()))
         link = self._link("present/scenario")
-        present = tag("a.button", tr("Present (F5)"), href=link, data_fullscreen=True, data_keys="f5")
+        present = tag(
+            "a.button",
+            tr("Present (F5)") if self._browser.has_keys else tr("Present"),
+            href=link,
+            data_fullscreen=True,
+            data_keys="f5",
+        )
         moment = run.options() | {"step": str(self._player.beat + 1)}
         debug = tag("a.button", tr("Open the debugger"), href=f"#/debug/{self._name}?{urlencode(moment)}")
         seed = button(tr("Change the random times"), self._ask_seed)
