@@ -140,7 +140,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("kept-database-replaced", "snapshot of each running node", "snapshot of each node"),
         ("kept-database-replaced", "A snapshot from the leader can replace", "seems to be over"),
         ("kept-database-replaced", "If you need both versions", "decide which version"),
-        ("kept-database-replaced", "If a node without the old data became the leader", "its followers' WALs"),
+        ("kept-database-replaced", "Did a node lose its data and then become the leader?", "its followers' WALs"),
         (
             "databases-deleted-after-restore",
             "Don't start the nodes together",
