@@ -127,11 +127,14 @@ def _other_events(known: Evidence) -> str:
         "Somebody removed {nodes}. If you didn't expect this, keep the data, even if etcd tells you to delete it."
     )
     last_us = {it.node: it.at_us for it in history.all("removed")}
-    back = sorted(node for node, at_us in last_us.items() if comeback(history, node, at_us))
+    listed = {node for it in history.files if it not in removed for node in history.voters(it)}
+    back = {node for node, at_us in last_us.items() if comeback(history, node, at_us)}
+    unlisted = tr("Later, {nodes} <nodes:works|work> again. Check that there aren't two separate clusters now.")
     restarted = sorted({it.node for it in history.all("started") if it.term})
     parts = [
         fill(keep if history.is_etcd else tr("Somebody removed {nodes}."), {"nodes": unnamed or removed}),
-        fill(tr("Later, {nodes} joined the cluster again."), {"nodes": back}),
+        fill(tr("Later, {nodes} joined the cluster again."), {"nodes": sorted(back & listed)}),
+        fill(unlisted, {"nodes": sorted(back - listed)}),
         fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),
     ]
     if broke := history.last("connection-broke"):

@@ -59,7 +59,8 @@ def with_new_roles(scene: Scene, earlier: Picture) -> Scene:
     known, words = {(it.name, it.has_crown, it.is_real_candidate) for it in earlier.rows}, scene.sentence + scene.reason
     rows = (it for it in calm(scene).after.rows if it.status == "up" and it.name not in words)
     new = [it for it in rows if (it.name, it.has_crown, it.is_real_candidate) not in known]
-    news = [tr("{node} has won the election.", node=it.name) for it in new if it.role == "leader"]
+    won = tr("Since the last picture, {node} has won an election.")
+    news = [won.format(node=it.name) for it in new if it.role == "leader"]
     if names := [it.name for it in new if it.is_real_candidate]:
         nodes = listed(names)
         news.append(tr_count("{nodes} is a candidate now.", "{nodes} are candidates now.", len(names), nodes=nodes))

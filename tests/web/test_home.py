@@ -179,7 +179,7 @@ def test_a_click_just_before_a_win_does_not_hide_the_win():
     reader.use("Restart n4")
     reader.send({"tick": 1000})
 
-    assert f"n4 restarts.{beat.node} has won the election." in reader.view.text
+    assert f"n4 restarts.Since the last picture, {beat.node} has won an election." in reader.view.text
 
 
 def test_the_caption_says_why_the_bar_counts_fewer_nodes_than_the_logs_show():

@@ -17,6 +17,8 @@ from raftlab.diagnose.windows import SAME_TROUBLE, SECOND, SLACK, START_TIME
 
 _PUBLISH_TIMEOUT: Final = 30 * SECOND
 """After a start, etcd first sends a request of its own ("publish"). We wait this long for its timeout."""
+_SLOW_SNAPSHOT: Final = 40 * SECOND
+"""etcd reports a slow snapshot after 30 s. The leader needs a few more seconds to begin the transfer."""
 
 
 def find_empty_majority(case: Case) -> bool:
@@ -176,6 +178,8 @@ def find_failed_first_request(case: Case) -> bool:
     failed = failures[0]
     if any(history.about(it, node, start.at_us, failed.at_us) for it in ("wrong-id", "snapshot-fails")):
         return False  # The ID of another node or a missing snapshot explains the failed request.
+    if history.first("snapshot-slow", follows.peer, start.at_us, start.at_us + _SLOW_SNAPSHOT):
+        return False  # The node probably waits for this snapshot.
     case.marks |= {"follows": follows, "failed": failed}
     case.start_us = case.end_us = failed.at_us
     reasons: Final = ("election", "unreachable", "slow-disk", "lost-leader", "down")

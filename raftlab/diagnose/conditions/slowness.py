@@ -128,6 +128,8 @@ def add_lasting_slow_disk(case: Case) -> None:
     """Add the node's last slow write to disk, if only this node's disk has been slow for a while at the end."""
     history = case.history
     slow = history.all("slow-disk", start_us=history.end_us - REPORT_DELAY)
+    if len(history.voters(case.node)) == 1 or history.final_stop(case.node):
+        return  # The mark leads to advice for the node's clients.
     if {it.node for it in slow} == {case.node} and case.start_us + _LONG_AFTER < case.end_us and slow[-1] in case.signs:
         case.mark("disk_still_slow", slow[-1])
 

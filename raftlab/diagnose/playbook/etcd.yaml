@@ -74,7 +74,7 @@ signs:
     - '^fatal: (?P<error>((?P<unknown_flag>flag provided but not defined)|flag needs an argument|invalid (boolean )?value ").*)'
     - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
     - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)(…(?P<variable>ETCD_\w+))?'
-    - '^fatal: …(?P<error>(open|listen|mkdir) \S+( (?P<address>\S+):\d+(?=: bind: cannot)| \S+)?: (permission denied|bind: cannot assign).*)'
+    - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \[?(?P<address>[^\s\[\]]+)\]?:\d+(?=: bind: cannot)| \S+)?: (permission denied|bind: cannot assign).*)'
     - '^fatal: …(?P<error>open (?P<tls_file>\S+(crt|key|pem)): no such file or directory)'
     - '^fatal: …(?P<error>(error (parsing Compaction|setting up(?!.*DNS))|unexpected TLS cipher|auth: invalid auth (options|signature)).*)'
     - '^fatal: …(?P<error>(initial cluster (unset|\S+ has duplicate url)|discovery URL should not|expected IP in URL).*)'
@@ -1110,7 +1110,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!other_error}Check whether {node}'s machine has the address `{address}`. If this address should be there, repair the network, and start {node}."
       command: ip -brief address
       starts: [node]
-      reason: "If the address is wrong, correct `--listen-peer-urls`, `--listen-client-urls` or `--listen-metrics-urls`, and start {node}. If the machine has a new address, also correct the node's advertised URLs, and run `etcdctl member update`. Don't delete any data."
+      reason: "If the address is wrong, correct `--listen-peer-urls`, `--listen-client-urls` or `--listen-metrics-urls`, and start {node}. If the machine has a new address, also correct the node's advertised URLs, and run `etcdctl member update`. This command needs a majority. So if most machines have new addresses, try to get the old addresses back. Don't delete any data."
     - text: "{?!other_error}{?!in_bytes}{?!in_ms}{?!tls_file}{?!address}Correct the setting that the error describes, and start {node}."
       starts: [node]
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
@@ -1130,7 +1130,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`."
-    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. The finding about the lost majority has the steps for this."
+    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. The steps are under “Also found”."
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
@@ -1377,8 +1377,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!cannot_connect}Look for a proxy or a firewall that ends large transfers to {node}. Also check the bandwidth, and {node}'s disk."
       reason: "The errors `connection reset` and `unexpected EOF` mean that the connection ended too early."
   snapshot-slow:
-    - text: Check the bandwidth between the nodes. If the database is large, make it smaller with `etcdctl compact --physical` and `etcdctl defrag`.
-      risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`. If another node is already missing, this can stop all writes."
+    - text: "Check the bandwidth between {node} and the receiver of the copy. Let the transfer finish."
+      risk: "Risk: don't run `etcdctl defrag` on {node} during the transfer. {node} would answer no client until the transfer ends."
+    - text: Later, when all nodes are healthy, you can make a large database smaller. Use `etcdctl compact --physical` and `etcdctl defrag`.
+      risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`."
   learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair.", needs_nothing: true}, {text: "{?!promoted}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Check whether a later try of this membership change has succeeded. If so, don't repeat the change.", command: etcdctl member list -w table}

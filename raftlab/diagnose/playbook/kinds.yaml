@@ -1725,7 +1725,7 @@ revision-back:
   steps: *error-steps
 snapshot-slow:
   headline: "{node} needed a long time to send a copy of its database."
-  effect: "At {time}, the copy was still on its way. It goes to a backup, or to a node that has fallen behind. Such a node can't catch up without it."
+  effect: "At {time}, the copy was still on its way. etcd sends such copies for backups, and to nodes that have fallen behind."
   steps: *line-steps
 client-expired:  # A port scan doesn't cause this error, so one log line is enough.
   traits: [refuses-clients]
