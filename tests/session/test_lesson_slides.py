@@ -132,6 +132,7 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
         'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
         'On a small screen, "term 1" becomes `t1`.',
         "On a small screen, the label can be `joint`.",
+        'On a small screen, the box is shorter: `?` means "not committed yet", and ✓ marks a success.',
     }
 
 

@@ -152,7 +152,7 @@ def test_only_a_right_first_try_fills_its_box(answer: str, look: str) -> None:
     record = it.progress.lesson("small")
 
     [(title, _, label, first, second)] = result_sheet(it.lesson, record).rows
-    assert label.text == "· questions:"
+    assert label.text == "questions"
     assert (title.look, first.look, second.look) == ("strong", look, "dashed")
 
     it.progress.note_try("small", "crash-one", FirstTry("goes-on", True))
