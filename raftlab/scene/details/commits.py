@@ -10,6 +10,7 @@ from raftlab.core.log import Entry
 from raftlab.core.model import LEADER
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts.director import Act
+from raftlab.scene.marks import Marks
 from raftlab.scene.picture import WRONG_COMMIT, Picture
 from raftlab.scene.stage import is_beyond_commit
 
@@ -33,11 +34,14 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
 
 def with_conflict(act: Act, beat: Beat, timeline: Timeline) -> Act:
-    """Highlight the first index at which two different entries are committed, if there is one."""
+    """Highlight the first index at which two different entries are committed, and give these entries red frames."""
     committed = {(it.index, it.term) for row in act.end.rows for it in row.log if it.state == "committed"}
     indices = [index for index, _ in committed]
-    first = min((it for it in indices if indices.count(it) > 1), default=act.end.lit)
-    return replace(act, end=replace(act.end, lit=first))
+    if not (first := min((it for it in indices if indices.count(it) > 1), default=0)):
+        return act
+    cells = ((row.name, it) for row in act.end.rows for it in row.log if it.state == "committed")
+    marked = Marks(entries=tuple((name, first) for name, it in cells if it.index == first))
+    return replace(act, end=replace(act.end, lit=first, marked=marked))
 
 
 def with_exact_commits(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -35,6 +35,7 @@ class LectureScreen(Struct, frozen=True):
     Attributes:
         slide: A title slide has these two lines: a title, and a smaller line above it.
         heading: This title of the scene appears above the sentence.
+        label: This golden label takes the place of the progress bar, unless keys or a message need that line.
         is_rule: If true, the sentence is the scene's rule, and gets a frame.
         is_modified: If true, a label says that a rule of Raft is off.
         titles: These scenes are on the current page of the list. `pictures` has their previews.
@@ -51,6 +52,7 @@ class LectureScreen(Struct, frozen=True):
     scene: Scene | None = None
     slide: tuple[str, str] | None = None
     heading: str = ""
+    label: str = ""
     is_rule: bool = False
     is_modified: bool = False
     lacks_only_check_quorum: bool = False  # CheckQuorum is an extra rule, so the label doesn't say "modified Raft".
@@ -89,6 +91,11 @@ def _upper_keys(view: LectureScreen) -> tuple[Key, ...]:
     return view.keys[:-_KEYS_IN_LINE] if len(view.keys) > _KEYS_IN_LINE + 1 else ()
 
 
+def _beside_label(text: Text) -> Text:
+    """Return a text of the top line in a size that leaves room for the label "modified Raft"."""
+    return replace(text, size=size_to_fit(text.text, text.size, TEXT_WIDTH - _LABEL_ROOM))
+
+
 class LectureDrawing:
     """Draws the content of the lecture window as shapes."""
 
@@ -113,8 +120,10 @@ class LectureDrawing:
             return self._cut(view, view.scene, view.cut)
         frame = self._drawing.frame(view.scene)
         moving = frame.moving
-        if view.heading or view.is_modified or _upper_keys(view):  # The top line has room for only one text.
+        if view.heading or _upper_keys(view):  # The top line has room for only one text.
             moving = [shape for shape in moving if shape.key != "earlier"]
+        elif view.is_modified:
+            moving = [_beside_label(it) if isinstance(it, Text) and it.key == "earlier" else it for it in moving]
         if view.keys:
             covered = ("beat", "clock", "sentence") if _upper_keys(view) else ("beat", "clock")
             moving = [shape for shape in moving if not shape.key.startswith(covered)] + self._keys(view)
@@ -132,6 +141,8 @@ class LectureDrawing:
             moving = [shape for shape in moving if not shape.key.startswith(hidden)]
             size = size_to_fit(view.message, 38, TEXT_WIDTH)
             moving.append(Text("message", 1, MARGIN, y, view.message, size, self.theme.ink))
+        elif view.label and not view.keys:
+            moving = [shape for shape in moving if not shape.key.startswith("beat")] + self._label(view.label)
         if view.node is not None:
             return Frame([*self._lit_row(view.scene, view.node), *frame.still], moving)
         return Frame(frame.still, moving)
@@ -161,6 +172,12 @@ class LectureDrawing:
         return [
             Box("title modified", 1, 1872 - width, 20, width, 42, 12, self.theme.bad),  # A projector can crop the edge.
             Text("title modified text", 1, 1852, 53, text, 34, self.theme.ground, "end", bold=True),
+        ]
+
+    def _label(self, text: str) -> list[Shape]:
+        return [
+            Box("keys label", 1, MARGIN, 1008, width_of(text, 40, bold=True) + 40, 56, 12, self.theme.gold),
+            Text("keys label text", 1, MARGIN + 20, 1051, text, 40, self.theme.ground, bold=True),
         ]
 
     def _keys(self, view: LectureScreen) -> list[Shape]:

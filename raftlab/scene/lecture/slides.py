@@ -9,6 +9,7 @@ from msgspec.structs import astuple, replace
 
 from raftlab.core.model import CRASHED
 from raftlab.core.widths import words_to_read
+from raftlab.scene.reach import has_majority
 from raftlab.scene.scene import Flying, Scene
 from raftlab.scene.sheet import Sheet, SheetShow
 from raftlab.scene.show import WORD_MS
@@ -17,9 +18,10 @@ from raftlab.scene.tables import Table, of_each_node
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from raftlab.core.model import Cluster
     from raftlab.scene.picture import Picture
     from raftlab.scene.show import Show
-    from raftlab.scene.story.beat import Question
+    from raftlab.scene.story.beat import Beat, Question
     from raftlab.trace import Timeline
 
 
@@ -77,6 +79,11 @@ def with_tables(slide: Slide, timeline: Timeline, position: int, *, has_room_for
         values = Values(key, {name: text for name, text in found if state.nodes[name].status is not CRASHED})
     rows = tuple(row for table in tables for row in table.rows(timeline, position, heading=True) if row)
     return replace(slide, sheet=replace(slide.sheet, rows=rows), values=values)
+
+
+def has_needless_bars(beat: Beat, cluster: Cluster) -> bool:
+    """Return whether a beat's bars only say that the leader reaches a majority. That explains no result of a task."""
+    return beat.is_about("stays") and has_majority(cluster) and not cluster.has_cut_link()
 
 
 class SlideScene(Scene, frozen=True, kw_only=True):

@@ -17,7 +17,7 @@ from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.acts.messages import HEARTBEAT
 from raftlab.scene.details.checks import with_check_answer
-from raftlab.scene.lecture.slides import Slide, with_tables
+from raftlab.scene.lecture.slides import Slide, has_needless_bars, with_tables
 from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.scene import LETTERS, STAYS_AT, Flying
@@ -258,6 +258,8 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
         act = replace(act, end=replace(act.end, check=None, lit=beat.index))
     elif act.flights and (check := act.end.check) and check.node == act.end.rows[-1].name:  # Its arrows have room.
         act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
+    elif play.step.is_task and play.verdict is not None and has_needless_bars(beat, lane.state()):
+        act = act.changed(lambda it: replace(it, bars=()))
     slide = Slide(
         Sheet(beat.sentence, beat.reason, act=act), title, moment, lead_in=story.lead_in(number), tables=tables
     )

@@ -14,9 +14,8 @@ from msgspec.structs import astuple, replace
 from raftlab.language import sentences, tr
 from raftlab.scene.audience import OLD_ENTRY
 from raftlab.scene.lecture.screens import Key, LectureScreen
-from raftlab.scene.lecture.slides import Slide, SlideScene, SlideShow, with_tables
+from raftlab.scene.lecture.slides import Slide, SlideScene, SlideShow, has_needless_bars, with_tables
 from raftlab.scene.picture import COLUMNS
-from raftlab.scene.reach import has_majority
 from raftlab.scene.sheet import Sheet
 from raftlab.session.lesson.shown_position import position_on_screen
 from raftlab.session.lesson.slide_texts import sentences_of
@@ -57,8 +56,8 @@ _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 _HOW_TO_UNDO: Final = tr("The Home key undoes your actions.")
 _TRY_COMMAND: Final = tr("During the vote, press w to try the highlighted command.")
-_OWN_SOLUTION: Final = tr("We start again, with the lesson's own solution.")
-_OWN_PICTURE: Final = tr("The picture now shows the lesson's own solution.")
+_OWN_SOLUTION: Final = tr("We have started again. This picture shows the lesson's own solution.")
+_OWN_PICTURE: Final = tr("Your try was right. This picture shows the lesson's own solution.")
 _RULE_OFF: Final = ("o", tr("rule off"))
 
 
@@ -76,10 +75,14 @@ def _with_tables_of(slide: Slide, scene: Scene, player: Player) -> Scene:
 class Story(Layer):
     """Shows the cluster and its caption. This layer never closes."""
 
+    _after_try: tuple[Task, str] | None = None  # The teacher has tried this task. Its later slides get this label.
+
     # -- keys -----------------------------------------------------------------------------------------------------
 
     def press(self, key: str) -> None:
         presenter, player = self.presenter, self.presenter.player
+        if presenter.offers.open_task():
+            self._after_try = None
         if key in NEXT:
             self._next()
         elif key in BACK:
@@ -133,9 +136,8 @@ class Story(Layer):
         player.leave_actions()
         player.go(task.solved_slide if is_solved else task.last_slide)
         player.reveal()  # This skips a vote on the task's commands.
-        if player.next():
-            presenter.reply.message = _OWN_PICTURE if is_solved else _OWN_SOLUTION
-        else:
+        self._after_try = task, _OWN_PICTURE if is_solved else _OWN_SOLUTION
+        if not player.next():
             presenter.leave_forwards()
 
     def go_on_after_action(self) -> None:
@@ -309,17 +311,26 @@ class Story(Layer):
         heading = tr("What if? (The Home key returns to the story.)") if is_what_if else ""
         is_rule = bool(rule) and scene.sentence == rule
         message = _UNDONE if is_rule and reply.undone else reply.message
-        return LectureScreen(scene, heading=heading, keys=hints, message=message, is_rule=is_rule)
+        task, label = self._after_try or (None, "")
+        label = label if task is self.presenter.part.task and not is_what_if else ""
+        return LectureScreen(scene, heading=heading, label=label, keys=hints, message=message, is_rule=is_rule)
 
 
 class Verdict(Layer):
-    """Says whether a try has solved its task. The students have just seen the beat that decides this."""
+    """Says whether a try has solved its task. The students have just seen the beat that decides this.
+
+    After a failure, a second step shows the reason. So the verdict and the reason both get large letters.
+    """
 
     def __init__(self, presenter: Presenter, task: Task, outcome: Outcome) -> None:
         super().__init__(presenter)
-        self._task, self._outcome = task, outcome
+        self._task, self._outcome, self._shows_reason = task, outcome, False
+        self._reason = [] if outcome.is_solved else sentences_of(task.reasons[outcome.failure])
 
     def press(self, key: str) -> None:
+        if self._reason and key in (BACK if self._shows_reason else NEXT):
+            self._shows_reason = not self._shows_reason
+            return
         self.close()
         if key in NEXT:
             self.presenter.story.end_try(self._task, is_solved=self._outcome.is_solved)
@@ -328,15 +339,14 @@ class Verdict(Layer):
 
     def view(self) -> LectureScreen:
         scene, player, task = self.presenter.story.scene(), self.presenter.player, self._task
-        is_status = player.current_beat.is_about("stays")  # The cluster's status doesn't explain a verdict.
-        if is_status and has_majority(player.state()) and not self.presenter.offers.is_network_cut():
+        if has_needless_bars(player.current_beat, player.state()):
             scene = replace(scene, before=replace(scene.before, bars=()), after=replace(scene.after, bars=()))
-        if self._outcome.is_solved:
-            sentence, reason = tr("You have reached the goal."), tr("The goal was: {text}", text=task.goal)
-            return LectureScreen(replace(scene, sentence=sentence, reason=reason), keys=(UNDO, GO_ON))
-        first, *rest = sentences_of(task.reasons[self._outcome.failure]) or [""]
-        scene = replace(scene, sentence=first, reason=sentences(*rest))
-        return LectureScreen(scene, heading=tr("Your try has failed."), keys=(UNDO, SHOW_SOLUTION))
+        verdict = tr("You have reached the goal.") if self._outcome.is_solved else tr("Your try has failed.")
+        if self._shows_reason:
+            scene = replace(scene, sentence=self._reason[0], reason=sentences(*self._reason[1:]))
+            return LectureScreen(scene, heading=verdict, keys=(UNDO, SHOW_SOLUTION))
+        scene = replace(scene, sentence=verdict, reason=tr("The goal was: {text}", text=task.goal))
+        return LectureScreen(scene, keys=(UNDO, ("PageDown", tr("show the reason")) if self._reason else GO_ON))
 
 
 class NextActionQuestion(Layer):
