@@ -131,6 +131,7 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
         'First press "Cut the network" (`/`).',
         'You can watch the run again: press "Back" (`b`), and then "Watch again" (`t`).',
         'On a small screen, "term 1" becomes `t1`.',
+        'On a small screen, "term 1" becomes `t1` or `1`.',
         "On a small screen, the label can be `joint`.",
     }
 
@@ -383,10 +384,11 @@ def step_of(lesson: str, step: str) -> Presenter:
 
 
 def to_verdict(it: Presenter) -> Presenter:
-    """Go to the end of a try. If the try is decided, go on to its verdict."""
+    """Go to the end of a try. If the try is decided, go on to its verdict. After a failure, go on to the reason."""
     it.player.go_to_end()
-    if it.offers.verdict():
-        it.press("pagedown")
+    if outcome := it.offers.verdict():
+        for _ in range(1 if outcome.is_solved else 2):
+            it.press("pagedown")
     return it
 
 
@@ -1134,3 +1136,74 @@ def test_a_teacher_sees_the_commit_before_a_crash_that_comes_after_it() -> None:
     it.press("c")
 
     assert it.view().message.startswith("Just before that: n1 commits x=1.")
+
+
+@pytest.mark.parametrize(("keys", "label"), [("5 r 5 e", "Your try was right."), ("w", "We have started again.")])
+def test_each_slide_after_a_try_says_that_it_shows_the_lessons_own_solution(keys: str, label: str) -> None:
+    it = to_verdict(after_keys("figure-8", "erase", keys))
+    it.press("pagedown")
+
+    for number in range(it.player.beat, len(it.player.show.beats)):
+        it.player.go(number)
+        it.press("escape")
+        assert f"{label} This picture shows the lesson's own solution." in words_on(it.view())
+
+    it.press("home")
+    it.press("pagedown")
+    it.player.go_to_end()
+    assert "own solution" not in words_on(it.view())
+
+
+def test_a_failure_gets_the_headline_before_its_reason() -> None:
+    it, headlines = after_keys("commit", "crash-it-now", "w"), list[str]()
+
+    for key in ("pagedown", "pagedown", "pageup"):
+        it.press(key)
+        headlines.append(it.view().scene.sentence[:8])
+
+    assert headlines == ["Your try", "Too late", "Your try"]
+
+
+def test_two_different_committed_entries_at_one_index_get_red_frames() -> None:
+    marked = step_of("joint-consensus", "one-majority").player.show.slides[-1].sheet.act.end.marked
+
+    assert sorted(marked.entries) == [(f"n{number}", 2) for number in range(1, 6)]
+
+
+def test_the_label_modified_raft_doesnt_hide_the_sentence_that_a_slide_refers_to() -> None:
+    words = words_at("single-server-changes", parts_of("single-server-changes")[2].name, "This is called State")
+
+    assert "modified Raft" in words
+    assert "Real Raft guarantees" in words
+
+
+@pytest.mark.parametrize(("step", "sentence"), [("erase", "a new leader could still"), ("save", "The new entry is")])
+def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: str, sentence: str) -> None:
+    assert "reaches" not in words_at("figure-8", step, sentence)
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "sentence", "words"),
+    [
+        ("elections", "two-candidates", "say no to n5", "no: already"),
+        ("elections", "two-candidates", "hears the winner", "When n5 hears"),
+        ("figure-8", "term-four", "n1 becomes the leader", "n1 doesn't wait for n4's vote"),
+        ("figure-8", "save", "protect", "Wait for its commit."),
+        ("figure-8", "empty-entry", "no-op", "calls the empty entry"),
+        ("figure-8", "empty-entry", "n1 sends an empty entry", "a dash"),
+        ("joint-consensus", "two-candidates", "Who wins term 2?", "n1 and n4 both start"),
+        ("joint-consensus", "old-list", "a leader waits", "After the commit of"),
+    ],
+)
+def test_a_slide_has_what_its_sentence_needs(lesson: str, step: str, sentence: str, words: str) -> None:
+    assert words in words_at(lesson, step, sentence)
+
+
+@pytest.mark.parametrize("name", lesson_names())
+def test_no_slide_refers_to_something_that_the_hall_cannot_see(name: str) -> None:
+    unseen = r"(?i)your (two )?leaders|your last task|you could erase|small pictures"
+    needs_noun = r"(Both will|Only one of them|(Now|Until then,) they|(If|Suppose that|Raise) it|One comes)\b"
+    slides = [it for part in parts_of(name) for it in part.open().show.slides]
+
+    assert [it.sheet for it in slides if re.search(unseen, it.sheet.sentence + it.sheet.reason)] == []
+    assert [it.sheet.sentence for it in slides if not it.earlier and re.match(needs_noun, it.sheet.sentence)] == []
