@@ -11,7 +11,7 @@ from typing import Final
 from raftlab.core.model import original_name
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import EVER, MOMENT, SLACK
+from raftlab.diagnose.windows import EVER, MOMENT, SLACK, START_TIME
 from raftlab.language import stored
 from raftlab.trace import Timeline
 
@@ -224,11 +224,23 @@ class ClusterHistory:
         If no line lists the voters, use the nodes that a candidate asks. Without that, the list is empty.
         """
         for name in (node, ANY_NODE):
-            found = self.last("voters", name, end_us=at_us)
-            if found and found.voters:
+            found = earlier = self.last("voters", name, end_us=at_us)
+            while earlier and (start := self._start_that_crashes(earlier)):
+                earlier = self.last("voters", name, end_us=start.at_us - 1)
+            if (found := earlier or found) and found.voters:
                 return sorted(found.voters)
         asking = self.last("election", end_us=at_us) or self.first("election")
         return sorted({asking.node, *asking.asked}) if asking and asking.asked else []
+
+    def _start_that_crashes(self, sign: Sign) -> Sign | None:
+        """Return the restart in which the node logs this sign and then stops at once, or None.
+
+        A restart logs all old lists of voters again. So the last list before such a stop can be very old.
+        """
+        start = self.last("started", sign.node, sign.at_us - START_TIME, sign.at_us) if sign.node else None
+        if not (start and start.term and self.first("down", sign.node, sign.at_us, sign.at_us + SLACK)):
+            return None
+        return None if start.restored or self.first("forced-new-cluster", sign.node, start.at_us - SLACK) else start
 
     def too_few_follow(self, search: Sign) -> bool:
         """Return whether no leader can have a majority in the middle of a "search" period.

@@ -11,7 +11,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "downgrade-changes-default", "dns-server-gone", "full-disk-then-restore", "dns-after-add",
 "full-disk-then-wiped", "two-wrong-host-names", "two-replaced", "address-gone", "disk-stays-slow",
 "removed-nodes-form-cluster", "slow-disk-alone", "address-gone-ipv6", "snapshot-arrives-late",
-"read-only-after-kill" and "snapshot-never-arrives" have other paths.
+"crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
 from __future__ import annotations
@@ -99,6 +99,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("address-gone-ipv6", "has the address `fd00::9`", "Correct the setting"),
         ("snapshot-never-arrives", "don't run `etcdctl defrag` on n1", "If the database is large"),
         ("snapshot-arrives-late", "first: Check the bandwidth", "lost its data"),
+        ("crashes-during-restarts", "entries were missing", "nobody could write"),
+        ("certificates-renewed", "expired", "public key"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

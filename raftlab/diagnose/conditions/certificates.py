@@ -73,8 +73,8 @@ def add_time_since_restart(case: Case) -> None:
 
 def outlasts_a_renewal(case: Case) -> bool:
     """Check that the error lasts. During a renewal, the key and the certificate don't match for a moment."""
-    is_short = case.last.at_us < case.first.at_us + SLACK
-    return not (is_short and case.history.first("connected", case.node, case.last.at_us, case.last.at_us + SLACK))
+    is_short = case.last.at_us < case.first.at_us + 2 * SLACK
+    return not (is_short and case.history.first("connected", case.node, case.last.at_us))
 
 
 def is_rejected_often(case: Case) -> bool:

@@ -929,7 +929,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - <<: *put-keys
       text: "{?!only_one}Copy the missing keys from each `keys.json` to the repaired cluster. This script never overwrites or deletes a key."
     - <<: *last-writes
-      text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. So list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
+      text: "{?!was_alone}`--force-new-cluster` can drop confirmed writes. The steps above don't always bring them back. So list the last writes in the old WAL of every node. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
     - text: "{?works_again}{?!was_alone}Check whether clients have lost writes from around {time} or later."
       reason: When {node} formed its own cluster, it had only its own data. If you emptied a node's data directory during the repair, look for the missing data in your copy of that directory. `--force-new-cluster` can also drop confirmed writes. To find them, run `raftlab etcd writes . --last 100000` in each data directory and each copy.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."

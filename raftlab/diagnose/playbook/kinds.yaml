@@ -494,6 +494,7 @@ certificate-reload:
 tls-internal:
   until: works-again
   about: peer
+  when: [outlasts_a_renewal]
   unless: [certificate-reload]
   headline: "{node} could not accept TLS connections. Perhaps its own log file shows the reason."
   effect: *refuse
@@ -1340,7 +1341,7 @@ late-answers:
     - "{?brief_leaders}From {time} until {lasting_leader} won at {back.time}, no new leader lasted more than 3 s."
     - "{?brief_leaders}From {time} until at least {end}, no new leader lasted more than 3 s."
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}. Perhaps writes failed earlier, because the leader noticed the lost majority only after a timeout."
-    - "{node} stepped down at {lost_majority.time}. Then it had no leader for {length}, until {back.time}."
+    - "{node} stepped down at {lost_majority.time}. Then {node} knew no leader for {length}, until {back.time}."
     - "{node} had no leader for at least {length}, until {back.time}."
     - "{?one_moment}{node} stepped down at {lost_majority.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
