@@ -45,7 +45,8 @@ def _bars_on_top(layout: Layout) -> list[Shape]:
         if layout.has_rivals and label:  # A bar is far from its node, so name it.
             label = tr("{node}: {quotation}", node=bar.node, quotation=label)
         title = "" if place and bar.title == bars[0].title else bar.title  # It would touch the upper label.
-        found += _bar(layout, replace(bar, label=label), place, 130 + 200 * place, 84, title)
+        y = 130 + place * (200 if title else 176)  # The lower label must stay clear of the indices.
+        found += _bar(layout, replace(bar, label=label), place, y, 84, title)
     return found
 
 
