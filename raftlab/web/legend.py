@@ -51,10 +51,10 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
         # Further down, a low screen would hide these symbols.
         **({} if hides_terms else _symbols_of_elections()),
         tr("A **grey crown** marks an old leader. Another node has won a later election."): (Row("n1", "old", term=1),),
-        tr("The **boxes** beside a node are the entries of its log. The number above an entry is its index."): (
-            _FIRST,
-            _SECOND,
-        ),
+        tr(
+            "The **boxes** beside a node are the entries of its log. The number above an entry is its index. "
+            "A **dotted line** leads from a node to its log, or shows a network connection."
+        ): (_FIRST, _SECOND),
         tr(
             "A **filled** entry is committed in the cluster. A follower learns about the commit later, and "
             "then it applies the entry. An entry with a **dashed** border isn't committed yet, "
@@ -71,7 +71,7 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
             Row("n2", status="crashed", term=1),
         ),
         tr(
-            "The **bar** counts votes, confirmations, or the nodes that the leader reaches. "
+            "The **bar** counts nodes, for example the nodes that have voted, or that have an entry. "
             "The line in the bar marks a majority."
         ): (Bar("n1", ("n1", "n2", "n3"), ("n1", "n2")),),
     }

@@ -20,7 +20,7 @@ from raftlab.web.pages.home import Home
 
 RECORDED: Final = {"home": "#/"} | {name: f"#/{name}" for name in MENU}
 _FRAME_MS: Final = 33
-_HOME_MS: Final = 7_000
+_HOME_MS: Final = 13_000  # The first commit must be in the recording.
 
 
 def write_recordings(parts: Path) -> None:

@@ -9,6 +9,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from raftlab.core.widths import words_to_read
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.drawing.painting import Painting
@@ -16,6 +17,7 @@ from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.scene import STAYS_AT, Scene
 from raftlab.scene.sheet import Sheet
+from raftlab.session.player import Player
 from raftlab.web.description import description
 from raftlab.web.elements import Child, Element, marked, tag
 from raftlab.web.page import Browser
@@ -29,6 +31,8 @@ _NARROW: Final = (0, 10, 820, 992)
 _NODE_WIDTH: Final = 136
 _NODE_HEIGHT: Final = 130
 """This is the size of the button on a node of normal size."""
+_WORD_MS: Final = 350
+"""A reader of a second language needs about this time for one word."""
 
 
 def picture(draw: Callable[[], Frame], area: Area, label: str, *buttons: Child) -> Element:
@@ -52,6 +56,17 @@ def caption(scene: Scene | Sheet) -> Element:
     """Return the two lines of text that explain a scene. A screen reader reads them when they change."""
     words = tag("p.sentence", marked(scene.sentence)), tag("p.muted", marked(scene.reason))
     return tag("div.caption", words, aria_live="polite", aria_atomic="true")
+
+
+def time_to_read_ms(player: Player, with_words: Callable[[Scene], Scene]) -> int:
+    """Return the time in the current beat at which a slow reader has read the caption that `with_words` gives it."""
+    show, beat, end_ms = player.show, player.beat, 0
+    scenes = {it: with_words(show.scene(beat, it)) for it in (0, show.result_ms(beat), show.duration_ms(beat))}
+    *_, last = scenes.values()
+    for line in filter(None, (last.sentence, last.reason)):  # A line can wait for the result, or for an answer.
+        appears_ms = min(at_ms for at_ms, it in scenes.items() if line in (it.sentence, it.reason))
+        end_ms = max(end_ms, appears_ms) + _WORD_MS * words_to_read(line)
+    return end_ms
 
 
 def with_new_roles(scene: Scene, earlier: Picture) -> Scene:

@@ -841,7 +841,7 @@ def test_figure_8_answers_its_last_question_only_in_the_next_step() -> None:
 def test_figure_8_says_why_its_first_election_starts_and_why_an_entry_of_the_own_term_is_safe() -> None:
     first, election, *_, answer = show("figure-8").beats
 
-    assert "needs leader s1" in first.reason
+    assert "Watch what happens to the next entry" in first.reason
     assert election.sentence.startswith("We make s1 start an election.")
     assert "wouldn't vote for s5" in answer.reason
     assert any("No node without it can win" in it.reason for it in show("figure-8-safe").beats)

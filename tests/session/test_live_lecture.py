@@ -1480,7 +1480,7 @@ def test_a_node_is_not_just_in_time_for_an_election_that_is_over() -> None:
     scene = after(2, 7, "3 z > > > 3 z")
 
     assert scene.sentence == "n3 runs again."
-    assert "just in time" not in scene.reason
+    assert "vote request is still on its way" not in scene.reason
 
 
 def test_a_candidate_cannot_win_a_term_after_the_students_saw_it_lose() -> None:

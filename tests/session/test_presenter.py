@@ -1129,10 +1129,7 @@ def test_a_scenario_explains_the_old_term_of_a_candidate_after_a_repair() -> Non
     press(it, "x")
 
     repair, _, start, refusal, *_ = it.player.show.beats
-    assert (
-        repair.reason == "n5's vote requests never reached n1 and n2. "
-        "In raftlab, a candidate asks only once in each term. So n5 won't win term 13."
-    )
+    assert repair.reason == "n5's vote requests never reached n1 and n2. So n5 won't win term 13."
     assert start.reason == "n2 hasn't heard of term 13, so it starts only term 2."
     assert refusal.kind == "elect.no"
 
@@ -1471,7 +1468,7 @@ def test_a_restart_after_a_lost_election_gets_no_old_vote_request() -> None:
 
     press(it, "1", "r")
 
-    assert not any("just in time" in beat.reason for beat in it.player.show.beats)
+    assert not any("vote request is still on its way" in beat.reason for beat in it.player.show.beats)
 
 
 def test_the_clock_of_a_refusal_includes_the_votes_in_its_bar() -> None:

@@ -470,8 +470,7 @@ def test_the_labels_of_removed_nodes_do_not_blink_before_the_leader_steps_down()
             "slow-disk",
             "372 entries",
             "1 / > > > x",
-            "n2's vote requests never reached n1. "
-            "In raftlab, a candidate asks only once in each term. So n2 won't win term 2.",
+            "n2's vote requests never reached n1. So n2 won't win term 2.",
         ),
     ],
 )

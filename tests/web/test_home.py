@@ -6,6 +6,10 @@ import pytest
 
 from raftlab.content import data_path
 from raftlab.documents.lecture import read_lecture
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing.painting import Painting
+from raftlab.scene.picture import Bar, Cell, Picture, Row
+from raftlab.scene.places import narrow
 from raftlab.web.page import Problem
 from raftlab.web.pages import home
 from tests.web.reader import Reader
@@ -33,7 +37,7 @@ def test_after_an_early_crash_of_the_leader_the_rule_for_older_terms_is_left_out
     reader.use("Crash n4")
 
     scenes = []
-    for _ in range(40):
+    for _ in range(60):
         reader.send({"tick": 1000})
         scenes.append(reader.host.page._player.scene())
 
@@ -49,7 +53,7 @@ def test_an_election_changes_no_colour_and_explains_the_ring(clicks):
     reader, scenes = Reader(""), []
     for click in clicks:
         reader.use(click)
-        for _ in range(25):
+        for _ in range(50):
             reader.send({"tick": 1000})
             scenes.append(reader.host.page._scene())
 
@@ -140,7 +144,7 @@ def test_the_links_to_the_lecture_say_how_long_it_takes():
 
 def test_the_picture_has_no_terms_and_no_pale_nodes():
     reader = Reader("")
-    for _ in range(12):
+    for _ in range(20):
         reader.send({"tick": 1000})
         assert "Its term" not in reader.view.text
         assert not any(row.is_dim for row in reader.host.page._scene().after.rows)
@@ -164,7 +168,7 @@ def test_the_caption_names_a_second_candidate():
     reader.send({"tick": 3000})
     reader.use("Crash n4")
 
-    reader.send({"tick": 5000})
+    reader.send({"tick": 9000})
 
     assert "n2 starts a new election" in reader.view.text
     assert "n5 is a candidate now." in reader.view.text
@@ -199,7 +203,7 @@ def test_the_warning_stays_as_long_as_no_majority_runs():
         reader.use(f"Crash {name}")
         sentences(reader, 3)
 
-    for _ in range(40):
+    for _ in range(60):
         reader.send({"tick": 1000})
         assert "Too few nodes run" in reader.view.text
 
@@ -237,12 +241,12 @@ def test_a_visitor_hears_nothing_about_older_entries_after_the_leader_crashes():
     reader = Reader("")
     reader.use("Crash n4")
 
-    for _ in range(40):
+    for _ in range(60):
         reader.send({"tick": 1000})
         assert "older entries" not in reader.view.text
 
 
-@pytest.mark.parametrize("at_ms", range(0, 9000, 500))
+@pytest.mark.parametrize("at_ms", range(0, 15_000, 500))
 def test_a_crash_of_the_leader_does_not_commit_its_waiting_entry(at_ms):
     reader = Reader("")
     reader.send({"tick": at_ms})
@@ -265,3 +269,35 @@ def test_a_crash_of_the_leader_does_not_commit_an_entry_that_waits_for_its_major
     reader.use("Crash n4")
 
     assert player.show.act(0).end.row("n4").log[-1].state == "waiting"
+
+
+def test_a_slow_reader_has_time_for_the_crash_of_the_leader():
+    reader = Reader("")
+    reader.use("Crash n4")
+
+    reader.send({"tick": 4000})
+
+    assert "Leader n4 crashes.4 of 5 nodes still run. That is a majority." in reader.view.text
+
+
+def test_a_restart_during_an_election_promises_no_winner():
+    reader = Reader("")
+    for name in ("n4", "n1", "n2"):
+        reader.use(f"Crash {name}")
+    while reader.host.page._player.current_beat.kind != "elect.two":
+        reader.send({"tick": 500})
+
+    reader.use("Restart n1")
+
+    assert "n1 restarts.n5's vote request is still on its way to n1." in reader.view.text
+
+
+def test_on_a_phone_the_label_of_a_second_bar_stays_above_the_indices():
+    names = ("n1", "n2", "n3")
+    rows = tuple(Row(it, "candidate", term=1, log=(Cell(1, 1, "x=1", "committed"),)) for it in names)
+    shown = Picture(rows, columns=(1,), bars=tuple(Bar(it, names, (it,), label="1 of 3 votes") for it in names[:2]))
+
+    shapes = {it.key: it for it in Painting(DARK, shown, shown, narrow(1)).shapes()}
+
+    label, index = shapes["bar n2 1 label"], shapes["column 1"]
+    assert label.y + label.size / 4 < index.y - index.size

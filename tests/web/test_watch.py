@@ -54,7 +54,11 @@ def test_the_rules_have_plain_names_and_headings_and_the_scenarios_own_rule_come
 
     rows = next(it for it in reader.view.walk() if it.attributes.get("class") == "menu").children
     labels = [it.children[0] for it in rows]
-    assert labels[:3] == ["Rules that this scenario shows", "Count only in your own term", "Rules for elections"]
+    assert labels[:3] == [
+        "Rules that this scenario shows",
+        "Commit old entries only with a new one",
+        "Rules for elections",
+    ]
     assert len(set(labels)) == len(labels) == len(VARIANT_IDS) + 5
     assert not any(name in reader.view.text for name in VARIANT_IDS)
 
@@ -159,10 +163,10 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     reader = Reader("#/watch/figure-8")
     reader.use("Play")
     reader.wait()
-    assert "no log ends with a higher term" not in reader.view.text
+    assert "s5's log is the newest" not in reader.view.text
     reader.use("No,")
     assert values(reader, "data-look") == ["wrong", "right"]
-    assert "no log ends with a higher term" in reader.view.text
+    assert "s5's log is the newest" in reader.view.text
     reader.use("Next")
     assert "Can it win" not in reader.view.text
 
@@ -175,7 +179,7 @@ def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader.send({"key": "end"})
     assert "would have saved x=2" not in reader.view.text
     reader.use("Break a rule")
-    reader.use("Count only in your own term")
+    reader.use("Commit old entries only with a new one")
     assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
     assert "modified Raft" in Reader(reader.now["address"].replace("watch", "present/scenario")).view.text
 
@@ -741,3 +745,55 @@ def test_on_a_phone_the_nodes_of_figure_8_are_circles():
     drawing, _ = page._stage._fixed_layout(shown, is_narrow=True)
 
     assert not drawing.painting(shown).has_pills
+
+
+@pytest.mark.parametrize(("step", "reason"), [(14, "s4 and s5 are still in term 3."), (15, "s2 and s3 have already")])
+def test_play_gives_a_slow_reader_time_for_each_reason(step, reason):
+    reader, shown_s = Reader(f"#/watch/figure-8?step={step}"), 0
+    reader.wait()
+
+    reader.use("Play")
+    for _ in range(20):
+        reader.send({"tick": 1000})
+        shown_s += reason in reader.view.text
+
+    assert shown_s >= 6
+
+
+def test_play_does_not_wait_long_at_the_picture_that_the_reader_has_seen():
+    reader = Reader("#/watch/figure-8?step=14")
+    reader.wait()
+
+    reader.use("Play")
+    reader.send({"tick": 2000})
+
+    assert "s5 restarts" in reader.view.text
+
+
+@pytest.mark.parametrize(("step", "action", "leader"), [(14, "Repair the network", "s1"), (18, "Crash s5", "s3")])
+def test_a_run_that_ends_with_a_waiting_old_entry_says_how_to_commit_it(step, action, leader):
+    reader = Reader(f"#/watch/figure-8?step={step}")
+    reader.use(action)
+    reader.send({"key": "end"})
+    assert f"{leader} can commit its older entries only together with a new entry." in reader.view.text
+
+    reader.use("Write a value")
+    reader.use("Send")
+    reader.send({"key": "end"})
+    assert "its older entries" not in reader.view.text
+
+
+@pytest.mark.parametrize(
+    ("step", "words"),
+    [
+        (1, "Watch what happens to the next entry, x=2."),
+        (14, "s1 can commit it only together with an entry of its own term 4."),
+        (1, "The bar counts nodes, for example the nodes that have voted, or that have an entry."),
+        (1, "A dotted line leads from a node to its log, or shows a network connection."),
+    ],
+)
+def test_figure_8_and_its_legend_explain_the_picture(step, words):
+    reader = Reader(f"#/watch/figure-8?step={step}")
+    reader.wait()
+
+    assert words in reader.view.text

@@ -199,7 +199,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "commit-old-term-by-counting",
-                tr("Count only in your own term"),
+                tr("Commit old entries only with a new one"),
                 tr("A leader commits an entry from an older term as soon as a majority has stored it."),
                 "figure-8",
                 ("Own Term", "Leader Completeness", "State Machine Safety"),

@@ -23,7 +23,7 @@ from raftlab.session.player import Player
 from raftlab.web.elements import Element, button, header, lecture_links, menu, tag
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.prose import inline
-from raftlab.web.stage import Stage, calm, caption, with_new_roles
+from raftlab.web.stage import Stage, calm, caption, time_to_read_ms, with_new_roles
 
 _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
 """The times of the first commands. Only the last command is animated. The others fill the logs."""
@@ -70,9 +70,8 @@ class Home(Page):
         self._since_click = 0  # The page has given this many commands since the visitor's last click.
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
 
-    def view(self) -> Element:
-        player = self._player
-        scene, beat = player.scene(), player.current_beat
+    def _with_words(self, scene: Scene) -> Scene:
+        player, beat = self._player, self._player.current_beat
         if beat.kind == "entry.yes":  # These words must fit each number in the bar.
             text = tr("{node} can't see what the others have stored. So it waits until their answers arrive.")
             sentence = tr("{node} counts the confirmations.", node=beat.node)
@@ -80,7 +79,11 @@ class Home(Page):
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
             scene = replace(scene, reason=text.format(node=beat.node))
-        words = caption(with_new_roles(scene, player.show.shown_before(player.beat) if player.beat else self._seen))
+        return with_new_roles(scene, player.show.shown_before(player.beat) if player.beat else self._seen)
+
+    def view(self) -> Element:
+        scene = self._with_words(self._player.scene())
+        words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._since_click else "off"
         if self._has_clicked and self._browser.is_phone:  # On a low screen, the caption is below the edge.
@@ -132,7 +135,8 @@ class Home(Page):
         """
         player = self._player
         while self.is_moving():
-            left_ms = player.show.duration_ms(player.beat, by_key=player.beat == 0) - player.at_ms
+            end_ms = player.show.duration_ms(player.beat, by_key=player.beat == 0)
+            left_ms = max(end_ms, time_to_read_ms(player, self._with_words)) - player.at_ms
             player.at_ms += min(elapsed_ms, left_ms)
             elapsed_ms -= left_ms
             if elapsed_ms < 0:

@@ -13,6 +13,8 @@ from raftlab.language import sentences, tr
 from raftlab.scene.colours import term_colour
 from raftlab.scene.reach import longer_logs
 from raftlab.scene.scene import LETTERS, Scene
+from raftlab.scene.story import Beat
+from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.ending import damage_in
 from raftlab.session.experiment import Experiment, Replay, act_within_limits
 from raftlab.session.parts import sequel_of
@@ -23,7 +25,7 @@ from raftlab.web.elements import Child, Element, button, header, marked, menu, t
 from raftlab.web.legend import legend
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
-from raftlab.web.stage import Stage, caption, with_new_roles
+from raftlab.web.stage import Stage, caption, time_to_read_ms, with_new_roles
 
 
 class ScenarioPage(Page):
@@ -40,6 +42,7 @@ class ScenarioPage(Page):
         )
         self._is_sharing, self._copied = False, ""
         self._chosen: int | None = None
+        self._read: Beat | None = None  # The reader has pressed "Play" at this beat's result, and wants to go on.
         self._begin(address.options)
         self.title = self._run.scenario.title
         self._replay = Replay(self._player, address.options)
@@ -66,6 +69,10 @@ class ScenarioPage(Page):
         player, beat = self._player, self._player.beat
         if self._replay.waiting:
             self._replay.advance()
+            return
+        is_reading = player.playing and player.current_beat is not self._read
+        if is_reading and player.at_ms + elapsed_ms < time_to_read_ms(player, self._with_words):
+            player.at_ms += elapsed_ms
             return
         player.tick(elapsed_ms)
         if player.beat != beat and player.scene().question:
@@ -108,6 +115,7 @@ class ScenarioPage(Page):
         if self._player.playing:
             self._player.finish()
         else:
+            self._read = None if self._player.moving or self._player.at_end else self._player.current_beat
             self._player.play()
 
     def _answer(self, option: int | None) -> None:
@@ -159,10 +167,13 @@ class ScenarioPage(Page):
         body = tag("main", title, self._card(), self._tools())
         return tag("div.scenario", header(menu("watch")), body, id=f"scenario-{self._name}")
 
+    def _with_words(self, scene: Scene) -> Scene:
+        player = self._player
+        is_own_run = player.has_acted and not player.keeps_picture
+        return with_new_roles(scene, player.show.shown_before(player.beat)) if is_own_run else scene
+
     def _card(self) -> Element:
-        player, scene = self._player, self._player.scene()
-        if player.has_acted and not player.keeps_picture:
-            scene = with_new_roles(scene, player.show.shown_before(player.beat))
+        player, scene = self._player, self._with_words(self._player.scene())
         leave = button(tr("Back to the scenario"), self._closing(player.leave_actions), id="leave")
         picture = tag("div.room", self._acting.picture(self._stage, lambda: self._player.scene()))
         label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
@@ -186,7 +197,10 @@ class ScenarioPage(Page):
         leader = cluster.leader()
         if leader and not any(it.role is CANDIDATE and it.status is UP for it in cluster.nodes.values()):
             advice = tr('To give {leader} its next entry, use "Write a value".', leader=leader.name)
-            return advice if longer_logs(cluster) and not self._is_embedded else None
+            if not longer_logs(cluster):
+                text = tr('{leader} can commit its older entries only together with a new entry. Use "Write a value".')
+                advice = text.format(leader=leader.name) if waits_for_new_entry(cluster) else ""
+            return None if self._is_embedded else advice
         return tr('If the elections don\'t end, restart crashed nodes, repair the network, or use "Undo".')
 
     def _verdict(self) -> Child:

@@ -148,8 +148,7 @@ def _lost_requests(timeline: Timeline, action: int) -> str:
     if len(names) == 1:
         nodes = list_or_count([to for node, to in cut if node in names], _NAMED_NODES)
         cause = tr("{node}'s vote requests never reached {nodes}.", node=names[0], nodes=nodes)
-    result = tr("In raftlab, a candidate asks only once in each term. So {nodes} won't win term {term}.")
-    return sentences(cause, result.format(nodes=listed(names), term=term))
+    return sentences(cause, tr("So {nodes} won't win term {term}.", nodes=listed(names), term=term))
 
 
 def _request_after_restart(before: Cluster, after: Cluster) -> str:
@@ -160,7 +159,7 @@ def _request_after_restart(before: Cluster, after: Cluster) -> str:
         has_restarted = runs(after, it.to) and it.to in before.nodes and before.nodes[it.to].status is CRASHED
         is_open_request = isinstance(it.message, RequestVote) and (it.node, it.message.term) in asking
         if is_open_request and will_arrive and has_restarted:
-            return tr("That is just in time: {sender}'s vote request is still on its way.", sender=it.node)
+            return tr("{sender}'s vote request is still on its way to {node}.", sender=it.node, node=it.to)
     return ""
 
 
