@@ -193,7 +193,7 @@ def _stuck(known: Evidence) -> list[str]:
     still_slow = {it.node for it in known.outcomes if it.has("still_slow")}
     behind = {it.node for it in known.outcomes if it.has("snapshot") and it.addresses.is_last_update} & failing
     if any(it.kind == "snapshot-slow" for it in known.outcomes):
-        behind = failing
+        behind |= failing  # The line doesn't name the receiver. So each failing node can be the one that waits.
     return sorted((timed_out | still_slow | behind) - {*known.ending.down})
 
 

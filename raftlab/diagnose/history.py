@@ -224,13 +224,19 @@ class ClusterHistory:
         If no line lists the voters, use the nodes that a candidate asks. Without that, the list is empty.
         """
         for name in (node, ANY_NODE):
-            found = earlier = self.last("voters", name, end_us=at_us)
-            while earlier and (start := self._start_that_crashes(earlier)):
-                earlier = self.last("voters", name, end_us=start.at_us - 1)
-            if (found := earlier or found) and found.voters:
+            # If the files begin with restarts that crash, their last list is better than none.
+            found = self._last_trusted_voters(name, at_us) or self.last("voters", name, end_us=at_us)
+            if found and found.voters:
                 return sorted(found.voters)
         asking = self.last("election", end_us=at_us) or self.first("election")
         return sorted({asking.node, *asking.asked}) if asking and asking.asked else []
+
+    def _last_trusted_voters(self, node: str, at_us: int) -> Sign | None:
+        """Return the last list of voters up to this time. Skip the lists from a restart that crashes."""
+        found = self.last("voters", node, end_us=at_us)
+        while found and (start := self._start_that_crashes(found)):
+            found = self.last("voters", node, end_us=start.at_us - 1)
+        return found
 
     def _start_that_crashes(self, sign: Sign) -> Sign | None:
         """Return the restart in which the node logs this sign and then stops at once, or None.

@@ -46,6 +46,12 @@ def without_findings(known: Evidence) -> Diagnosis:
         return Diagnosis(None, sentences(removal, doubt, _last_line(known)), missing=known.surely_missing())
     if doubt or not leader:
         return Diagnosis(None, sentences(doubt, transfers, facts), missing=known.surely_missing())
+    if (listed := _listed(history)) and (unlisted := sorted(_working_again(history) - listed)):
+        text = tr(
+            "Check that there aren't two separate clusters. {nodes} <nodes:runs|run> again after a removal, "
+            "but the other log files don't list <nodes:it as a voter|them as voters>."
+        )
+        return Diagnosis(None, sentences(fill(text, {"nodes": unlisted}), facts))
     leads = _who_leads(history, leader)
     if known.missing or leader.node in _perhaps_down(known) or (len(history.files) == 1 and not history.voters()):
         unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
@@ -118,6 +124,17 @@ def _who_leads(history: ClusterHistory, leader: Sign) -> str:
     return fill((tr("{node} leads term {term}."), tr("{node} leads.")), {"node": leader.node, "term": leader.term})
 
 
+def _working_again(history: ClusterHistory) -> set[str]:
+    """Return the removed nodes that later lead or follow a leader. This leader can be in another cluster."""
+    last_us = {it.node: it.at_us for it in history.all("removed")}
+    return {node for node, at_us in last_us.items() if comeback(history, node, at_us)}
+
+
+def _listed(history: ClusterHistory) -> set[str]:
+    """Return the last voters of the nodes that nobody has removed."""
+    return {node for it in history.files if not history.first("removed", it) for node in history.voters(it)}
+
+
 def _other_events(known: Evidence) -> str:
     """Return sentences about removals, restarts and broken connections."""
     history = known.history
@@ -126,15 +143,13 @@ def _other_events(known: Evidence) -> str:
     keep = tr(
         "Somebody removed {nodes}. If you didn't expect this, keep the data, even if etcd tells you to delete it."
     )
-    last_us = {it.node: it.at_us for it in history.all("removed")}
-    listed = {node for it in history.files if it not in removed for node in history.voters(it)}
-    back = {node for node, at_us in last_us.items() if comeback(history, node, at_us)}
-    unlisted = tr("Later, {nodes} <nodes:works|work> again. Check that there aren't two separate clusters now.")
     restarted = sorted({it.node for it in history.all("started") if it.term})
     parts = [
         fill(keep if history.is_etcd else tr("Somebody removed {nodes}."), {"nodes": unnamed or removed}),
-        fill(tr("Later, {nodes} joined the cluster again."), {"nodes": sorted(back & listed)}),
-        fill(unlisted, {"nodes": sorted(back - listed)}),
+        fill(
+            tr("Later, {nodes} joined the cluster again."),
+            {"nodes": sorted(_working_again(history) & _listed(history))},
+        ),
         fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),
     ]
     if broke := history.last("connection-broke"):

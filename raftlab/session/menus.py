@@ -107,19 +107,18 @@ class Menus:
         if suggestions := self._display.suggestions():
             options = [*(Option(text, text) for text in suggestions), Option("", tr("type something else"))]
             title = tr("What does the client send to the leader?")
-            leader = self._cluster.leader()
-            last = "".join(it.text for it in leader.log.tail(1)) if leader else ""  # A task can ask you to repeat it.
-            place = suggestions.index(last) if last in suggestions else 0
-            self._display.ask(Choice(title, options, place, partial(self._send_or_ask, last), takes_text=True))
+            last = {it.text for node in self._cluster.nodes.values() for it in node.log.tail(1)}
+            place = next((place for place, text in enumerate(suggestions) if text in last), 0)  # A task can repeat it.
+            self._display.ask(Choice(title, options, place, self._send_or_ask, takes_text=True))
         else:
-            self._send_or_ask(next_value(self._cluster), "")
+            self._display.ask(Writing(next_value(self._cluster), self._propose))
 
-    def _send_or_ask(self, example: str, text: str) -> None:
-        """Send `text` to the leader. If `text` is empty, let the user type a command, and start with `example`."""
+    def _send_or_ask(self, text: str) -> None:
+        """Send `text` to the leader. If `text` is empty, let the user type a command into an empty field."""
         if text:
             self._propose(Propose(text))
         else:
-            self._display.ask(Writing(example, self._propose))
+            self._display.ask(Writing("", self._propose))
 
     def cut(self) -> None:
         """Ask for the two sides of a partition."""

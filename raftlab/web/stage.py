@@ -139,8 +139,8 @@ class Stage:
 
     def _fixed_layout(self, shown: Picture, *, is_narrow: bool) -> tuple[Drawing, Area]:
         self.was_crowded |= is_crowded(shown)
-        is_tall = self.is_tall and len(shown.rows) > 3 and not self.was_crowded
-        layout = wide if not is_narrow else _tall if is_tall else narrow
+        on_phone = _tall if self.is_tall and len(shown.rows) > 3 and not self.was_crowded else narrow
+        layout = on_phone if is_narrow else wide
         drawing = self._drawings.setdefault((self._browser.is_dark, layout), Drawing(self._browser.theme, layout))
         if is_narrow:
             return drawing, _NARROW

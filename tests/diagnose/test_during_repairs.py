@@ -11,6 +11,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "downgrade-changes-default", "dns-server-gone", "full-disk-then-restore", "dns-after-add",
 "full-disk-then-wiped", "two-wrong-host-names", "two-replaced", "address-gone", "disk-stays-slow",
 "removed-nodes-form-cluster", "slow-disk-alone", "address-gone-ipv6", "snapshot-arrives-late",
+"slow-disk-then-stop",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -94,13 +95,14 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
             "Leader n2's file system",
         ),
         ("snapshot-never-arrives", "Perhaps n3 still can't serve clients", "lease grant"),
-        ("removed-nodes-form-cluster", "two separate clusters", "joined the cluster again"),
+        ("removed-nodes-form-cluster", "two separate clusters. n2 and n3 run again", "no trouble"),
         ("slow-disk-alone", "disk was slow", "send the clients there"),
         ("address-gone-ipv6", "has the address `fd00::9`", "Correct the setting"),
         ("snapshot-never-arrives", "don't run `etcdctl defrag` on n1", "If the database is large"),
         ("snapshot-arrives-late", "first: Check the bandwidth", "lost its data"),
         ("crashes-during-restarts", "entries were missing", "nobody could write"),
         ("certificates-renewed", "expired", "public key"),
+        ("slow-disk-then-stop", "disk was slow", "send the clients there"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

@@ -393,6 +393,18 @@ def to_verdict(it: Presenter) -> Presenter:
     return it
 
 
+@pytest.mark.parametrize(("keys", "stays"), [("? ?", True), ("escape", True), ("s escape", True), ("u", False)])
+def test_the_verdict_stays_after_the_help_and_can_be_undone(keys: str, stays: bool) -> None:
+    it = step_of("commit", "crash-it-now")
+    it.press("w")
+    assert "Your try has failed" in words_on(to_verdict(it).view())
+
+    for key in keys.split():
+        it.press(key)
+
+    assert ("Your try has failed" in words_on(it.view())) == it.player.has_acted == stays
+
+
 def words_at(lesson: str, step: str, sentence: str) -> str:
     it = step_of(lesson, step)
     it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if sentence in beat.sentence))

@@ -608,9 +608,9 @@ async def test_the_menu_starts_at_the_command_that_you_have_just_sent() -> None:
     assert [it.text for it in screen.play.session.state().nodes["n1"].log.tail(2)] == ["if x==1 then x=2"] * 2
 
 
-async def test_the_field_starts_with_the_command_that_you_have_just_typed() -> None:
+async def test_the_field_beside_a_list_of_commands_suggests_no_other_command() -> None:
     screen = screen_at("exactly-once", 6)
     async with showing(lambda: screen, SMALL) as (_, pilot):
-        await pilot.press("p", "4", *"x=2", "enter", "p", "4", "enter")
+        await pilot.press("p", "4", *"x=2", "enter", "p", "4", "enter")  # The empty field sends nothing.
 
-    assert [it.text for it in screen.play.session.state().nodes["n1"].log.tail(2)] == ["x=2"] * 2
+    assert [it.text for it in screen.play.session.state().nodes["n1"].log.tail(2)] == ["x=1", "x=2"]

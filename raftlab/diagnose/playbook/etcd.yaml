@@ -1377,7 +1377,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!cannot_connect}Look for a proxy or a firewall that ends large transfers to {node}. Also check the bandwidth, and {node}'s disk."
       reason: "The errors `connection reset` and `unexpected EOF` mean that the connection ended too early."
   snapshot-slow:
-    - text: "Check the bandwidth between {node} and the receiver of the copy. Let the transfer finish."
+    - text: "Check the bandwidth between {node} and the receiver of the copy. If the transfer still runs, let it finish. While a node waits for the copy, its requests can time out."
       risk: "Risk: don't run `etcdctl defrag` on {node} during the transfer. {node} would answer no client until the transfer ends."
     - text: Later, when all nodes are healthy, you can make a large database smaller. Use `etcdctl compact --physical` and `etcdctl defrag`.
       risk: "Risk: after `compact`, you can't read older values. And a node doesn't answer during its `defrag`."

@@ -331,7 +331,8 @@ class Verdict(Layer):
         if self._reason and key in (BACK if self._shows_reason else NEXT):
             self._shows_reason = not self._shows_reason
             return
-        self.close()
+        if key not in (*HELP, "s", "escape"):  # After the help or the list of parts, the verdict returns.
+            self.close()
         if key in NEXT:
             self.presenter.story.end_try(self._task, is_solved=self._outcome.is_solved)
         elif key not in BACK:  # The verdict is no beat of the player, so the player must not go back.

@@ -33,7 +33,8 @@ class ScenarioPage(Page):
 
     def __init__(self, browser: Browser, address: Address) -> None:
         self._browser, self._name, self._stage = browser, address.name, Stage(browser)
-        self._is_embedded, self._stage.is_tall = "embed" in address.options, True
+        self._stage.is_tall = True
+        self._is_embedded = "embed" in address.options
         self._acting = Acting(
             lambda: self._player.state(),
             lambda it: act_within_limits(self._player, it),
