@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core.commands import Crash
+from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
@@ -19,6 +20,7 @@ from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Path, Text
 from raftlab.scene.show import Show
+from raftlab.scene.story import tell
 from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
 from raftlab.session.parts import lecture_parts, lesson_parts, scenario_part
 from raftlab.session.presenter import Presenter
@@ -489,7 +491,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
     ("lesson", "step", "sentence", "words"),
     [
         ("exactly-once", "again", "n2 commits", "n3 hasn't heard of the commit yet"),
-        ("exactly-once", "session", "The answer is B:", "request number `#1`"),
+        ("exactly-once", "session", "The answer is B.", "request number `#1`"),
         ("exactly-once", "session", "Alice repeats request #1", "#1 term 1 add x 1"),
         ("exactly-once", "session", "So the node doesn't run", "the node's list already has `#1`"),
         ("exactly-once", "safe-command", "Goal:", "`if x==2 then x=2`"),
@@ -677,10 +679,26 @@ def test_a_question_does_not_repeat_the_whole_slide_before_it() -> None:
 
 
 def test_a_slow_request_to_a_rival_crosses_no_labels() -> None:
-    it = step_of("elections", "two-candidates")
-    it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if "too" in beat.sentence))
+    timeline, _ = step_of("elections", "two-candidates").player.show.slides[-1].moment
+    start = StoryLine(see="elect.start")
+    show = Show(tell(timeline, lines=[start, start, StoryLine(at_us=116_000, say="n2 and n3 have voted.")]))
+    number = next(at for at, beat in enumerate(show.beats) if "n5 also asks" in beat.sentence)
 
-    assert [it.flight.target for it in it.view().scene.flying] == ["n3"]
+    assert [it.flight.target for it in show.scene(number, show.duration_ms(number)).flying] == ["n3"]
+
+
+def test_two_candidates_keep_their_votes_on_each_slide_of_their_election() -> None:
+    run = [it.sheet.act for it in step_of("elections", "two-candidates").player.show.slides if not it.is_still]
+
+    assert [len(it.end.bars) for it in run] == [1, 2, 2, 2, 2]
+
+
+def test_a_try_that_crashes_the_leader_before_its_commit_ends_with_a_reason() -> None:
+    it = step_of("figure-8", "save")
+    for key in "w1c5r":
+        it.press(key)
+
+    assert to_verdict(it).view().scene.sentence == "n1 crashed before it committed `x=2`."
 
 
 def test_the_last_row_can_read_a_request_number_and_the_list_of_a_node() -> None:
@@ -893,7 +911,7 @@ def test_a_slide_explains_a_box_only_if_it_shows_one(lesson: str, step: str, wor
 
 @pytest.mark.parametrize(
     ("lesson", "step", "words"),
-    [("joint-consensus", "one-majority", "Then n3 will write"), ("exactly-once", "safe-command", "the log will show")],
+    [("joint-consensus", "one-majority", "Now n3 will write"), ("exactly-once", "safe-command", "the log will show")],
 )
 def test_a_slide_uses_the_future_for_what_it_cannot_show_yet(lesson: str, step: str, words: str) -> None:
     assert any(words in it.sentence + it.reason for it in step_of(lesson, step).player.show.sheets)
@@ -1178,7 +1196,7 @@ def test_the_label_modified_raft_doesnt_hide_the_sentence_that_a_slide_refers_to
     assert "Real Raft guarantees" in words
 
 
-@pytest.mark.parametrize(("step", "sentence"), [("erase", "a new leader could still"), ("save", "The new entry is")])
+@pytest.mark.parametrize(("step", "sentence"), [("erase", "a new leader could still"), ("save", "The new entry 3 is")])
 def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: str, sentence: str) -> None:
     assert "reaches" not in words_at("figure-8", step, sentence)
 
@@ -1194,6 +1212,14 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("figure-8", "empty-entry", "n1 sends an empty entry", "a dash"),
         ("joint-consensus", "two-candidates", "Who wins term 2?", "n1 and n4 both start"),
         ("joint-consensus", "old-list", "a leader waits", "After the commit of"),
+        ("joint-consensus", "one-majority", "Which side", "no connection"),
+        ("joint-consensus", "one-majority", "Which side", "With the wrong rule"),
+        ("joint-consensus", "two-candidates", "Who wins term 2?", "n1, n2, n3"),
+        ("joint-consensus", "two-candidates", "In real Raft", "a majority of each list"),
+        ("joint-consensus", "empty-node", "n3 is down", "n4 hasn't joined"),
+        ("figure-8", "save", "protect", "`y=4`"),
+        ("figure-8", "on-four-of-five", "The answer is", "The answer is C. No:"),
+        ("figure-8", "votes-came-first", "n5 could erase it", "Why didn't the vote rule"),
     ],
 )
 def test_a_slide_has_what_its_sentence_needs(lesson: str, step: str, sentence: str, words: str) -> None:
@@ -1203,6 +1229,7 @@ def test_a_slide_has_what_its_sentence_needs(lesson: str, step: str, sentence: s
 @pytest.mark.parametrize("name", lesson_names())
 def test_no_slide_refers_to_something_that_the_hall_cannot_see(name: str) -> None:
     unseen = r"(?i)your (two )?leaders|your last task|you could erase|small pictures"
+    unseen += "|choose whether it can vote|why that matters|next step you will see"
     needs_noun = r"(Both will|Only one of them|(Now|Until then,) they|(If|Suppose that|Raise) it|One comes)\b"
     slides = [it for part in parts_of(name) for it in part.open().show.slides]
 

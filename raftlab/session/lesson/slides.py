@@ -115,8 +115,7 @@ def _without_options(question: Question) -> Question:
     """Put the right option into the answer's sentence. After a run, the options would push the nodes aside."""
     if not question.options:
         return question
-    letter, option = LETTERS[question.right], question.options[question.right]
-    return replace(question, options=(), because=tr("The answer is {letter}: {option}", letter=letter, option=option))
+    return replace(question, options=(), because=sentences(question.because, question.options[question.right]))
 
 
 def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:
