@@ -80,7 +80,7 @@ def test_figure_8_states_the_vote_rule_just_before_its_question():
     beats = experiment.Experiment("figure-8", {}).player.show.beats
     asked = next(at for at, it in enumerate(beats) if it.question)
 
-    assert beats[asked - 1].sentence == "A node never votes for a candidate with an older log."
+    assert beats[asked - 1].reason.startswith("No node votes for a candidate with an older log")
 
 
 @pytest.mark.parametrize(("options", "has_link"), [("step=99", True), ("step=3", False), ("seed=9&step=99", False)])

@@ -147,7 +147,7 @@ class ScenarioPage(Page):
                 else:
                     others.append(Option(it.id, it.title, mistake, group=subject))
         title = tr("Which rule should the nodes break?")
-        hint = tr("A mistake does harm only in some runs.")
+        hint = tr("A mistake does harm only in some runs. Many of these rules come from the later lessons.")
         self._acting.ask(Choice(title, own + others, then=partial(self._change, "off"), hint=hint))
 
     def _share(self, copied: str = "") -> None:
