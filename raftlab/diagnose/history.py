@@ -11,7 +11,7 @@ from typing import Final
 from raftlab.core.model import original_name
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import EVER, MOMENT, SLACK, START_TIME
+from raftlab.diagnose.windows import EVER, MOMENT, SLACK
 from raftlab.language import stored
 from raftlab.trace import Timeline
 
@@ -232,18 +232,19 @@ class ClusterHistory:
         return sorted({asking.node, *asking.asked}) if asking and asking.asked else []
 
     def _last_trusted_voters(self, node: str, at_us: int) -> Sign | None:
-        """Return the last list of voters up to this time. Skip the lists from a restart that crashes."""
+        """Return the last list of voters up to this time. For a restart that crashes, ask the other nodes."""
         found = self.last("voters", node, end_us=at_us)
-        while found and (start := self._start_that_crashes(found)):
-            found = self.last("voters", node, end_us=start.at_us - 1)
-        return found
+        if not (found and self._start_that_crashes(found)):
+            return found
+        lists = reversed(self.all("voters", node if self.can_be_two_clusters(at_us) else ANY_NODE, end_us=at_us))
+        return next((it for it in lists if not self._start_that_crashes(it)), None)
 
     def _start_that_crashes(self, sign: Sign) -> Sign | None:
         """Return the restart in which the node logs this sign and then stops at once, or None.
 
         A restart logs all old lists of voters again. So the last list before such a stop can be very old.
         """
-        start = self.last("started", sign.node, sign.at_us - START_TIME, sign.at_us) if sign.node else None
+        start = self.last("started", sign.node, sign.at_us - 2 * SLACK, sign.at_us) if sign.node else None
         if not (start and start.term and self.first("down", sign.node, sign.at_us, sign.at_us + SLACK)):
             return None
         return None if start.restored or self.first("forced-new-cluster", sign.node, start.at_us - SLACK) else start

@@ -46,7 +46,7 @@ def without_findings(known: Evidence) -> Diagnosis:
         return Diagnosis(None, sentences(removal, doubt, _last_line(known)), missing=known.surely_missing())
     if doubt or not leader:
         return Diagnosis(None, sentences(doubt, transfers, facts), missing=known.surely_missing())
-    if (listed := _listed(history)) and (unlisted := sorted(_working_again(history) - listed)):
+    if unlisted := _working_again(history, in_old_cluster=False):
         text = tr(
             "Check that there aren't two separate clusters. {nodes} <nodes:runs|run> again after a removal, "
             "but the other log files don't list <nodes:it as a voter|them as voters>."
@@ -124,15 +124,12 @@ def _who_leads(history: ClusterHistory, leader: Sign) -> str:
     return fill((tr("{node} leads term {term}."), tr("{node} leads.")), {"node": leader.node, "term": leader.term})
 
 
-def _working_again(history: ClusterHistory) -> set[str]:
-    """Return the removed nodes that later lead or follow a leader. This leader can be in another cluster."""
+def _working_again(history: ClusterHistory, *, in_old_cluster: bool) -> list[str]:
+    """Return the removed nodes that later have a leader: one of the remaining voters, or else another node."""
     last_us = {it.node: it.at_us for it in history.all("removed")}
-    return {node for node, at_us in last_us.items() if comeback(history, node, at_us)}
-
-
-def _listed(history: ClusterHistory) -> set[str]:
-    """Return the last voters of the nodes that nobody has removed."""
-    return {node for it in history.files if not history.first("removed", it) for node in history.voters(it)}
+    voters = {node for it in history.files if it not in last_us for node in history.voters(it)}
+    signs = {node: sign for node, at_us in last_us.items() if voters and (sign := comeback(history, node, at_us))}
+    return sorted(node for node, it in signs.items() if bool({node, it.peer} & voters) == in_old_cluster)
 
 
 def _other_events(known: Evidence) -> str:
@@ -148,7 +145,7 @@ def _other_events(known: Evidence) -> str:
         fill(keep if history.is_etcd else tr("Somebody removed {nodes}."), {"nodes": unnamed or removed}),
         fill(
             tr("Later, {nodes} joined the cluster again."),
-            {"nodes": sorted(_working_again(history) & _listed(history))},
+            {"nodes": _working_again(history, in_old_cluster=True)},
         ),
         fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),
     ]

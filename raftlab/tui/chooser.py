@@ -205,7 +205,8 @@ class Chooser(Modal[str]):
     def _press(self, event: events.Key) -> bool:
         """Choose an option, or add a letter to the filter. Return False if the key is for one of the bindings."""
         letter, names = event.character, [it.value for it in self._all]
-        if letter is None or not (letter.isalnum() or letter in " -'="):
+        is_text = self._takes_text and self._typed and event.is_printable  # A command can have any character.
+        if letter is None or not (letter.isalnum() or letter in " -'=" or is_text):
             return False
         if not self._typed and letter in _DIGITS:
             self._choose(self._digits.index(letter) if letter in self._digits else len(self._options))

@@ -11,7 +11,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "downgrade-changes-default", "dns-server-gone", "full-disk-then-restore", "dns-after-add",
 "full-disk-then-wiped", "two-wrong-host-names", "two-replaced", "address-gone", "disk-stays-slow",
 "removed-nodes-form-cluster", "slow-disk-alone", "address-gone-ipv6", "snapshot-arrives-late",
-"slow-disk-then-stop",
+"slow-disk-then-stop", "client-key-stays-wrong", "removal-then-crash", "replaced-by-learner", "replaced-quickly",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -103,6 +103,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("crashes-during-restarts", "entries were missing", "nobody could write"),
         ("certificates-renewed", "expired", "public key"),
         ("slow-disk-then-stop", "disk was slow", "send the clients there"),
+        ("client-key-stays-wrong", "private key does not match", "The trouble seems to be over"),
+        ("removal-then-crash", "n2 was down, so the cluster of 2 nodes", "at least 2 times"),
+        ("replaced-by-learner", "n3 joined the cluster again", "separate clusters"),
+        ("replaced-quickly", "n3", "was running, but"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

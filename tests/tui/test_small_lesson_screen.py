@@ -614,3 +614,11 @@ async def test_the_field_beside_a_list_of_commands_suggests_no_other_command() -
         await pilot.press("p", "4", *"x=2", "enter", "p", "4", "enter")  # The empty field sends nothing.
 
     assert [it.text for it in screen.play.session.state().nodes["n1"].log.tail(2)] == ["x=1", "x=2"]
+
+
+async def test_a_typed_command_keeps_all_its_characters() -> None:
+    screen = screen_at("exactly-once", 6)
+    async with showing(lambda: screen, SMALL) as (_, pilot):
+        await pilot.press("p", *"x=x+1", "enter")
+
+    assert screen.play.session.state().nodes["n1"].log.tail(1)[0].text == "x=x+1"

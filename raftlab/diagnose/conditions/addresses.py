@@ -180,7 +180,9 @@ def find_proof_that_it_runs(case: Case) -> bool:
         return False  # With `--log-level=warn`, a restart can hide between two lines.
     case.start_us -= REPORT_DELAY
     if after := history.first("line", node, at_us + MOMENT):
-        return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("still_logs", after)
+        starts = history.first("started", node, at_us, after.at_us + SLACK)  # A removed node has no "down" period.
+        was_down = starts or history.period("down", node, after.at_us, after.at_us - at_us)
+        return not was_down and case.mark("still_logs", after)
     return case.mark("connected", _open_connection(case))
 
 
