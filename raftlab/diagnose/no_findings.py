@@ -128,8 +128,9 @@ def _working_again(history: ClusterHistory, *, in_old_cluster: bool) -> list[str
     """Return the removed nodes that later have a leader: one of the remaining voters, or else another node."""
     last_us = {it.node: it.at_us for it in history.all("removed")}
     voters = {node for it in history.files if it not in last_us for node in history.voters(it)}
-    signs = {node: sign for node, at_us in last_us.items() if voters and (sign := comeback(history, node, at_us))}
-    return sorted(node for node, it in signs.items() if bool({node, it.peer} & voters) == in_old_cluster)
+    back = [node for node, at_us in last_us.items() if voters and comeback(history, node, at_us)]
+    leaders = {node: {it.peer for it in history.all("follows", node, last_us[node])} for node in back}
+    return sorted(node for node in back if bool({node, *leaders[node]} & voters) == in_old_cluster)
 
 
 def _other_events(known: Evidence) -> str:

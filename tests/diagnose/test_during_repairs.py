@@ -12,6 +12,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "full-disk-then-wiped", "two-wrong-host-names", "two-replaced", "address-gone", "disk-stays-slow",
 "removed-nodes-form-cluster", "slow-disk-alone", "address-gone-ipv6", "snapshot-arrives-late",
 "slow-disk-then-stop", "client-key-stays-wrong", "removal-then-crash", "replaced-by-learner", "replaced-quickly",
+"learner-then-leader-leaves", "killed-during-restart",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -107,6 +108,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("removal-then-crash", "n2 was down, so the cluster of 2 nodes", "at least 2 times"),
         ("replaced-by-learner", "n3 joined the cluster again", "separate clusters"),
         ("replaced-quickly", "n3", "was running, but"),
+        ("learner-then-leader-leaves", "n3 joined the cluster again", "separate clusters"),
+        ("killed-during-restart", "From about 15:58:17 on", "at least 2 times"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

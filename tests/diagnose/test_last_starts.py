@@ -34,7 +34,8 @@ def cut(outage: Path, folder: Path) -> Path:
 @pytest.mark.soak
 @pytest.mark.parametrize("outage", [*FOLDERS, DATA / "port-and-database"], ids=lambda it: it.name)
 def test_each_membership_change_has_an_id_and_waits_for_a_majority(outage: Path, tmp_path: Path) -> None:
-    if outage.name == "emptyrepair-35":  # Only the earlier lines show that these nodes belong together.
+    # Only the earlier lines show that these nodes belong together.
+    if outage.name in ("emptyrepair-35", "removed-nodes-form-cluster"):
         with pytest.raises(SeveralClustersError):
             diagnosed(cut(outage, tmp_path))
         return

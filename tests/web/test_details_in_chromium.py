@@ -488,7 +488,7 @@ def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
     page.get_by_label("Votes that n4 needs").wait_for()
 
     page.keyboard.type("3, 5\t239")
-    page.get_by_label("Votes that can count for n4").click()
+    page.get_by_label("that would vote for n4").click()
     page.keyboard.type("4\n")
 
     page.get_by_text("The door opens.").wait_for(timeout=20_000)

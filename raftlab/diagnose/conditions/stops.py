@@ -138,7 +138,7 @@ def _next_stop(case: Case, needed: Sign, at_us: int) -> Sign | None:
     restarted = {needed.node, *(it.node for it in history.all("started", ANY_NODE, needed.end_us, at_us))}
     for stop in history.all("down", ANY_NODE, at_us + 1, at_us + SLACK):
         # A restarted voter can fail at once. If no line shows the stop of another voter, it can already be down.
-        if stop.node in case.voters and (stop.how == "fatal" if stop.node in restarted else stop.unseen):
+        if stop.node in case.voters and (stop.node in restarted or stop.unseen):
             return stop
     return _stop_of_a_silent_voter(case, at_us)
 
