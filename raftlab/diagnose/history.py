@@ -232,7 +232,7 @@ class ClusterHistory:
         return sorted({asking.node, *asking.asked}) if asking and asking.asked else []
 
     def _last_trusted_voters(self, node: str, at_us: int) -> Sign | None:
-        """Return the last list of voters up to this time. For a restart that crashes, ask the other nodes."""
+        """Return the last list of voters up to this time. Skip the lists from a restart that crashes."""
         found = self.last("voters", node, end_us=at_us)
         if not (found and self._start_that_crashes(found)):
             return found

@@ -125,7 +125,7 @@ def _who_leads(history: ClusterHistory, leader: Sign) -> str:
 
 
 def _working_again(history: ClusterHistory, *, in_old_cluster: bool) -> list[str]:
-    """Return the removed nodes that later have a leader: one of the remaining voters, or else another node."""
+    """Return the removed nodes that later work in their old cluster, or those that work in another cluster."""
     last_us = {it.node: it.at_us for it in history.all("removed")}
     voters = {node for it in history.files if it not in last_us for node in history.voters(it)}
     back = [node for node, at_us in last_us.items() if voters and comeback(history, node, at_us)]
@@ -145,7 +145,7 @@ def _other_events(known: Evidence) -> str:
     parts = [
         fill(keep if history.is_etcd else tr("Somebody removed {nodes}."), {"nodes": unnamed or removed}),
         fill(
-            tr("Later, {nodes} joined the cluster again."),
+            tr("{nodes} joined the cluster again after <nodes:its|their> removal."),
             {"nodes": _working_again(history, in_old_cluster=True)},
         ),
         fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}),

@@ -86,7 +86,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("dns-after-add", "n1, n2 and n3 could not reach the DNS server", "n4 starts again"),
         ("full-disk-then-wiped", "This step is for an earlier error", "Follow the rest of that advice"),
         ("two-wrong-host-names", "n2 still seems to have a similar problem", "another problem"),
-        ("two-replaced", "Later, n2 and n3 joined the cluster again", "is down"),
+        ("two-replaced", "n2 and n3 joined the cluster again after their removal", "is down"),
         ("only-warnings-with-restart", "dc7a4b probably crashed", "was running, but"),
         ("address-gone", "has the address `10.9.9.9`", "Correct the setting"),
         ("disk-stays-slow", "n1's disk is still slow at 12:47:39", "Before this trouble"),

@@ -129,7 +129,7 @@ def add_lasting_slow_disk(case: Case) -> None:
     history = case.history
     slow = history.all("slow-disk", start_us=history.end_us - REPORT_DELAY)
     if len(history.voters(case.node)) == 1 or history.final_stop(case.node):
-        return  # The mark leads to advice for the node's clients.
+        return  # This node has no clients that could move to another node.
     if {it.node for it in slow} == {case.node} and case.start_us + _LONG_AFTER < case.end_us and slow[-1] in case.signs:
         case.mark("disk_still_slow", slow[-1])
 

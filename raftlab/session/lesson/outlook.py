@@ -41,6 +41,11 @@ class Outcome(NamedTuple):
     failure: str = ""
     position: int | None = None
 
+    @property
+    def is_decided(self) -> bool:
+        """Return whether the try has reached its goal, or has failed."""
+        return self.position is not None
+
 
 class Outlook(NamedTuple):
     """The beats of each cluster, if the learner does nothing more.

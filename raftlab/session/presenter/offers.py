@@ -138,7 +138,7 @@ class Offers:
     def verdict(self) -> Outcome | None:
         """If the picture is the end of a decided try, return the try's outcome."""
         outcome = self.outcome() if self.player.at_end else None
-        return outcome if outcome and outcome.position is not None else None
+        return outcome if outcome and outcome.is_decided else None
 
     def _forbidden(self) -> dict[str, str]:
         """Return the key and the name of each action that an open task doesn't allow."""

@@ -56,8 +56,8 @@ _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 _HOW_TO_UNDO: Final = tr("The Home key undoes your actions.")
 _TRY_COMMAND: Final = tr("During the vote, press w to try the highlighted command.")
-_OWN_SOLUTION: Final = tr("We have started again. This picture shows the lesson's own solution.")
-_OWN_PICTURE: Final = tr("Your try was right. This picture shows the lesson's own solution.")
+_LABEL_AFTER_FAILURE: Final = tr("We have started again. This picture shows the lesson's own solution.")
+_LABEL_AFTER_SUCCESS: Final = tr("Your try was right. This picture shows the lesson's own solution.")
 _RULE_OFF: Final = ("o", tr("rule off"))
 
 
@@ -136,7 +136,7 @@ class Story(Layer):
         player.leave_actions()
         player.go(task.solved_slide if is_solved else task.last_slide)
         player.reveal()  # This skips a vote on the task's commands.
-        self._after_try = task, _OWN_PICTURE if is_solved else _OWN_SOLUTION
+        self._after_try = task, _LABEL_AFTER_SUCCESS if is_solved else _LABEL_AFTER_FAILURE
         if not player.next():
             presenter.leave_forwards()
 
@@ -273,7 +273,7 @@ class Story(Layer):
         offers, player = self.presenter.offers, self.presenter.player
         heading, hints = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD, offers.task_hints(task)
         outcome = offers.outcome() if player.at_end else None
-        if outcome and outcome.position is not None:
+        if outcome and outcome.is_decided:
             hints = (UNDO, GO_ON)
         elif outcome:
             heading = sentences(tr("The task isn't solved yet."), _HOW_TO_UNDO)
