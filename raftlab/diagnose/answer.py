@@ -23,6 +23,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, joined_finding
 from raftlab.diagnose.cases import find_cases
 from raftlab.diagnose.client_urls import ClientUrls
+from raftlab.diagnose.ending.sentences import APART
 from raftlab.diagnose.ending_words import (
     SEEMS_OVER,
     WRITE_COMMAND,
@@ -152,11 +153,13 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
         main = replace(main, headline=sentences(verdict, main.headline))
     findings = main, *(without_repeats(it, main) for it in others)
     state, writes = last_state(known, findings)
-    endangers_data = known.ending.is_split or known.lacks_old_data() or known.lacks_old_majority(findings)
+    is_split = known.ending.is_split or bool(known.ending.apart)
+    endangers_data = is_split or known.lacks_old_data() or known.lacks_old_majority(findings)
     can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
     ending = sentences(state, other_trouble(known, findings))
     writes_come_first = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
     ending = sentences(writes, ending) if writes_come_first else sentences(ending, writes)
+    ending = sentences(ending, fill(APART, known.ending.values()))
     seems_over = is_over(known) and not (endangers_data or may_be_planned(findings))
     urls = ClientUrls(known.timeline.header.client_urls, known.members(), known.nodes_to_ask(main), findings)
     return Diagnosis(

@@ -39,7 +39,7 @@ def is_majority(nodes: Iterable[str], voters: Collection[str]) -> bool:
 class ClusterHistory:
     """A history finds signs by name, node and time. Use the name "line" to find all signs in a node's own log lines.
 
-    `inference.infer_history` makes a history. It adds the signs "new-leader", "down", "search" and "wiped".
+    `inference.infer_history` makes a history. It adds signs that no single log line shows, such as "down".
 
     Attributes:
         signs: These are the signs of single events, in the order of the trace.
@@ -316,10 +316,10 @@ class ClusterHistory:
         lists = self.all("voters", node, won.at_us) if won else []
         return bool(won and {*self.voters(node, won.at_us)}.union(*(it.voters for it in lists)) == {node})
 
-    def lone_leaders(self) -> list[Sign]:
-        """Return a "leads" event for each node that still runs at the end, as the only voter of its own cluster."""
-        leads = (self.last("leads", node) for node in self.files if self.voters(node) == [node])
-        return [it for it in leads if it and not self.first("down", it.node, it.at_us)]
+    def lone_leaders(self, at_us: int = EVER) -> list[Sign]:
+        """Return a "leads" event for each node that runs at this time, as the only voter of its own cluster."""
+        leads = (self.last("leads", node, end_us=at_us) for node in self.files if self.voters(node, at_us) == [node])
+        return [it for it in leads if it and not self.first("down", it.node, it.at_us, at_us)]
 
 
 def _between(signs: list[Sign], start_us: int, end_us: int) -> list[Sign]:

@@ -12,7 +12,7 @@ SignName = Literal[
     # `signs` finds these signs in the importers' own notes.
     "late-answer", "place", "poll", "second-process", "second-process-stops",
     # `inference` adds these signs. With "line", `history` finds all signs in a node's own log lines.
-    "down", "line", "new-leader", "search", "wiped",
+    "down", "line", "new-leader", "own-cluster", "search", "wiped",
     # The patterns in `playbook` find these signs in log lines. They also find signs that only kinds.yaml uses.
     "address-updated", "alarm-removed", "already-bootstrapped", "already-running", "auth-enabled", "cleanup-fails",
     "client-expired", "connected", "connection-broke", "connection-rejected", "database-opened", "default-directory",

@@ -12,7 +12,9 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "full-disk-then-wiped", "two-wrong-host-names", "two-replaced", "address-gone", "disk-stays-slow",
 "removed-nodes-form-cluster", "slow-disk-alone", "address-gone-ipv6", "snapshot-arrives-late",
 "slow-disk-then-stop", "client-key-stays-wrong", "removal-then-crash", "replaced-by-learner", "replaced-quickly",
-"learner-then-leader-leaves", "killed-during-restart",
+"learner-then-leader-leaves", "killed-during-restart", "removed-leader-alone", "learner-alone", "slow-uplink",
+"learner-restored-alone", "removed-alone-then-crash", "removed-twice-alone", "link-goes-up-and-down",
+"three-clusters-repaired",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -110,6 +112,19 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("replaced-quickly", "n3", "was running, but"),
         ("learner-then-leader-leaves", "n3 joined the cluster again", "separate clusters"),
         ("killed-during-restart", "From about 15:58:17 on", "at least 2 times"),
+        (
+            "removed-leader-alone",
+            "After its removal, n1 started without its data, and formed its own cluster",
+            "old data",
+        ),
+        ("removed-leader-alone", "n3 seems to be the leader, with a majority", "lease grant"),
+        ("learner-alone", "Look for n3's old data and settings", "After its removal"),
+        ("learner-restored-alone", "first: If you want only one cluster", "is now the only voter"),
+        ("removed-alone-then-crash", "n1 is down. Outside this cluster, n3 still seems to lead", "works again now"),
+        ("removed-twice-alone", "first: If you don't want a second cluster", "Also found: After its removal"),
+        ("link-goes-up-and-down", "some of n1's own messages arrived late", "messages reached"),
+        ("slow-uplink", "n2 was probably cut off from the majority", "Find out why n1 and n3"),
+        ("three-clusters-repaired", "were restored as separate clusters", "no sign that this trouble has ended"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

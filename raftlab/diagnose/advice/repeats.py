@@ -31,7 +31,8 @@ def without_repeats(finding: Finding, main: Finding) -> Finding:
         return replace(finding, do_first=main.do_first)
     can_be_repaired = restores or main.kind in kinds_with("loses-data")
     left = _without_second_rebuild(left, main)
-    if can_be_repaired and finding.nodes and replace(finding, do_first=tuple(left)).adds_a_node:
+    is_apart = finding.kind == "own-cluster"  # Such a node seems to work, even before its repair.
+    if can_be_repaired and finding.nodes and not is_apart and replace(finding, do_first=tuple(left)).adds_a_node:
         skip = Advice(tr("If {nodes} <nodes:works|work> again now, skip the next steps."))
         left.insert(0, filled(skip, {"nodes": list(finding.nodes)}))
     return replace(finding, do_first=tuple(left) or main.do_first)

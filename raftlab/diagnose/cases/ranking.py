@@ -57,8 +57,9 @@ def _urgent_first(cases: list[Case]) -> list[Case]:
 
 
 def _lasts(case: Case) -> bool:
-    """Return whether the node stays down or stays without a leader."""
-    return not case.is_back and (case.first.name in ("down", "search") or case.has("exits"))
+    """Return whether the node stays down, stays without a leader, or stays in its own cluster."""
+    is_apart = case.kind == "own-cluster" and _reaches_the_end(case)
+    return is_apart or (not case.is_back and (case.first.name in ("down", "search") or case.has("exits")))
 
 
 def _is_over(case: Case) -> bool:

@@ -210,7 +210,10 @@ def _leader_before_the_search(case: Case, last_try: Sign) -> str | None:
 def _keeps_leading(case: Case, leader: str, win: Sign | None, last_try: Sign) -> bool:
     """Return whether nothing shows that the leader fails, wins late or steps down during the node's elections."""
     history, middle_us = case.history, (case.start_us + case.end_us) // 2
-    if any(history.period(it, leader, last_try.at_us, ELECTION_TIMEOUT) for it in ("down", "search")):
+    # If the other nodes elect a leader before the node steps down, they are a majority without it.
+    is_replaced = win and case.has("lost_majority") and win.at_us < case.start_us
+    recent_us = 0 if is_replaced else ELECTION_TIMEOUT
+    if any(history.period(it, leader, last_try.at_us, recent_us) for it in ("down", "search")):
         return False
     late = history.first("heartbeat-late", leader, middle_us)
     if history.period("down", leader, middle_us) or (late and late.start_us < middle_us - SLACK):

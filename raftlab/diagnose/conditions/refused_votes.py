@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from itertools import pairwise
+from typing import Final
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN, count_moments
 from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, JUST_BEFORE, MOMENT, SLACK
+
+_AT_ONCE: Final = 10_000
+"""No node starts three elections in this time."""
 
 
 def find_ignored_requests(case: Case) -> bool:
@@ -38,6 +42,18 @@ def find_ignored_requests(case: Case) -> bool:
         case.marks |= search.marks
         case.start_us = search.at_us
     return True
+
+
+def add_late_requests(case: Case) -> None:
+    """Add a moment in which each of the other nodes gets several requests at once. These requests were delayed."""
+    bursts = [_first_burst([it for it in case.signs if it.node == name]) for name in case.others]
+    case.mark("late", bursts[0] if bursts and all(bursts) else None)
+
+
+def _first_burst(requests: list[Sign]) -> Sign | None:
+    """Return the first request that arrives together with the next two."""
+    pairs = zip(requests, requests[2:], strict=False)
+    return next((first for first, third in pairs if third.at_us - first.at_us < _AT_ONCE), None)
 
 
 def add_arriving_requests(case: Case) -> None:

@@ -79,8 +79,15 @@ def has_rival(history: ClusterHistory, leader: str) -> bool:
     if not voters:
         return False
     leads = (history.last("leads", node) for node in history.files if node not in (leader, *voters))
-    foreign = (it for it in leads if it and history.last("other-cluster", it.node, it.at_us))
-    return any(not no_longer_leads(history, it) for it in foreign)
+    return any(_is_foreign(history, it, leader) and not no_longer_leads(history, it) for it in leads if it)
+
+
+def _is_foreign(history: ClusterHistory, win: Sign, leader: str) -> bool:
+    """Return whether the winner meets another cluster, or still logs a while after `leader` was restored alone."""
+    start = history.last("started", leader)
+    is_alone = start and start.restored and history.voters(leader) == [leader]
+    goes_on = start and is_alone and history.first("line", win.node, start.at_us + ELECTION_TIMEOUT)
+    return bool(goes_on or history.last("other-cluster", win.node, win.at_us))
 
 
 def stopped_by_removal(history: ClusterHistory) -> list[str]:

@@ -11,6 +11,7 @@ from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending.splits import has_rival, no_longer_leads
 from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
+from raftlab.diagnose.inference.own_clusters import is_in_own_cluster
 from raftlab.diagnose.outcome import comeback, reconnections
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, REPORT_DELAY, SECOND, SLACK
@@ -30,6 +31,7 @@ class Ending(Struct, frozen=True, kw_only=True):
         doubtful_leader: This node seems to lead, but two processes can have logged its lines.
         unreplaced: This leader is down, and no node starts an election.
         is_split: There seem to be separate clusters, each with its own leader.
+        apart: These nodes have left the cluster, and still lead their own clusters.
         shutdown: The files end with a shutdown.
         size: This is the number of voters.
         down: These nodes are down.
@@ -51,6 +53,7 @@ class Ending(Struct, frozen=True, kw_only=True):
     doubtful_leader: str
     unreplaced: str
     is_split: bool
+    apart: list[str]
     shutdown: bool
     size: int
     down: list[str]
@@ -115,6 +118,7 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         doubtful_leader=doubtful_leader,
         unreplaced=unreplaced_leader(history),
         is_split=is_split,
+        apart=sorted(it.node for it in history.lone_leaders() if is_in_own_cluster(history, it)),
         shutdown=bool(history.shutdown),
         size=len(voters),
         down=down,

@@ -1,7 +1,8 @@
-"""Work out four signs that no single log line shows.
+"""Work out five signs that no single log line shows.
 
 - "new-leader" means that a node becomes the leader. `peer` is the previous leader, if the files name it.
 - "down" is a period in which a process doesn't run.
+- "own-cluster" is a period in which a node has left its cluster, and is the only voter of a new one.
 - "search" is a period in which a node knows no leader and asks for votes.
 - "wiped" means that a node which ran before starts without data.
 """
@@ -14,6 +15,7 @@ from operator import attrgetter
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.inference.elections import new_leaders, searches
 from raftlab.diagnose.inference.node_names import with_lasting_names
+from raftlab.diagnose.inference.own_clusters import is_in_own_cluster, own_clusters
 from raftlab.diagnose.inference.planned_ends import final_shutdown, without_effects_of_removals
 from raftlab.diagnose.inference.stops import downs, peer_is_down
 from raftlab.diagnose.inference.wipes import wipes, wipes_with_new_id
@@ -29,6 +31,8 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
     own = defaultdict(list)
     for sign in history.before_the_shutdown():
         own[sign.node].append(sign)
+    history.add(own_clusters(history))
+    history.hide("voters", lambda it: is_in_own_cluster(history, it))
     history.add(new_leaders(history))
     # A simulated node can crash before it has done anything else.
     early = sorted({it.node for it in history.all("ended")}.difference(history.files)) if simulated else []

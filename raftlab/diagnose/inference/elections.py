@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from raftlab.diagnose.history import UNNAMED, ClusterHistory
+from raftlab.diagnose.inference.own_clusters import is_in_own_cluster
 from raftlab.diagnose.signs import Sign
 
 
@@ -13,7 +14,7 @@ def new_leaders(history: ClusterHistory) -> list[Sign]:
     found: list[Sign] = []
     elected = {(it.node, it.term) for it in history.all("leads")}
     for sign in history.before_the_shutdown():
-        if sign.name not in ("leads", "follows") or not sign.peer:
+        if sign.name not in ("leads", "follows") or not sign.peer or is_in_own_cluster(history, sign):
             continue
         before = found[-1] if found else None
         has_own_line = (sign.peer, sign.term) in elected

@@ -822,6 +822,22 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "If the whole cluster is lost, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
     - *restore
+  own-cluster:
+    - text: "If you don't want a second cluster, stop {node}. Keep its data directory, because clients can have written to it."
+      command: raftlab etcd writes DATA_DIR --last 100000
+      reason: The command lists the writes in this directory. If you do want a second cluster, skip the next steps.
+      stops: [node]
+    - text: "{?removed}If you don't need {node}, turn off the etcd service on its machine. Then skip the next steps."
+    - text: "{?!removed}Look for {node}'s old data and settings. If you find them, start {node} with them, and skip the next steps."
+    - text: "{?!removed}When the other nodes have a leader, remove {node} from their cluster."
+      wipes: true
+      command: etcdctl member list
+      reason: "If this list has {node}, run `etcdctl member remove` with its ID."
+    - text: "When the other nodes have a leader, add {node} again. Start it with an empty directory and `--initial-cluster-state=existing`."
+      wipes: true
+      purpose: add-node
+      command: "etcdctl member add {name} --peer-urls=PEER_URL"
+      reason: Set `--initial-cluster` to the value that this command prints.
   new-instead-of-join:
     - &stop-and-move
       text: "Stop {node}, and move its data directory `{data_dir}` to another place. Start {node} with `--initial-cluster-state=existing`."
@@ -1275,6 +1291,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: After the repair, check that all nodes have the same hash and your old keys. Then start the clients, and restart all programs that watch keys.
       command: etcdctl endpoint hashkv --cluster
   restored:
+    - text: "{?is_split}If you want only one cluster, stop the clients, and choose the cluster whose data you need. Stop the nodes of the other cluster, and keep their data."
+      reason: If you give up the restored cluster, skip the next steps.
     - <<: *newer-writes
       text: The restored data can lack the last confirmed writes. So list the writes that the restored file can lack. Read the commands, and run them in their order. If possible, do this before you start the clients.
       wipes: false

@@ -118,8 +118,9 @@ advice:
   paused-voter: *paused
   one-way-network:
     - text: "{?has_recovered}Look for changes of the firewall or the network at {time} or shortly before."
-    - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on the machine of {leader}. Also check the routes and the firewall. `nc` sends only small packets, so also check that large packets arrive (the MTU)."}
-    - {text: "{?!leader}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall. `nc` sends only small packets, so also check that large packets arrive (the MTU)."}
+    - {text: "{?late}Check whether {node}'s network link goes up and down.", command: "journalctl -t kernel | grep -i link", reason: "Run this command on the machine of {node}. Also check its cable and its switch."}
+    - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on the machine of {leader}. Also check the routes and the firewall. `nc` sends only small packets. To test large packets (the MTU), run `ping -M do -s 1472` with the same address."}
+    - {text: "{?!leader}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall. `nc` sends only small packets. To test large packets (the MTU), run `ping -M do -s 1472` with the same address."}
     - text: "Also give raftlab the log <missing_files:file|files> of {missing_files}. Perhaps <missing_files:it shows|they show> another cause."
   returning-node:
     - text: "{?failed}Test the connection from {first} to {node}."

@@ -354,6 +354,19 @@ each-alone:
     - "{?restored}From {time} on, several leaders could accept requests. Each cluster had its own data. Probably the restore commands didn't list all nodes in `--initial-cluster`."
     - "From {time} on, several leaders could accept requests. Each cluster had its own data."
   steps: {first: "{first} is the only voter in its cluster, and elects itself.", other: "{other} is also the only voter in its cluster, and elects itself."}
+own-cluster:
+  traits: [data-can-differ, shows-its-setting]
+  until: works-again
+  unless: [each-alone]
+  add: [add_earlier_removal]
+  headline:
+    - "{?removed}After its removal, {node} started without its data, and formed its own cluster."
+    - "{node} started without its data, and formed its own cluster."
+  effect: "From {elected.time} on, {node} could accept writes, but these writes didn't reach the other nodes. Probably its `--initial-cluster` was missing, or listed only {node}."
+  steps:
+    first: "{node} starts without its data."
+    elected: "{elected} is the only voter in its cluster, and elects itself."
+    removed: "Somebody removes {node} from the cluster."
 restored-differently:
   traits: [data-can-differ]
   includes: restored
@@ -1414,9 +1427,11 @@ one-way-network:
   sign: refused-lease
   about: peer
   when: [find_ignored_requests]
+  add: [add_late_requests]
   unless: [node, cut, rare-heartbeats]
   headline:
     - "In region {region}, peer {node} tried to become the leader, but <others:peer|peers> {others} ignored its requests."
+    - "{?late}{node} could not hear leader {leader}, and some of {node}'s own messages arrived late."
     - "{node} could not hear leader {leader}, but {node}'s messages reached {others}."
     - "{node} heard nothing from a leader, but {others} still believed that there was one."
   effect:
@@ -1425,6 +1440,7 @@ one-way-network:
     - "From {time} to {end}, {node} asked for votes several times."
   steps:
     first: "{first} sees no need for a new leader, so it ignores {node}'s request."
+    late: "{late} gets at least 3 delayed vote requests from {node} at once."
     first_try: "{node} hears nothing from a leader, and asks for votes."
     last: "{last} still ignores the requests of {node}."
     back: *follows

@@ -87,6 +87,11 @@ class DataFacts:
         return self._known.was_restored()
 
     @property
+    def is_split(self) -> bool:
+        """At the end of the files, there seem to be separate clusters, each with its own leader."""
+        return self._known.ending.is_split
+
+    @property
     def two_versions(self) -> bool:
         """The data can exist in two versions. Then the highest revision doesn't have to include all keys."""
         return self._case.kind in kinds_with("data-can-differ") or self._known.can_have_two_versions()
