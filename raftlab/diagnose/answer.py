@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.core.model import original_name
 from raftlab.diagnose.additions import (
     with_changes,
     with_lost_majority,
@@ -219,11 +220,16 @@ def _with_time_warning(findings: tuple[Finding, ...], known: Evidence) -> Diagno
 
 
 def _with_name_notes(findings: tuple[Finding, ...], known: Evidence) -> tuple[Finding, ...]:
-    """Explain each name such as "unnamed-1" in the first finding that uses it."""
-    found = list(findings)
+    """Explain each name such as "unnamed-1" or "n3 (new ID)" in the first finding that uses it."""
+    found, notes = list(findings), {}
     for node, name in known.history.picture_names().items():
         file = node.removeprefix(UNNAMED)
-        note = tr("raftlab didn't find a node name in {file}, so it calls this node {name}.", name=name, file=file)
+        text = tr("raftlab didn't find a node name in {file}, so it calls this node {name}.")
+        notes[name] = text.format(name=name, file=file)
+    for node in (it for it in known.history.files if it != original_name(it)):
+        text = tr('The files show {node} with more than one ID. To tell them apart, raftlab calls one "{name}".')
+        notes[plain_name(node)] = text.format(node=original_name(node), name=plain_name(node))
+    for name, note in notes.items():
         for place, it in enumerate(found):
             if any(name in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):
                 found[place] = replace(it, effect=sentences(it.effect, note))

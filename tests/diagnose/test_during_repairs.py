@@ -14,7 +14,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "slow-disk-then-stop", "client-key-stays-wrong", "removal-then-crash", "replaced-by-learner", "replaced-quickly",
 "learner-then-leader-leaves", "killed-during-restart", "removed-leader-alone", "learner-alone", "slow-uplink",
 "learner-restored-alone", "removed-alone-then-crash", "removed-twice-alone", "link-goes-up-and-down",
-"three-clusters-repaired",
+"three-clusters-repaired", "joined-at-second-try",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -125,6 +125,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("link-goes-up-and-down", "some of n1's own messages arrived late", "messages reached"),
         ("slow-uplink", "n2 was probably cut off from the majority", "Find out why n1 and n3"),
         ("three-clusters-repaired", "were restored as separate clusters", "no sign that this trouble has ended"),
+        ('joined-at-second-try', 'raftlab calls one "n4 (new ID)"', 'no sign that this trouble has ended'),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),
