@@ -21,7 +21,8 @@ SignName = Literal[
     "memory-fault", "name-not-allowed", "no-space", "nobody-to-join", "not-added", "other-cluster",
     "own-certificate", "password-changed", "peer-url-mismatch", "permission-revoked", "rare-heartbeats",
     "removed-still-running", "setting", "short-timeout", "signal", "slow-disk", "slow-requests", "slow-writes",
-    "snapshot-fails", "snapshot-slow", "stranger", "unknown-peer-removal", "unreachable", "wrong-flags", "wrong-id",
+    "snapshot-fails", "snapshot-slow", "stranger", "unknown-peer-removal", "unreachable", "wal-repaired", "wrong-flags",
+    "wrong-id",
 ]  # fmt: skip
 
 Mark = Literal[

@@ -18,7 +18,7 @@ from raftlab.diagnose.ending.support import unreached_voters
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill, node_words
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.history import UNNAMED, is_majority
+from raftlab.diagnose.history import UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.playbook import kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE, LAST_MOMENT, MOMENT, SLACK
@@ -59,7 +59,29 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
     same_term = fill(SAME_TERM, asdict(shared)) if (shared := shared_term(history)) else ""
     stop = last_stop(known) if known.surely_missing() else ""  # Voters without log files can still be running.
     transfer = transfer_remark(known, findings[0].from_us)
-    return sentences(_missed_writes_warning(known), same_term, transfer, stop, loss, removal)
+    warnings = _missed_writes_warning(known), _cut_wal_warning(history), _ended_split_warning(known)
+    return sentences(*warnings, same_term, transfer, stop, loss, removal)
+
+
+def _cut_wal_warning(history: ClusterHistory) -> str:
+    """Return a sentence with the etcd nodes that have cut off the damaged end of their WAL."""
+    text = tr(
+        "During a start, {nodes} dropped an incomplete record at the end of <nodes:its|their> Raft log on disk. "
+        "A crash can cause this. If a disk ignores fsync, confirmed writes can be missing too."
+    )
+    return fill(text, {"nodes": sorted({it.node for it in history.all("wal-repaired")})})
+
+
+def _ended_split_warning(known: Evidence) -> str:
+    """Return a sentence about nodes that each led their own cluster at the same time, but no longer do."""
+    history, nodes = known.history, set[str]()
+    for win in history.all("leads") if history.is_etcd and not known.ending.is_split else ():
+        # A killed node logs nothing. So only a later signal proves that a node still ran at this time.
+        alone = [it.node for it in history.lone_leaders(win.at_us)]
+        running = [it for it in alone if (end := history.first("down", it, win.at_us)) and end.is_signal]
+        nodes.update(running if len(running) > 1 else ())
+    text = tr("For a while, {nodes} each led a separate cluster. Their old data directories can have different keys.")
+    return fill(text, {"nodes": sorted(nodes)})
 
 
 def _missed_writes_warning(known: Evidence) -> str:

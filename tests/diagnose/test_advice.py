@@ -146,7 +146,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
     ("name", "words"),
     [
         ("addstop-35", "there is still no leader after 5 minutes"),
-        ("newips-35", "If there is no leader after 5 minutes, rebuild the cluster."),
+        ("newips-35", "there is no leader after 5 minutes, rebuild the cluster."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once."),
         ("emptyrepair-35", "2. Keep n2 stopped."),
         ("forcenew-35", "Restore each node from this snapshot, including n3.\n"),

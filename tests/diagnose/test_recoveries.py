@@ -179,7 +179,7 @@ REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status
         ("two-empty", "If n3 works again now, skip the next steps", "Start n1"),
         ("two-empty-restored", "If the old keys are there, don't stop", "can now mix|at once|stop all nodes"),
         ("all-restored", "has the old keys.*`etcdctl put`.*state=existing", "at once|Stop the clients|stop all nodes"),
-        ("two-versions", "two versions of the data.*restore each node.*merge.txt", "with the highest revision"),
+        ("two-versions", "several versions of the data.*restore each node.*merge.txt", "with the highest revision"),
         ("new-voter", "repair n4 first.*with the highest revision", "data is missing on n4|another backup"),
         ("database-and-wal", "The first node stopped at 03:46:30", "The nodes stopped at"),
         ("database-and-wal", "move `member/snap` away on n1[.]", "each node with a bad database"),

@@ -55,6 +55,8 @@ def _continues(group: list[Case], case: Case) -> bool:
         case "slow-disks":
             overlap = max(case.first.start_us, group[0].first.start_us) < min(case.first.at_us, group[0].first.at_us)
             return overlap and not any(it.has("new_leader") for it in (before, case))
+        case "defragmentations":  # Each one must have ended, because the merged case has only one end.
+            return all(it.is_back and case.is_back and case.start_us + SLACK < it.end_us for it in group)
         case "leaders-killed":
             return hits_next_leader and before.is_back and case.is_back
         case "leaders-lost":
@@ -109,6 +111,7 @@ def _as_one(group: list[Case]) -> Case:
         case.signs = sorted({*signs, *(it.last for it in group)}, key=lambda it: it.position)
         case.last = case.signs[-1]
     case.mark("flags", group[0].marks.get("flags"))
-    case.mark("back", group[-1].marks.get("back"))
+    last = max(group, key=lambda it: it.end_us) if kind == "defragmentations" else group[-1]
+    case.mark("back", last.marks.get("back"))
     case.general.longest_us = max(it.end_us - it.start_us for it in group)
     return case

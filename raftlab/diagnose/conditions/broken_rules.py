@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
+from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
 
 
@@ -13,7 +14,7 @@ def no_data_was_replaced(case: Case) -> bool:
     if not history.simulated and len(history.lone_leaders()) > 1:
         return False
     starts = history.all("started", end_us=case.end_us)
-    has_new_id = len({(it.node, it.id) for it in starts}) > len({it.node for it in starts})
+    has_new_id = len({(it.node, it.id) for it in starts}) > len({original_name(it.node) for it in starts})
     names: Final = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")
     return not (has_new_id or any(it.restored for it in starts) or any(history.first(it) for it in names))
 

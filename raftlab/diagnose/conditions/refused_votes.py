@@ -22,7 +22,7 @@ def find_ignored_requests(case: Case) -> bool:
     """
     history = case.history
     # If a node's shutdown hangs, the node can ignore requests although the network works.
-    ignored = [it for it in case.signs if not history.period("down", it.node, it.at_us)]
+    ignored = [it for it in case.signs if not history.has_begun_to_stop(it.node, it.at_us)]
     # A delayed request can arrive when its sender already has a leader again. We prefer the other requests.
     signs = [it for it in ignored if history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
     signs = signs if len(signs) >= OFTEN else ignored
@@ -45,15 +45,20 @@ def find_ignored_requests(case: Case) -> bool:
 
 
 def add_late_requests(case: Case) -> None:
-    """Add a moment in which each of the other nodes gets several requests at once. These requests were delayed."""
-    bursts = [_first_burst([it for it in case.signs if it.node == name]) for name in case.others]
-    case.mark("late", bursts[0] if bursts and all(bursts) else None)
+    """Add a moment in which delayed requests arrive together. If only one node shows this, it can have been paused."""
+    bursts = [_first_burst(case, [it for it in case.signs if it.node == name]) for name in case.others]
+    case.mark("late", bursts[0] if len(bursts) > 1 and all(bursts) else None)
 
 
-def _first_burst(requests: list[Sign]) -> Sign | None:
-    """Return the first request that arrives together with the next two."""
-    pairs = zip(requests, requests[2:], strict=False)
-    return next((first for first, third in pairs if third.at_us - first.at_us < _AT_ONCE), None)
+def _first_burst(case: Case, requests: list[Sign]) -> Sign | None:
+    """Return the first of three requests that arrive at once, after the node has asked for a while in vain."""
+    times_us = [case.start_us, *(it.at_us for it in requests)]
+    for before_us, first, third in zip(times_us, requests, requests[2:], strict=False):
+        # Some lines have only whole seconds, so requests that aren't late can also seem to arrive at once.
+        unheard = case.history.all("election", case.node, before_us + SLACK, first.at_us - 2 * SLACK)
+        if unheard and third.at_us - first.at_us < _AT_ONCE:
+            return first
+    return None
 
 
 def add_arriving_requests(case: Case) -> None:

@@ -15,30 +15,24 @@ from raftlab.diagnose.windows import EVER, REPORT_DELAY, START_TIME
 
 
 def find_lone_leaders(case: Case) -> bool:
-    """Find at least two leaders at the same time, each in a cluster in which it is the only voter."""
-    history = case.history
-    moments_us = (history.end_us, *(it.at_us for it in case.signs if history.voters(it.node, it.at_us) == [it.node]))
-    at_us = max(moments_us, key=lambda it: len(history.lone_leaders(it)))
-    leads = sorted(history.lone_leaders(at_us), key=lambda it: it.position)
+    """Find at least two leaders, each in a cluster in which it is the only voter."""
+    leads = sorted(case.history.lone_leaders(), key=lambda it: it.position)
     if len(leads) < 2 or leads[0] not in case.signs:
         return False
-    case.nodes, case.start_us, case.end_us = sorted(it.node for it in leads), leads[1].at_us, at_us
-    case.signs = [it for it in case.signs if it.at_us <= at_us]
-    case.last = case.signs[-1]
+    case.nodes, case.start_us, case.end_us = sorted(it.node for it in leads), leads[1].at_us, case.history.end_us
     case.marks = {"first": leads[0], "other": leads[1]}
-    starts = (history.last("started", it.node, end_us=at_us) for it in leads)
+    starts = (case.history.last("started", it.node) for it in leads)
     case.lost_data.restored = all(it and it.restored for it in starts)
     return True
 
 
-def add_earlier_removal(case: Case) -> None:
-    """Add the node's removal, if the cluster hasn't added the node again. The node can have had several IDs."""
-    history = case.history
-    removals = (it for it in history.all("removed", end_us=case.start_us) if original_name(it.node) == case.node)
-    removed = max(removals, key=lambda it: it.at_us, default=None)
-    listed = history.last("voters", end_us=case.start_us)
-    if listed and case.node not in map(original_name, listed.members):
-        case.mark("removed", removed)
+def add_removal(case: Case) -> None:
+    """Add the node's last removal, if the cluster hasn't added the node again. The node can have had several IDs."""
+    history, name = case.history, original_name(case.node)
+    removals = [it for it in history.all("removed") if original_name(it.node) == name]
+    listed = history.last("voters")
+    if removals and listed and name not in map(original_name, listed.members):
+        case.mark("removed", removals[-1])
 
 
 def is_the_first_report(case: Case) -> bool:

@@ -85,7 +85,7 @@ def has_rival(history: ClusterHistory, leader: str) -> bool:
 def _is_foreign(history: ClusterHistory, win: Sign, leader: str) -> bool:
     """Return whether the winner meets another cluster, or still logs a while after `leader` was restored alone."""
     start = history.last("started", leader)
-    is_alone = start and start.restored and history.voters(leader) == [leader]
+    is_alone = start and start.restored and history.voters(leader) == [leader] and not history.shutdown
     goes_on = start and is_alone and history.first("line", win.node, start.at_us + ELECTION_TIMEOUT)
     return bool(goes_on or history.last("other-cluster", win.node, win.at_us))
 

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from raftlab.core.model import original_name
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import SLACK
+from raftlab.diagnose.windows import EVER, SLACK
 
 
 def own_clusters(history: ClusterHistory) -> list[Sign]:
     """Return an "own-cluster" period for each node that starts without its data, and then stays the only voter.
 
-    If nodes refuse each other, these refusals already show the second cluster. Then there is no such period.
+    If nodes refuse each other, or if somebody restores a node later, other findings say more. So we skip such a node.
     """
     found: list[Sign] = []
     for start in history.all("started") if history.is_etcd else ():
@@ -21,8 +22,9 @@ def own_clusters(history: ClusterHistory) -> list[Sign]:
         node, end_us = start.node, _end_of_solitude(history, start)
         leads = history.first("leads", node, start.at_us, end_us)
         is_refused = any(history.first(it, start_us=start.at_us) for it in ("other-cluster", "stranger"))
+        is_restored = any(it.restored for it in history.all("started", start_us=start.at_us))
         has_followers = history.about("follows", node, start.at_us, end_us + SLACK)
-        if leads and not (is_refused or has_followers) and _old_cluster_goes_on(history, start, leads):
+        if leads and not (is_refused or is_restored or has_followers) and _old_cluster_goes_on(history, start, leads):
             found.append(replace(start, name="own-cluster", end_us=end_us, marks={"elected": leads}))
     return found
 
@@ -37,16 +39,22 @@ def _includes(period: Sign, sign: Sign) -> bool:
 
 
 def _end_of_solitude(history: ClusterHistory, start: Sign) -> int:
-    """Return the time just before the first start after which the node knows other nodes, or the end of the files."""
-    lists = history.all("voters", start.node, start.at_us)
-    shared = next((it for it in lists if it.members != {start.node}), None)
-    later = shared and history.last("started", start.node, start.at_us, shared.at_us)
-    return later.at_us - 1 if later else history.end_us
+    """Return the time just before the node starts with other data, or else the end of the files."""
+    for later in history.all("started", start_us=start.at_us):
+        if original_name(later.node) != original_name(start.node):
+            continue
+        following = history.first("started", later.node, later.at_us + 1)
+        lists = history.all("voters", later.node, later.at_us, following.at_us - 1 if following else EVER)
+        if later.node != start.node or any(it.members != {start.node} for it in lists):
+            return later.at_us - 1
+    return history.end_us
 
 
 def _old_cluster_goes_on(history: ClusterHistory, start: Sign, leads: Sign) -> bool:
     """Return whether the node has worked with other nodes, and these have removed it or still log after its win."""
-    before = history.last_with_leader(start.node, start.at_us - 1)
-    others = set(history.voters(start.node, before.at_us) if before else ()).intersection(history.files) - {start.node}
-    is_removed = before and history.first("removed", start.node, before.at_us, start.at_us)
+    names = {start.node, original_name(start.node)}  # A start without data can change the ID.
+    roles = (history.last_with_leader(it, start.at_us - 1) for it in names)
+    before = max(filter(None, roles), key=lambda it: it.at_us, default=None)
+    others = set(history.voters(before.node, before.at_us) if before else ()).intersection(history.files) - names
+    is_removed = before and history.first("removed", before.node, before.at_us, start.at_us)
     return any(is_removed or history.first("line", it, leads.at_us) for it in others)

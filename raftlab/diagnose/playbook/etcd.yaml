@@ -37,6 +37,7 @@ signs:
   clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
   defragmentation: ['^starting defragment']
   defragmented: ['^finished defragment']
+  wal-repaired: ['^repaired WAL']
   database-opened: ['^kvstore restored \(current-rev: (?P<revision>\d{1,19})']
   forced-new-cluster: ['^forcing restart']
   other-cluster:
@@ -62,6 +63,7 @@ signs:
   alarm-removed: ['alarm disarmed']
   no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE((, from:| raised by peer) (?P<owner>[^\s,)]+))?', 'database space exceeded|etcdserver: no space']
   corrupt-alarm:
+    - '(?P<hashes>hashes must match)…follower-peer-id: (?!0\b){peer}'
     - '(?P<hashes>hashes must match|found different hash values|found hash mismatch|''s hash \d+ != )'
     - '(?P<refuses>corrupt cluster)'
     - 'alarm…CORRUPT|compaction hash (check|mismatch)|data inconsistency with peers|revision from follower must be less'
@@ -341,10 +343,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?!two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. A file can lack old keys. To test the files, choose an old key that no client has changed. If the cluster was ever restored, choose a key from before that restore. Among the files that have this key, choose the one with the highest revision."
         purpose: choose-file
         command: etcdutl snapshot status DB -w table
-        risk: "Risk: the revision alone isn't enough. A database that etcd has made from a WAL can lack the keys of earlier restores."
+        risk: "Risk: if the cluster was ever restored, even the file with the highest revision can lack old keys. So test each file."
         reason: "Run this command for each file. If a file lacks your key, `grep -cF YOUR_KEY DB` prints 0. Other text can match too, so try several long keys. After `del` and `compact`, the table can show a revision that is too low. So prefer the database of a node that was in the majority until the last writes. This database must also have your key."
       - <<: *compare-files
-        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Perhaps there are two versions of the data, for example from before and after a restore. If so, compare only the files of the version whose values you want to keep. If you need both versions, a later step adds the missing keys. A file can lack old keys. To test the files, choose an old key that no client has changed. If the cluster was ever restored, choose a key from before that restore. Among the files that have this key, the highest revision is usually the best choice."
+        text: "{?two_versions}For a rebuild, compare the databases of all nodes, the databases in your copies (BACKUP_DIR), and your backups. Perhaps there are several versions of the data, for example from before and after a restore. If so, choose one version, and compare only its files. If you also need other versions, a later step adds the missing keys. A file can lack old keys. To test the files, choose an old key that no client has changed. If the cluster was ever restored, choose a key from before that restore. Among the files that have this key, the highest revision is usually the best choice."
         risk: "Risk: a file with a higher revision can lack the keys of the other version, or of an earlier restore. If a node has followed a leader of the other version, its database can mix both versions. Choose such a database only if no other file has your keys. Keep all files."
     - &restore-chosen
       - text: "If you have chosen a file, restore each node from it. DB is this file. For a node's `member/snap/db`, add `--skip-hash-check`. For a backup, never add this flag: it hides damage."
@@ -823,17 +825,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
     - *restore
   own-cluster:
-    - text: "If you don't want a second cluster, stop {node}. Keep its data directory, because clients can have written to it."
+    - text: "If you don't want a second cluster, stop {node}. Keep its data directory. Then list the writes that clients have sent to {node}."
       command: raftlab etcd writes DATA_DIR --last 100000
-      reason: The command lists the writes in this directory. If you do want a second cluster, skip the next steps.
-      stops: [node]
-    - text: "{?removed}If you don't need {node}, turn off the etcd service on its machine. Then skip the next steps."
+      reason: If you do want a second cluster, skip the next steps.
     - text: "{?!removed}Look for {node}'s old data and settings. If you find them, start {node} with them, and skip the next steps."
-    - text: "{?!removed}When the other nodes have a leader, remove {node} from their cluster."
+    - text: "When the other nodes have a leader, list the nodes of their cluster. If the list has {node}'s peer URL, remove this node."
       wipes: true
-      command: etcdctl member list
-      reason: "If this list has {node}, run `etcdctl member remove` with its ID."
-    - text: "When the other nodes have a leader, add {node} again. Start it with an empty directory and `--initial-cluster-state=existing`."
+      command: |-
+        etcdctl member list
+        etcdctl member remove ID
+    - text: "If you still need {node}, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
       purpose: add-node
       command: "etcdctl member add {name} --peer-urls=PEER_URL"
@@ -1101,7 +1102,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [nodes]
       command: etcdctl member update ID --peer-urls=PEER_URL
     - <<: *stop-all
-      text: "If there is no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      text: "If the stored addresses no longer exist, or if there is no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
       reason: In the restore, use the addresses that the nodes should have from now on.
     - *restore
@@ -1292,7 +1293,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint hashkv --cluster
   restored:
     - text: "{?is_split}If you want only one cluster, stop the clients, and choose the cluster whose data you need. Stop the nodes of the other cluster, and keep their data."
-      reason: If you give up the restored cluster, skip the next steps.
+      reason: If you keep the old cluster, skip the next steps.
     - <<: *newer-writes
       text: The restored data can lack the last confirmed writes. So list the writes that the restored file can lack. Read the commands, and run them in their order. If possible, do this before you start the clients.
       wipes: false
@@ -1342,7 +1343,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   slow-writes:
     - {text: "Measure the network delay between the nodes.", command: "ping -c 20 {other_node}", reason: *ping}
     - {<<: *fsync, text: "Measure the speed of each node's disk."}
-  defragmentation: [{text: "If the defragmentation is still running, let it finish. Defragment only one node at a time. Defragment the leader last."}]
+  defragmentation: &defragmentation [{text: "If the defragmentation is still running, let it finish. Defragment only one node at a time. Defragment the leader last."}]
+  defragmentations: *defragmentation
   returning-node:
     - &pre-vote
       text: "{?!has_pre_vote}Turn on PreVote on all nodes. Each node needs a new flag in its settings, and then a restart."

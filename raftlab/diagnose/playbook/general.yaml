@@ -82,7 +82,7 @@ advice:
       reason: When a majority is running, the cluster works again without your help. If a node has lost its data, keep the data of all other nodes. It can be newer than your backup.
     - {<<: *why-ended, text: "{?!back}Find out why {ended_without_reason} stopped."}
     - text: "{?!back}{?!learners}When the cluster works again, add a new node in place of {removed}."
-    - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
+    - text: "If {still_learners} should vote, promote <still_learners:it|them> when the cluster has a leader again."
   leaders-lost:
     - text: "Check that {nodes} are running. Look for restarts in their log files."
     - text: If these nodes have restarted, find out what ended the processes. Otherwise test the network between the nodes.

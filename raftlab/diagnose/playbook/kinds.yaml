@@ -299,6 +299,7 @@ corrupt-alarm:
   headline: "etcd reported that the nodes had different data (CORRUPT)."
   steps:
     first:
+      - "{?hashes}{first} finds that {peer}'s data has another hash (checksum) than its own data. Either node can have the wrong data."
       - "{?hashes}{first} compares hashes (checksums) of the nodes' data, and finds a difference."
       - &logs "{first} logs this message: `{text}`."
     last: ["{?last.refuses}{last} refuses a request, because the alarm is on.", "{last} logs this message: `{last.text}`."]
@@ -358,9 +359,9 @@ own-cluster:
   traits: [data-can-differ, shows-its-setting]
   until: works-again
   unless: [each-alone]
-  add: [add_earlier_removal]
+  add: [add_removal]
   headline:
-    - "{?removed}After its removal, {node} started without its data, and formed its own cluster."
+    - "{?removed.is_earliest}After its removal, {node} started without its data, and formed its own cluster."
     - "{node} started without its data, and formed its own cluster."
   effect: "From {elected.time} on, {node} could accept writes, but these writes didn't reach the other nodes. Probably its `--initial-cluster` was missing, or listed only {node}."
   steps:
@@ -1092,11 +1093,16 @@ clock-speed:
   headline: "{node}'s clock ran too fast or too slowly."
   steps: {first: "{node}'s clock changes its speed."}
 defragmentation:
+  merges_into: defragmentations
   each: sign
   when: [find_end_of_defragmentation]
   headline: "{node} was busy with a defragmentation for at least {length}."
   effect: "The defragmentation began at {time}. During a defragmentation, a node can't read or write any keys."
   steps: {first: "{node} starts the defragmentation.", back: "{node} finishes the defragmentation."}
+defragmentations:  # Other kinds become this kind: see their `merges_into`.
+  headline: "{nodes} were busy with a defragmentation at the same time."
+  effect: "The first one began at {time}, and the longest one took at least {longest}. During a defragmentation, a node can't read or write any keys."
+  steps: {first: "{first} starts the defragmentation.", second: "{second} starts the defragmentation.", third: "{third} starts the defragmentation.", back: "{back} finishes the defragmentation."}
 pause:
   traits: [reads-old-requests]
   each: sign

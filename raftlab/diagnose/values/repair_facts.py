@@ -83,6 +83,11 @@ class RepairFacts:
         return self._case.stops.still_down
 
     @property
+    def still_learners(self) -> list[str]:
+        """The learners at the loss of the majority that aren't voters at the end of the files."""
+        return [it for it in self._case.stops.learners if it not in self._known.voters]
+
+    @property
     def id(self) -> str:
         """The node's ID."""
         return self._known_id or "ID"

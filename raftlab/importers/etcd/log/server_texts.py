@@ -29,6 +29,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "server error": ("error",),
     "starting defragment": (),
     "finished defragment": (),
+    "repaired WAL": (),
     "db file is flocked by another process, or taking too long": ("path",),
     "updated member": ("updated-remote-peer-id", "updated-remote-peer-urls"),
     "kvstore restored": ("current-rev",),

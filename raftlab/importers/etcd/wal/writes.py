@@ -146,7 +146,7 @@ def wal_files(directory: Path) -> tuple[list[Path], list[str]]:
             elif (first := segments.setdefault(name[1], path)) != path:
                 notes.append(
                     tr(
-                        "raftlab skips {copy}. To read this copy, move {file} to another folder",
+                        "raftlab skips {copy}. To read it, copy the whole folder, and delete {file} in the new folder",
                         copy=path.name,
                         file=first.name,
                     )
