@@ -136,7 +136,7 @@ def lesson_parts(name: str) -> list[Part]:
     """
     from raftlab.boards.result import Result
     from raftlab.scene.lecture.slides import SlideShow
-    from raftlab.session.lesson.details import add_details
+    from raftlab.session.lesson.details import add_slide_details
     from raftlab.session.lesson.play import LessonPlay
     from raftlab.session.lesson.slide_texts import paragraphs, plain
     from raftlab.session.lesson.slides import solve_on_slides
@@ -147,7 +147,7 @@ def lesson_parts(name: str) -> list[Part]:
     found = []
     while True:
         slides, task = solve_on_slides(play)
-        show = SlideShow(slides, partial(add_details, play.lesson, play.step))
+        show = SlideShow(slides, partial(add_slide_details, play.lesson, play.step))
         # A Player needs a `Lane`, even if the step has only a board. Any `Lane` works: each slide has its own run.
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title

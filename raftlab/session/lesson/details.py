@@ -83,6 +83,12 @@ def add_details(
             show.add_detail(lambda act, *_: act.changed(lambda it: replace(it, has_rows_only=True)))
 
 
+def add_slide_details(lesson: Lesson, step: LessonStep, show: Show) -> None:
+    """Give the effects of a teacher's action the look of the step's slides."""
+    add_details(lesson, step, show)
+    show.add_detail(without_pale_nodes)
+
+
 def check_and_entry(sent: MessageSent) -> str:
     """Return a sentence about an AppendEntries with a check and at most one entry. For other messages, return ""."""
     match sent.message:

@@ -17,9 +17,10 @@ from raftlab.language import sentences, tr
 from raftlab.scene.acts.director import Act
 from raftlab.scene.acts.messages import HEARTBEAT
 from raftlab.scene.details.checks import with_check_answer
+from raftlab.scene.lecture.details import without_covered_groups
 from raftlab.scene.lecture.slides import Slide, has_needless_bars, with_tables
 from raftlab.scene.measure import fits_one_line
-from raftlab.scene.picture import COLUMNS
+from raftlab.scene.picture import COLUMNS, Picture
 from raftlab.scene.scene import LETTERS, STAYS_AT, Flying
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.story import status
@@ -77,6 +78,8 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         if _whole_caption(slides[-1]) in asked.sheet.reason and not slides[-1].is_bold:
             slides.pop()  # The slide of the question has the same words. But a rule must come before its question.
         slides.append(replace(asked, question=question, items=_parts_of_question(play, solved=False)))
+    if question or task:  # Gold marks what is true. Here, a bold sentence can be a wrong rule or a claim.
+        slides = [replace(it, is_bold=False) for it in slides]
     run = _solution(show)
     slides += run
     task = task and replace(task, solved_slide=len(slides) - 1)
@@ -248,7 +251,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
     pictured = min(result_position(story, number), lane.position)  # A later beat can show the rest of a node's step.
-    act = story.act(number)
+    act = story.act(number).changed(Picture.without_pale_nodes)  # A hall has no legend that explains them.
     # The picture shows the commit indices.
     tables = tuple(it for it in tables_for(play, cluster) if it.kind != "commits")
     has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
@@ -259,6 +262,8 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
         act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
     elif play.step.is_task and play.verdict is not None and has_needless_bars(beat, lane.state()):
         act = act.changed(lambda it: replace(it, bars=()))
+    elif beat.is_about("down.term"):  # This arrow passes through the place of the labels.
+        act = without_covered_groups(act)
     slide = Slide(
         Sheet(beat.sentence, beat.reason, act=act), title, moment, lead_in=story.lead_in(number), tables=tables
     )

@@ -27,7 +27,7 @@ def tables_for(play: LessonPlay, cluster: int) -> list[Table]:
     return [
         replace(it, full_us=longest_us, names=tuple(name for name in it.names if name not in foreign))
         for it in play.step.tables
-        if play.verdict is not None or not it.comes_later
+        if it.names and (play.verdict is not None or not it.comes_later)
     ]
 
 
