@@ -64,6 +64,7 @@ class Show:
         self.is_lecture, self.hidden = is_lecture, hidden
         self.terms = tuple(map(self._term, self.beats))
         self.unplayed = frozenset[int]()  # See `Scene.unplayed`.
+        self.follows_verdict = False  # The run goes on after a teacher's try at a task was decided.
         self._story, self.original_run = story, story.original_run or story.timeline
         self._acts = BeatActs(story, is_lecture=is_lecture, hidden=hidden, cuts=cuts)
         self.stage = self._acts.director.stage

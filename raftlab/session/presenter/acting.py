@@ -63,11 +63,13 @@ class TeacherAction:
             return
         if any(player.state().is_cut(*link) for group in groups for link in permutations(group, 2)):
             reply.message = tr("Your partition replaces the old cuts. The links inside each side work again.")
+        follows_verdict = player.show.follows_verdict or bool(self._offers.verdict())
         try:
             self._presenter.act(player, command)
         except CommandError as error:
             reply.message = str(error)
             return
+        player.show.follows_verdict = follows_verdict
         if self._offers.open_task():  # The next action must hit the very state that the students see.
             player.show.join_majorities()
         if (outcome := self._offers.outcome()) and outcome.position is not None:

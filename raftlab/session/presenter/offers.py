@@ -120,10 +120,10 @@ class Offers:
         return Propose(name if self.part.is_live else f"{seat}={name}", leader, client=name)
 
     def open_task(self) -> Task | None:
-        """Return the part's task, unless the lesson's solution has begun."""
+        """Return the part's task, unless the lesson's solution or a what-if has begun."""
         task, actions = self.part.task, self.player.actions
         last_prepared_beat = actions[0].beat if actions else self.player.beat
-        return task if task and last_prepared_beat <= task.last_slide else None
+        return task if task and last_prepared_beat <= task.last_slide and not self.player.show.follows_verdict else None
 
     def can_act(self) -> bool:
         """Return whether the teacher can give commands. A task offers no try if the keys can't solve it."""
@@ -141,8 +141,8 @@ class Offers:
         return outcome if outcome and outcome.is_decided else None
 
     def _forbidden(self) -> dict[str, str]:
-        """Return the key and the name of each action that an open task doesn't allow."""
-        task = self.open_task()
+        """Return the key and the name of each action that an open task doesn't allow before its verdict."""
+        task = None if self.verdict() else self.open_task()
         return dict(hint for word, hint in COMMAND_HINTS.items() if task and word not in task.allowed)
 
     def allowed(self, hints: Iterable[Key]) -> tuple[Key, ...]:
@@ -241,7 +241,7 @@ class Offers:
         if player.has_acted and task.offered:
             is_same = self._next_offered(task) in self._sent()
             return (("w", tr("send the command again") if is_same else tr("send the next command")), UNDO, go_on)
-        own = self.allowed(COMMAND_HINTS.values()) if player.can_act else ()
+        own = [hint for word, hint in COMMAND_HINTS.items() if word in task.allowed and player.can_act]
         return (self.digits_hint(), *own, go_on) if own and has_keys_for(task) else (go_on,)
 
     def hints_without_majority(self) -> tuple[Key, ...]:

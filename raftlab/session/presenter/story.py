@@ -2,7 +2,7 @@
 
 The last beat of an action says what PageDown does next, unless a `NextActionQuestion` comes first. PageDown does the
 planned action, if there is one. Otherwise it returns to the prepared steps. A live part ends with its `PartRule`.
-A try at a task ends with its `Verdict`.
+A try at a task ends with its `Verdict`. An action after a decided try begins a what-if.
 """
 
 from __future__ import annotations
@@ -54,11 +54,11 @@ _HELP: Final = tr("Press a node's number, and then a command's key. To cut off s
 _IN_YOUR_HEAD: Final = tr("Think about how to solve this task. Then you will see a solution.")
 _UNDONE: Final = tr("We undo your change. PageUp brings it back.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
-_HOW_TO_UNDO: Final = tr("The Home key undoes your actions.")
 _TRY_COMMAND: Final = tr("During the vote, press w to try the highlighted command.")
 _LABEL_AFTER_FAILURE: Final = tr("We have started again. This picture shows the lesson's own solution.")
 _LABEL_AFTER_SUCCESS: Final = tr("Your try was right. This picture shows the lesson's own solution.")
 _RULE_OFF: Final = ("o", tr("rule off"))
+_WHAT_IF: Final = ("?", tr("keys for a what-if"))
 
 
 def _with_tables_of(slide: Slide, scene: Scene, player: Player) -> Scene:
@@ -173,8 +173,6 @@ class Story(Layer):
             reply.message = self._why_no_action()
         elif refusal := presenter.offers.refusal(key):
             reply.message = refusal
-        elif presenter.offers.verdict():
-            reply.message = sentences(tr("This try is over."), _HOW_TO_UNDO)
         elif task and task.offered and not player.has_acted and player.scene().lit is None:
             reply.message = _TRY_COMMAND
         elif name := presenter.offers.node_for(key):
@@ -254,8 +252,6 @@ class Story(Layer):
             hints = (_RULE_OFF, *hints)
         if not presenter.offers.can_act():
             return LectureScreen(self.scene(), keys=hints, message=_ONLY_WATCH)
-        if presenter.offers.verdict():
-            return LectureScreen(self.scene(), keys=(UNDO, *hints), message=tr("This try is over."))
         commands = (it for it in (*COMMAND_HINTS.values(), UNDO) if player.lane.can_fork or it not in (ELECT, UNDO))
         hints = (presenter.offers.digits_hint(), *presenter.offers.allowed(commands), *hints)
         text = _HELP if CUT in hints else tr("Press a node's number, and then a command's key.")
@@ -274,9 +270,9 @@ class Story(Layer):
         heading, hints = "" if has_keys_for(task) or player.has_acted else _IN_YOUR_HEAD, offers.task_hints(task)
         outcome = offers.outcome() if player.at_end else None
         if outcome and outcome.is_decided:
-            hints = (UNDO, GO_ON)
+            hints = (UNDO, _WHAT_IF, GO_ON)
         elif outcome:
-            heading = sentences(tr("The task isn't solved yet."), _HOW_TO_UNDO)
+            heading = tr("The task isn't solved yet. Press u to undo your last action.")
             scene = replace(scene, reason=tr("Goal: {text}", text=task.goal))
         elif task.offered and scene.lit is not None:
             heading = _TRY_COMMAND
@@ -339,15 +335,18 @@ class Verdict(Layer):
             self.presenter.story.press(key)
 
     def view(self) -> LectureScreen:
+        if self.presenter.reply.shows_help:
+            return self.presenter.story.view()
         scene, player, task = self.presenter.story.scene(), self.presenter.player, self._task
         if has_needless_bars(player.current_beat, player.state()):
             scene = replace(scene, before=replace(scene.before, bars=()), after=replace(scene.after, bars=()))
         verdict = tr("You have reached the goal.") if self._outcome.is_solved else tr("Your try has failed.")
         if self._shows_reason:
             scene = replace(scene, sentence=self._reason[0], reason=sentences(*self._reason[1:]))
-            return LectureScreen(scene, heading=verdict, keys=(UNDO, SHOW_SOLUTION))
+            return LectureScreen(scene, heading=verdict, keys=(UNDO, _WHAT_IF, SHOW_SOLUTION))
         scene = replace(scene, sentence=verdict, reason=tr("The goal was: {text}", text=task.goal))
-        return LectureScreen(scene, keys=(UNDO, ("PageDown", tr("show the reason")) if self._reason else GO_ON))
+        go_on = ("PageDown", tr("show the reason")) if self._reason else GO_ON
+        return LectureScreen(scene, keys=(UNDO, _WHAT_IF, go_on))
 
 
 class NextActionQuestion(Layer):
