@@ -24,6 +24,7 @@ from raftlab.core.commands import (
     TransferLeadership,
 )
 from raftlab.core.log import Log
+from raftlab.core.scenario import StoryLine
 from raftlab.scene.acts.messages import look_of
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
@@ -1730,8 +1731,22 @@ def test_a_commit_does_not_change_the_label_of_the_joint_entry() -> None:
     assert all("old+new" in it and "joint" not in it for it in pictures("joint-consensus", 8))
 
 
+def two_removed_candidates(kind: str) -> Scene:
+    """Return the end of a beat in lesson 16's last question, if nobody sets n1's timer. Then n2 asks for votes, too."""
+    lesson, words = open_lesson("joint-consensus")
+    step = lesson.steps[10]
+    step = replace(step, script=step.script[:1], beats=(StoryLine(see="elect.two"), StoryLine(see="elect.split")))
+    show = LessonShow(LessonPlay(replace(lesson, steps=(step,)), words, Progress()))
+    show.solve()
+    story = show.players[0].show
+    number = next(at for at, it in enumerate(story.beats) if it.kind == kind)
+    return story.scene(number, story.result_ms(number))
+
+
 def test_two_candidates_with_two_lists_get_one_count_each() -> None:
-    assert re.findall(r". of 3 ... voters", pictures("joint-consensus", 11)[0]) == ["0 of 3 new voters"] * 2
+    picture = " ".join(CellDrawing(98, 38, DARK).draw(two_removed_candidates("elect.two")).lines()[2:])
+
+    assert re.findall(r". of 3 ... voters", picture) == ["0 of 3 new voters"] * 2
 
 
 def test_after_the_first_of_two_commands_the_table_agrees_with_the_picture() -> None:

@@ -10,10 +10,12 @@ from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core.commands import Crash
+from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.screens import LectureDrawing, LectureScreen
+from raftlab.scene.lecture.slides import Slide
 from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
@@ -27,6 +29,7 @@ from raftlab.session.presenter import Presenter
 from raftlab.tutor.library import lesson_names, open_lesson
 from raftlab.view.markdown import blocks
 from tests.scene.test_drawing import box, covers
+from tests.session.test_lesson_pictures import two_removed_candidates
 
 parts_of = cache(lesson_parts)
 
@@ -777,18 +780,16 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
     ("lesson", "step", "keys", "words"),
     [
         ("joint-consensus", "write-new", "1 /", "You have reached the goal."),
-        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "The task isn't solved yet."),
+        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "The task isn't solved yet. Press u to undo"),
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "You have reached the goal. The goal was: "),
         ("quorum-math", "stop-it", "3 c", "Goal: One node is down"),
         ("exactly-once", "accident", "1 c", "This task doesn't allow the action “crash”."),
         ("split-votes", "elect-n3", "1 e", "There is a leader, but it isn't n3."),
-        ("split-votes", "elect-n3", "1 e end 3 e", "This try is over."),
         ("exactly-once", "safe-command", "vote pagedown w end w", "the second time it changed a value"),
         ("exactly-once", "safe-command", "vote pagedown w end w", "Try a command with a condition"),
         ("exactly-once", "safe-command", "vote pagedown pagedown w end w", "You have reached the goal."),
         ("exactly-once", "safe-command", "vote pagedown pagedown pagedown w", "Your condition was false"),
         ("uses", "token", "vote pagedown pagedown pagedown w end w", "You have reached the goal."),
-        ("joint-consensus", "write-new", "1 / end ?", "This try is over."),
         ("joint-consensus", "write-new", "x", "but n1 must keep only the old list"),
         ("exactly-once", "safe-command", "w", "During the vote, press w"),
     ],
@@ -1125,7 +1126,7 @@ def test_the_arrow_of_a_teachers_entry_ends_before_the_label_of_a_voter() -> Non
 
 
 def test_each_of_two_candidates_has_a_bar_for_the_old_and_for_the_new_voters() -> None:
-    words = words_at("joint-consensus", "exam-removed", "can't win")
+    words = words_on(LectureScreen(two_removed_candidates("elect.split")))
 
     assert all(f"{it}: 1 of 3 old voters" in words and f"{it}: 0 of 3 new voters" in words for it in ("n1", "n2"))
 
@@ -1222,11 +1223,11 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("figure-8", "save", "protect", "Wait for its commit."),
         ("figure-8", "empty-entry", "no-op", "calls the empty entry"),
         ("figure-8", "empty-entry", "n1 sends an empty entry", "a dash"),
-        ("joint-consensus", "two-candidates", "Who wins term 2?", "n1 and n4 both start"),
+        ("joint-consensus", "two-candidates", "both win term 2?", "n1 and n4 both start"),
         ("joint-consensus", "old-list", "a leader waits", "After the commit of"),
         ("joint-consensus", "one-majority", "Which side", "no connection"),
         ("joint-consensus", "one-majority", "Which side", "With the wrong rule"),
-        ("joint-consensus", "two-candidates", "Who wins term 2?", "n1, n2, n3"),
+        ("joint-consensus", "two-candidates", "both win term 2?", "n1, n2, n3"),
         ("joint-consensus", "two-candidates", "In real Raft", "a majority of each list"),
         ("joint-consensus", "empty-node", "n3 is down", "n4 hasn't joined"),
         ("figure-8", "save", "protect", "`y=4`"),
@@ -1247,3 +1248,136 @@ def test_no_slide_refers_to_something_that_the_hall_cannot_see(name: str) -> Non
 
     assert [it.sheet for it in slides if re.search(unseen, it.sheet.sentence + it.sheet.reason)] == []
     assert [it.sheet.sentence for it in slides if not it.earlier and re.match(needs_noun, it.sheet.sentence)] == []
+
+
+def slides_of(lesson: str, step: str) -> list[Slide]:
+    return list(step_of(lesson, step).player.show.slides)
+
+
+@pytest.mark.parametrize("step", ["one-two-four", "one-majority", "leader-crash", "exam-removed"])
+def test_a_question_about_joint_consensus_has_few_slides_with_labels_and_no_table(step: str) -> None:
+    slides = slides_of("joint-consensus", step)
+
+    assert len(slides) <= 11
+    assert not any(it.sheet.rows for it in slides)
+    assert any(row.group for row in slides[0].sheet.act.end.rows)
+
+
+def test_one_arrow_without_bars_or_labels_shows_how_a_removed_node_disturbs() -> None:
+    acts = [it.sheet.act for it in slides_of("joint-consensus", "exam-removed")]
+
+    (moving,) = (it for it in acts if it.flights)
+
+    assert [(it.source, it.target) for it in moving.flights] == [("n1", "n3")]
+    assert not any(row.group for row in moving.end.rows)
+    assert not any(it.start.bars or it.end.bars for it in acts)
+
+
+def test_a_new_leader_sends_its_empty_entry_on_a_slide_of_its_own() -> None:
+    (slide,) = (it for it in slides_of("joint-consensus", "leader-crash") if "sent its empty" in it.sheet.sentence)
+
+    assert [[it.state for it in row.log[1:]] for row in slide.sheet.act.end.rows[1:]] == [["waiting"] * 2] * 4
+
+
+def test_the_table_of_two_candidates_shows_their_voters_only_after_the_question() -> None:
+    slides = slides_of("joint-consensus", "two-candidates")
+    asked = next(it for it in slides if it.question)
+
+    assert [any(row[-1].text.endswith(" n1") for row in it.sheet.rows) for it in (asked, slides[-1])] == [False, True]
+
+
+@pytest.mark.parametrize("name", ["elections", "figure-8", "joint-consensus"])
+def test_no_node_on_a_slide_is_pale(name: str) -> None:
+    acts = [it.sheet.act for part in parts_of(name) for it in part.open().show.slides if it.sheet.act]
+
+    assert not any(row.is_dim for it in acts for row in (*it.start.rows, *it.end.rows))
+
+
+def test_no_node_is_pale_after_a_teachers_action() -> None:
+    show = after_keys("figure-8", "erase", "w").player.show
+
+    assert not any(row.is_dim for beat in range(len(show.beats)) for row in show.act(beat).end.rows)
+
+
+def test_the_slide_on_which_the_timers_of_the_voters_restart_says_so() -> None:
+    slides = slides_of("elections", "first-leader")
+    number = next(at for at, it in enumerate(slides) if "When a node votes, it restarts" in it.sheet.reason)
+
+    before, after = ({row[0].text: row[-1].part for row in it.sheet.rows} for it in slides[number - 1 : number + 1])
+
+    assert all(after[it] > before[it] for it in ("n2", "n3", "n4", "n5"))
+
+
+def test_the_election_with_two_candidates_shows_no_timers_and_names_none() -> None:
+    slides = slides_of("elections", "two-candidates")
+
+    assert not any(it.tables or "timer" in it.sheet.sentence + it.sheet.reason for it in slides)
+
+
+def test_each_row_of_the_two_endings_names_the_owner_of_its_log() -> None:
+    rows = slides_of("figure-8", "summary")[0].sheet.rows
+
+    assert [it[0].text for it in rows[1:]] == ["n5", "a majority without entry 3", "a majority with entry 3"]
+
+
+@pytest.mark.parametrize(
+    ("lesson", "words", "is_golden"),
+    [
+        ("joint-consensus", "any 3 of the 5 nodes", False),
+        ("joint-consensus", "Make n3 write", False),
+        ("joint-consensus", "In real Raft, both candidates", True),
+        ("cost", "grows linearly", False),
+    ],
+)
+def test_gold_marks_no_wrong_rule_and_no_open_claim(lesson: str, words: str, is_golden: bool) -> None:
+    slides = (it for part in parts_of(lesson) for it in part.open().show.slides)
+
+    assert next(it for it in slides if words in it.sheet.sentence).is_bold == is_golden
+
+
+@pytest.mark.parametrize("first_try", ["1 / end", "1 / end pagedown", "x end pagedown pagedown"])
+def test_a_what_if_can_follow_a_decided_try_and_leads_back_to_its_verdict(first_try: str) -> None:
+    it = after_keys("joint-consensus", "write-new", first_try)
+    outcome = it.offers.verdict()
+    assert "keys for a what-if" in words_on(it.view())
+    it.press("?")
+    assert ("c", "crash") in it.view().keys  # The task itself allows no crash.
+
+    for key in "3c4c":
+        it.press(key)
+        it.player.go_to_end()
+
+    assert [node.name for node in it.player.state().nodes.values() if node.status is CRASHED] == ["n3", "n4"]
+    assert it.view().heading.startswith("What if?")
+    assert it.offers.verdict() is None
+
+    it.press("u")
+    it.press("u")
+
+    assert it.offers.verdict() == outcome
+
+
+def test_the_label_of_the_lessons_own_solution_stays_in_its_part() -> None:
+    it = Presenter([replace(part, player=None) for part in parts_of("figure-8")[3:5]])
+    it.press("w")
+    to_verdict(it).press("pagedown")
+    it.player.go_to_end()
+    assert "own solution" in it.view().label
+
+    it.press("pagedown")
+
+    assert (it.part.name, it.view().label) == ("votes-came-first", "")
+
+
+def test_the_next_part_follows_a_solved_try_if_the_task_has_no_explanation() -> None:
+    task, following = (replace(part, player=None) for part in parts_of("figure-8")[3:5])
+    task.task = replace(task.task, solved_slide=len(task.open().show.beats) - 1)
+    it = Presenter([task, following])
+    for key in "5r5e":
+        it.press(key)
+    it.player.go_to_end()
+    assert it.offers.verdict().is_solved
+
+    to_verdict(it).press("pagedown")
+
+    assert it.part is following
