@@ -26,7 +26,6 @@ Area = tuple[float, float, float, float]
 """Left, top, width and height, in the units of a picture."""
 _WIDE: Final = (30, 190, 1860, 790)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
-_NARROW: Final = (0, 10, 820, 992)
 """The canvas shows only these areas of a picture, because the page has its own caption."""
 _NODE_WIDTH: Final = 136
 _NODE_HEIGHT: Final = 130
@@ -139,11 +138,11 @@ class Stage:
 
     def _fixed_layout(self, shown: Picture, *, is_narrow: bool) -> tuple[Drawing, Area]:
         self.was_crowded |= is_crowded(shown)
-        on_phone = _tall if self.is_tall and len(shown.rows) > 3 and not self.was_crowded else narrow
+        on_phone = _tall if self.is_tall and len(shown.rows) > 3 and not self.was_crowded else _narrow
         layout = on_phone if is_narrow else wide
         drawing = self._drawings.setdefault((self._browser.is_dark, layout), Drawing(self._browser.theme, layout))
         if is_narrow:
-            return drawing, _NARROW
+            return drawing, (0, 10, layout(len(shown.columns)).width, 992)
         has_logs = any(it.log or it.last or it.snapshot for it in shown.rows)
         return drawing, _WIDE_WITHOUT_LOGS if self.zooms and not has_logs else _WIDE
 
@@ -166,8 +165,19 @@ class Stage:
         return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
 
 
+def _narrow(columns: int) -> Places:
+    """Return a phone's layout with the same entries as on a wide screen, because a caption can name each of them."""
+    places = narrow(columns)
+    if places.columns == columns:
+        return places
+    column = min(places.column, 560 / columns)
+    width = round(410 + columns * column + places.margin)
+    sizes = {"width": width, "bar_width": width - 2 * places.margin, "column": column, "columns": columns}
+    return replace(places, follower_x=334, log_x=410, **sizes)
+
+
 def _tall(columns: int) -> Places:
-    return replace(narrow(columns), top=310)
+    return replace(_narrow(columns), top=310)
 
 
 def is_crowded(shown: Picture) -> bool:

@@ -560,6 +560,14 @@ def test_a_phone_shows_both_highlighted_entries():
     assert {"column 3", "column 4"} <= {key for _, key, *_ in reader.now["draw The cluster still"]}
 
 
+@pytest.mark.parametrize("address", ["", "#/watch/snapshot-install?step=5", "#/watch/exactly-once?step=13"])
+def test_a_phone_shows_the_same_entries_as_a_laptop(address):
+    def indices(width):
+        return [key for _, key, *_ in Reader(address, width=width).now["draw The cluster still"] if "column " in key]
+
+    assert indices(390) == indices(1366) != []
+
+
 def test_a_phone_marks_a_log_that_goes_on_after_the_picture():
     log = tuple(Cell(index, 1, "x=1", "committed") for index in (1, 2, 3))
     shown = Picture((Row("n1", log=log), Row("n2", log=log[:2])), columns=(1, 2, 3), lit=2)
@@ -659,7 +667,7 @@ def test_a_phone_shows_where_the_extra_entries_begin_and_says_how_to_replace_the
     reader = Reader(link, width=390, height=844)
     reader.wait()
 
-    assert "Entry 1 is off screen." in str(reader.now["draw The cluster still"])
+    assert {"column 1", "column 2", "column 3"} <= {key for _, key, *_ in reader.now["draw The cluster still"]}
     assert 'To give n4 its next entry, use "Write a value".' in reader.view.text
 
     reader.use("Write a value")
