@@ -171,7 +171,16 @@ def test_the_caption_names_a_second_candidate():
     reader.send({"tick": 9000})
 
     assert "n2 starts a new election" in reader.view.text
-    assert "n5 is a candidate now." in reader.view.text
+    assert "n2 and n5 are candidates now." in reader.view.text
+
+
+def test_a_visitor_sees_the_first_commit_and_a_new_leader_soon():
+    assert "n4 commits x=4" in sentences(Reader(""), 8)
+
+    reader = Reader("")
+    reader.use("Crash n4")
+
+    assert "becomes the leader" in sentences(reader, 11)
 
 
 def test_a_click_just_before_a_win_does_not_hide_the_win():

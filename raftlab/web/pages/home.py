@@ -18,6 +18,7 @@ from raftlab.scene.picture import COLUMNS, Picture, Row
 from raftlab.scene.scene import Scene
 from raftlab.scene.show import AFTER_A_KEY_MS, Show
 from raftlab.scene.story import tell
+from raftlab.scene.words import RING
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.web.elements import Element, button, header, lecture_links, menu, tag
@@ -71,15 +72,21 @@ class Home(Page):
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
 
     def _with_words(self, scene: Scene) -> Scene:
+        """Return the scene with a short caption. The animation waits until a slow reader has read each word."""
         player, beat = self._player, self._player.current_beat
-        if beat.kind == "entry.yes":  # These words must fit each number in the bar.
-            text = tr("{node} can't see what the others have stored. So it waits until their answers arrive.")
+        earlier = player.show.shown_before(player.beat) if player.beat else self._seen
+        if scene.reason == RING:  # The names of the candidates explain their rings in fewer words.
+            return replace(scene, reason=with_new_roles(replace(scene, sentence="", reason=""), earlier).reason)
+        if beat.kind == "entry.send":  # The next two beats say what the leader waits for.
+            scene = replace(scene, reason="")
+        elif beat.kind == "entry.yes":  # These words must fit each number in the bar.
+            text = tr("{node} can't see what the others have stored.")
             sentence = tr("{node} counts the confirmations.", node=beat.node)
             scene = replace(scene, sentence=sentence, reason=text.format(node=beat.node))
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
             scene = replace(scene, reason=text.format(node=beat.node))
-        return with_new_roles(scene, player.show.shown_before(player.beat) if player.beat else self._seen)
+        return with_new_roles(scene, earlier)
 
     def view(self) -> Element:
         scene = self._with_words(self._player.scene())
