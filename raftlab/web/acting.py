@@ -38,11 +38,15 @@ _WAYS: Final = {
 }
 
 
+def _show_error(words: str) -> None:
+    raise CommandError(words)
+
+
 class Acting:
     """The controls that change a cluster. A page shows `picture` and `view`, and calls `close` after each change.
 
     `cluster` returns the state that is shown. `give` runs a command, or raises a RaftlabError. `hold` pauses the
-    animation while the reader chooses, and `resume` ends this pause after a refusal.
+    animation while the reader chooses, and `refuse` shows why an action is not possible.
     In a lesson, `step` returns the current step, which limits the commands.
     If the picture is animated, `player` returns its player.
     """
@@ -53,13 +57,13 @@ class Acting:
         give: Callable[[AnyCommand], object],
         hold: Callable[[], object] = lambda: None,
         step: Callable[[], LessonStep] | None = None,
-        resume: Callable[[], object] = lambda: None,
+        refuse: Callable[[str], None] = _show_error,
         player: Callable[[], Player] | None = None,
     ) -> None:
-        self.cluster, self._give, self._hold, self._step, self._resume = cluster, give, hold, step, resume
+        self.cluster, self._give, self._hold, self._step, self._refuse = cluster, give, hold, step, refuse
         self._player = player
         self.question: Question | None = None
-        self._own_text = Field("", "", "", str, lambda _: None)  # the field below a list of options
+        self._typed = ""  # the text in the dialog's field
         self._asked = 0  # Each dialog gets a new number, so that the browser builds it again.
         self._refusals = 0  # Each refusal gets a new number, so that the browser moves the focus again.
         self._was_refused = False
@@ -72,7 +76,8 @@ class Acting:
     # -- what `Menus` needs -------------------------------------------------------------------------------------------
 
     def ask(self, question: Question) -> None:
-        self.question, self._asked, self._own_text.value = question, self._asked + 1, ""
+        self.question, self._asked = question, self._asked + 1
+        self._typed = question.value if isinstance(question, Field | Writing) else ""
 
     def give(self, command: AnyCommand) -> None:
         self._give(command)
@@ -80,9 +85,8 @@ class Acting:
 
     def refused(self, words: str) -> None:
         self.close()
-        self._resume()  # The advice can be to wait, so time must go on.
         self._refusals, self._was_refused = self._refusals + 1, True
-        raise CommandError(words)
+        self._refuse(words)
 
     def offers(self, word: str) -> bool:
         return word != "histories" and (self._step is None or word in self._step().allow)
@@ -199,9 +203,9 @@ class Acting:
             case Choice():
                 title, body = question.title, (_options(question), question.takes_text and self._own_answer(question))
             case Field():
-                title, body = capital(question.label), _field(question)
+                title, body = capital(question.label), self._field(question)
             case Writing():
-                title, body = tr("Write a value"), _writing(question, self.cluster())
+                title, body = tr("Write a value"), self._writing(question)
             case Cut():
                 title, body = tr("Which nodes do you want to cut off?"), self._cut(question)
             case Membership():
@@ -211,7 +215,46 @@ class Acting:
         return dialog(title, self.close, hint, body, id=f"question-{self._asked}")
 
     def _own_answer(self, choice: Choice) -> Element:
-        return _input(self._own_text, choice.options[-1].label, tr("Send"), choice.then, is_extra=True)
+        return self._input(choice.options[-1].label, tr("Send"), choice.then, is_extra=True)
+
+    def _field(self, field: Field) -> Child:
+        def send(text: str) -> None:
+            field.check(text)
+            field.then(text)
+
+        return tag("p.muted", capital(field.hint)), self._input(field.label, tr("OK"), send)
+
+    def _writing(self, writing: Writing) -> Child:
+        cluster = self.cluster()
+        named = {it.name for it in cluster.leaders()[:1]} - {writing.node}  # The first button names this node.
+        others = {name: tr("to {name}", name=name) for name in present(cluster) if name not in named}
+        top = max((it.current_term for it in cluster.leaders()), default=0)
+        others |= {
+            it.name: tr("to the old leader {name}", name=it.name) for it in cluster.leaders() if it.current_term < top
+        }
+        targets = {None: to_the_leader(cluster)} | others
+        nodes = (
+            switch(label, it == writing.node, partial(setattr, writing, "node", it)) for it, label in targets.items()
+        )
+        field = self._input(tr("Your command"), tr("Send"), lambda text: writing.then(Propose(text, writing.node)))
+        warning = not cluster.leaders() and tag("p", tr("There is no leader now, so no node can store your entry."))
+        return warning, field, tag("div.row", nodes)
+
+    def _input(self, label: str, verb: str, then: Callable[[str], None], *, is_extra: bool = False) -> Element:
+        def remember(text: str) -> None:
+            self._typed = text
+
+        def send(text: str) -> None:
+            if not text.strip():
+                raise CommandError(tr("The field is empty. Type something first."))
+            then(typed(text).strip())
+
+        field = tag(
+            "input", value=self._typed, aria_label=label, on_input=remember, on_enter=send,
+            data_focus=not is_extra, placeholder=is_extra and label, autocapitalize="off", spellcheck="false",
+            maxlength=_LONGEST_TEXT,
+        )  # fmt: skip
+        return tag("div.row", field, button(verb, lambda: send(self._typed), main=True))
 
     def _cut(self, draft: Cut) -> Child:
         nodes = []
@@ -281,41 +324,3 @@ def _options(choice: Choice) -> Child:
             disabled=not it.possible, data_focus=it is first, data_keys=it.value[-1] if are_nodes else str(number),
         ))  # fmt: skip
     return bool(choice.hint) and tag("p.muted", choice.hint), tag("div.menu", options, data_nodes=are_nodes)
-
-
-def _field(field: Field) -> Child:
-    def send(text: str) -> None:
-        field.check(text)
-        field.then(text)
-
-    return tag("p.muted", capital(field.hint)), _input(field, field.label, tr("OK"), send)
-
-
-def _writing(writing: Writing, cluster: Cluster) -> Child:
-    named = {it.name for it in cluster.leaders()[:1]} - {writing.node}  # The first button already names this node.
-    others = {name: tr("to {name}", name=name) for name in present(cluster) if name not in named}
-    top = max((it.current_term for it in cluster.leaders()), default=0)
-    others |= {
-        it.name: tr("to the old leader {name}", name=it.name) for it in cluster.leaders() if it.current_term < top
-    }
-    targets = {None: to_the_leader(cluster)} | others
-    nodes = (switch(label, it == writing.node, partial(setattr, writing, "node", it)) for it, label in targets.items())
-    field = _input(writing, tr("Your command"), tr("Send"), lambda text: writing.then(Propose(text, writing.node)))
-    warning = not cluster.leaders() and tag("p", tr("There is no leader now, so no node can store your entry."))
-    return warning, field, tag("div.row", nodes)
-
-
-def _input(
-    question: Field | Writing, label: str, verb: str, then: Callable[[str], None], *, is_extra: bool = False
-) -> Element:
-    def send(text: str) -> None:
-        if not text.strip():
-            raise CommandError(tr("The field is empty. Type something first."))
-        then(typed(text).strip())
-
-    field = tag(
-        "input", value=question.value, aria_label=label, on_input=partial(setattr, question, "value"), on_enter=send,
-        data_focus=not is_extra, placeholder=is_extra and label, autocapitalize="off", spellcheck="false",
-        maxlength=_LONGEST_TEXT,
-    )  # fmt: skip
-    return tag("div.row", field, button(verb, lambda: send(question.value), main=True))

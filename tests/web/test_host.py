@@ -68,7 +68,8 @@ def test_a_late_click_does_not_hit_the_button_that_has_taken_the_place():
     assert done == [1, 2]
 
 
-def test_an_error_stays_until_the_next_action():
+@pytest.mark.parametrize("end", [lambda it: it.use("Right"), lambda it: it.send({"tick": 4000})])
+def test_an_error_stays_until_the_next_action_or_for_some_seconds(end):
     def refuse():
         raise RaftlabError("There is no node n9.")
 
@@ -78,7 +79,7 @@ def test_an_error_stays_until_the_next_action():
     reader.send({"tick": 1000})
     assert reader.now["error"] == "There is no node n9."
 
-    reader.use("Right")
+    end(reader)
     assert reader.now["error"] == ""
 
 

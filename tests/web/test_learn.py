@@ -388,16 +388,18 @@ def area_of(learner):
     return next(it.attributes["data-area"] for it in learner.view.walk() if it.label == "The cluster").split()
 
 
-def test_an_error_does_not_cover_the_news_of_the_next_election():
+def test_a_lost_value_is_explained_until_a_new_leader_can_take_it():
     learner = at("why-logs", "break-one")
     learner.use("Crash n1")
     learner.press("p")
     learner.write("x=1")
-    learner.send({"tick": 1000})
-    assert learner.now["error"]
+    learner.send({"tick": 5000})
+    learner.use("Next picture")
+    assert "no node could store the value" in learner.view.text
 
     learner.wait()
 
+    assert "n2 leads now. Send your value again." in learner.view.text
     assert not learner.now["error"]
 
 
@@ -406,7 +408,8 @@ def test_a_value_without_a_leader_closes_the_dialog_and_promises_no_election():
     learner.use("Crash n1")
     learner.press("p")
     learner.write("x=1")
-    assert learner.now["error"] == "There was no leader, so no node could store the value."
+    news = [it.text for it in learner.view.walk() if {"role", "data-reveal"} <= it.attributes.keys()]
+    assert news == ["There was no leader, so no node could store the value."]
     assert learner.buttons()["space"].text == "Pause"
     assert sum(it.attributes.get("data-keys") == "space" for it in learner.view.walk()) == 1
 

@@ -54,7 +54,7 @@ class LessonPage(Page):
             controls.give,
             self._show.hold,
             lambda: replace(play.step, allow=(*controls.allowed,)),
-            self._show.resume,
+            self._refuse,
             player=lambda: self._show.players[play.session.focus],
         )
         self._stages = defaultdict[str, Stage](lambda: Stage(browser, fits=True))
@@ -71,6 +71,10 @@ class LessonPage(Page):
         self._begun += 1
         self._has_moved = False  # The picture of this step has played an animation.
         self._jumps = 0  # When this number grows, the focus moves to the task.
+
+    def _refuse(self, words: str) -> None:
+        self._controls.message = words
+        self._show.resume()  # The advice can be to wait, so time must go on.
 
     def _end(self) -> None:
         self._browser.go(f"#/learn/{self._following.name}" if self._following else "#/learn", ())
@@ -187,7 +191,10 @@ class LessonPage(Page):
                     "p", tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)
                 )
         name = f"**{tr('Let time pass')}**"
-        yield self._prose(controls.remark if self._browser.has_keys else controls.remark.replace("`space`", name))
+        if remark := controls.remark if self._browser.has_keys else controls.remark.replace("`space`", name):
+            # During an animation, the reply to an action can be behind the buttons of a small screen.
+            news = self._show.is_playing and controls.message
+            yield tag("div.news" if news else "div", self._prose(remark), role="status", data_reveal=news or None)
 
     def _buttons(self) -> Iterator[Element]:
         play, controls, is_playing = self.play, self._controls, self._show.is_playing
