@@ -350,6 +350,26 @@ def test_on_a_phone_the_caption_stays_in_view_above_the_timers_and_the_explanati
     assert page.locator(".caption").bounding_box()["y"] >= 0
 
 
+@pytest.mark.parametrize("step", ["two-people", "exam-no-majority"])
+def test_on_a_phone_the_caption_stays_in_view_after_a_wrong_answer(visit, step):
+    page = at_step(visit, "why-logs", step)
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.wait_for_selector(".keyless")
+    page.keyboard.press("2")
+    page.keyboard.press("Enter")
+    page.wait_for_selector(".verdict.wrong")
+
+    assert page.locator(".caption").bounding_box()["y"] >= 0
+
+
+def test_the_logo_has_words_before_the_scripts_arrive(chromium, site):
+    with chromium.new_page() as page:
+        page.route("**/app.js", lambda route: route.fulfill(body="", content_type="text/javascript"))
+        page.goto(site)
+
+        assert page.get_by_text("raftlab is starting").is_visible()
+
+
 def test_on_a_phone_the_main_button_is_in_view_and_scrolling_shows_all_timers(visit):
     page = visit("#/learn/elections", 390, 700)
 
