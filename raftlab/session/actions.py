@@ -181,7 +181,7 @@ ACTIONS: Final = {
         tr("Which clock should run fast or slow?"),
         TextField(
             tr("run at"),
-            lambda _: "110%",
+            lambda _: "90%",
             tr("the clock speed of {}: 100% is normal, 110% is faster, and 50% is half as fast"),
         ),
     ),

@@ -1456,7 +1456,8 @@ def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
         ("n1", 1, "n1: 14 ms  n2: 400 ms", ""),
         ("n1", 74, "n1: 299 ms  n2: 400 ms", ""),
         ("n1", 90, "n1: 361 ms  n2: 400 ms", "too-little"),
-        ("n2", 200, "n1: 400 ms  n2: 790 ms", "same-speed"),
+        ("n2", 200, "n1: 400 ms  n2: 790 ms", "fast-follower"),
+        ("n3", 200, "n1: 400 ms  n2: 400 ms", "fast-follower"),
     ],
 )
 def test_a_lease_lasts_too_long_only_on_a_slow_clock(node: str, percent: int, times: str, mistake: str) -> None:

@@ -527,7 +527,10 @@ def test_a_phone_does_not_squeeze_a_column_of_a_table(visit, name, step):
 
 def test_a_phone_shows_the_gap_between_two_times(visit):
     progress = {"raftlab progress reads": write_records({"reads": LessonRecord(at="lease-rule")}).decode()}
-    page = visit("#/learn/reads", 390, 844, storage=progress)
+    page = visit("#/learn/reads", 390, 844, storage=progress, reduced_motion="reduce")
+    page.get_by_text("No: the lease must end earlier.").click()
+    page.keyboard.press("Enter")
+    page.get_by_text("from 305 ms").wait_for()
 
     lease, voting = (page.locator(".sheet i").nth(it).bounding_box() for it in (0, 2))
     assert 3 < voting["x"] - lease["x"] - lease["width"] < 7
