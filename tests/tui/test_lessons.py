@@ -31,8 +31,8 @@ def keys_for(command: AnyCommand, play: LessonPlay) -> list[str]:
         case Restart(node):
             others = sum(it.status.value == "crashed" for it in cluster.nodes.values()) > 1
             return ["r", *([f"{nodes.index(node) + 1}"] if others else [])]
-        case Propose(text) if text in play.step.offer:
-            return ["p", f"{play.step.offer.index(text) + 1}"]
+        case Propose(text) if text in play.step.menu:
+            return ["p", f"{play.step.menu.index(text) + 1}"]
         case Propose(text, node, "you", None):
             return ["p", *["tab"] * (0 if node is None else nodes.index(node) + 1), *text, "enter"]
         case Partition((one, other)) if len(one) + len(other) == len(nodes):

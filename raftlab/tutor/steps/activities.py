@@ -57,7 +57,7 @@ class ActStep(LessonStep, frozen=True, kw_only=True):
     right_title = tr("Done.")
     wrong_title = tr("Not yet.")
     required = ("allow", "goal", "hints", "solution", "wrong")
-    optional = ("holds-for", "within", "offer", "parameters", "experiment", "tested-by", "fail")
+    optional = ("holds-for", "within", "offer", "menu", "parameters", "experiment", "tested-by", "fail")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -68,11 +68,13 @@ class ActStep(LessonStep, frozen=True, kw_only=True):
         allow = tuple(item.choice(fields.commands) for item in fields["allow"].items())
         if not allow:
             fields["allow"].wrong(tr("a task needs at least one command, such as [crash]"))
+        offer = fields["offer"].texts() if "offer" in fields else ()
         return {
             "allow": allow,
             "goal": fields.goal("goal"),
             "fails": fails,
-            "offer": fields["offer"].texts() if "offer" in fields else (),
+            "offer": offer,
+            "menu": fields["menu"].texts() if "menu" in fields else offer,
             "parameters": tuple(item.choice(PARAMETERS) for item in parameters),
             "experiment": "experiment" in fields and fields["experiment"].boolean(),
             "tested_by": tuple(item.choice(fields.commands) for item in tests),
