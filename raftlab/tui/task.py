@@ -12,6 +12,7 @@ from raftlab.tui.cells import REVERSE
 from raftlab.tui.pane import Line, Piece
 from raftlab.tui.prose import prose
 from raftlab.tutor.course import lesson_after
+from raftlab.tutor.library import course_option
 from raftlab.view.markdown import without_buttons
 
 if TYPE_CHECKING:
@@ -54,7 +55,8 @@ def _reply(controls: LessonControls, is_tight: bool) -> list[Line]:
 def _last_words(play: LessonPlay) -> str:
     """Return the text at the end of a lesson. It names the next lesson, if there is one."""
     if play.lesson.exam:
-        return tr("**The exam is done.** `e` writes a report for your teacher. `enter` ends the exam.")
+        command = f"raftlab progress reset {course_option()}{play.lesson.name}"  # not translated
+        return tr("**The exam is done.** To repeat it, run `{command}`.", command=command)
     with suppress(LessonError):  # If the next lesson is broken, the learner sees the error on opening it.
         if following := lesson_after(play.lesson.name):
             return tr(

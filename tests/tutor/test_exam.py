@@ -130,7 +130,7 @@ async def test_keys_lead_from_the_proof_to_a_report(tmp_path: Path, monkeypatch:
         await pilot.press("g")
         assert pilot.app.screen.room.name == "game"
 
-    assert "2 of 21" in it.boards[-1].sheet().sentence
+    assert "2 of 22" in it.boards[-1].sheet().sentence
     assert "<h1>Ada</h1>" in (tmp_path / "raftlab-report-2.html").read_text("utf-8")
 
 
@@ -142,7 +142,7 @@ async def test_the_home_screen_shows_the_real_result_of_the_exam() -> None:
         await pilot.press("end")
         app.screen.show_cluster()
 
-        assert "1 of 21" in words_on(app)
+        assert "1 of 22" in words_on(app)
 
 
 @pytest.mark.parametrize(("answer", "look"), [("2", "filled"), ("1", "dashed")])
@@ -208,7 +208,7 @@ async def test_a_finished_exam_shows_its_score_and_one_key_opens_its_result() ->
     progress.move_to(lesson.name, lesson.steps[-1].id)
     progress.finish_lesson(lesson.name)
     async with showing(lambda: LearnScreen(LessonPlay(lesson, words, progress)), SMALL) as (app, pilot):
-        assert "You got 0 of 21" in words_on(app)
+        assert "You got 0 of 22" in words_on(app)
 
         await pilot.press("N")
         assert "If a box is dashed" in words_on(app)
@@ -274,3 +274,15 @@ def test_the_list_does_not_call_an_exam_done_while_it_has_a_new_question() -> No
     assert exam.progress(record) == "new questions"
     record.steps["new"] = StepRecord()
     assert exam.progress(record) == "done"
+
+
+async def test_the_end_of_the_exam_says_how_to_repeat_it() -> None:
+    async with showing(lambda: LearnScreen(final_exam("summary")), SMALL) as (app, _):
+        assert "raftlab progress reset final-exam" in words_on(app)
+
+
+def test_the_exam_asks_when_a_lease_ends() -> None:
+    it = final_exam("lease")
+    sent_ms = sorted(int(row[1].text.split()[0]) for row in it.boards[-1].sheet().rows[1:])
+
+    assert it.answer(f"{sent_ms[-2] + 300}").right, "the leader and two followers are a majority"

@@ -38,7 +38,7 @@ def test_the_exam_ends_with_a_report():
     learner.press("e")
     learner.write("Ada")
     assert "Ada" in learner.now["downloads"]["raftlab-report.html"]
-    assert "21 of 21" in learner.view.text
+    assert "22 of 22" in learner.view.text
 
 
 def test_a_second_click_takes_a_sentence_out_of_the_order():
@@ -201,7 +201,7 @@ def test_a_menu_in_a_lesson_opens_with_the_commit_that_has_already_happened():
     learner.press("c")
 
     assert learner.play.session.state().leader().commit_index == 2
-    assert "Entry 2 (x=2, term 1) is marked as committed." in learner.view.text
+    assert "Entry 2 (x=2, term 5) is marked as committed." in learner.view.text
 
 
 def test_a_click_in_a_lesson_shows_the_commit_before_the_crash():
@@ -215,7 +215,7 @@ def test_a_click_in_a_lesson_shows_the_commit_before_the_crash():
     learner.send({"tick": 1000})
 
     assert learner.play.session.state().leader() is None
-    assert "Entry 2 (x=2, term 1) is marked as committed." in learner.view.text
+    assert "Entry 2 (x=2, term 5) is marked as committed." in learner.view.text
     assert f"{leader} commits" in learner.view.text
     learner.send({"tick": 1000})
     assert f"{leader} crashes" in learner.view.text
