@@ -17,7 +17,7 @@ _VOTER, _LEARNER, _OUTSIDE = range(3)  # the columns of a `Membership`
 class Cut:
     """The two sides of a planned partition. `places` has the column of each node."""
 
-    COLUMNS: Final = (tr("one side"), tr("other side"))
+    COLUMNS: Final = (tr("left side"), tr("right side"))
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster, self.places = cluster, dict.fromkeys(present(cluster), 1)

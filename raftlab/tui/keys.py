@@ -85,7 +85,7 @@ class _Key(NamedTuple):
 
     @property
     def width(self) -> int:
-        return cell_len(self.name) + 1 + cell_len(self.label)
+        return cell_len(f"{self.name} {self.label}".rstrip())
 
 
 class KeyLine(Cells):
@@ -93,6 +93,7 @@ class KeyLine(Cells):
 
     With `is_tight`, the keys are closer together, and closer to the right edge.
     If the line has `short_labels` and some keys don't fit, it uses these labels and becomes tight.
+    If that isn't enough, it gives up its `savings`, one by one. But the first key always stays.
     """
 
     def __init__(self, *, id: str | None = None, is_tight: bool = False) -> None:
@@ -100,6 +101,7 @@ class KeyLine(Cells):
         self.is_tight = is_tight
         self.is_shaded = True  # Below a shaded pane, the line needs the normal background.
         self.short_labels: dict[str, str] = {}
+        self.savings: tuple[tuple[str, str], ...] = ()  # Each pair has an action, and "key" or "label".
         self._status = ""
         self._columns: dict[range, str] = {}  # A click in these columns runs this action.
 
@@ -134,19 +136,19 @@ class KeyLine(Cells):
         if self.short_labels and _fitting(keys, canvas.width - margin, gap) != keys:
             keys = [it._replace(label=self.short_labels.get(it.label, it.label)) for it in keys]
             gap, margin = 2, (0 if self._status else -2)  # The last key needs no gap after it.
+        for action, part in self.savings:
+            if _fitting(keys, canvas.width - margin, gap) != keys and keys[0].action != action:
+                keys = [it for it in keys if (it.action, part) != (action, "key")]
+                keys = [it._replace(label="") if it.action == action else it for it in keys]
         last = [it for it in keys if it.name in _ALWAYS]
         others = [it for it in keys if it.name not in _ALWAYS]
         last_width = sum(it.width + gap for it in last)
         # If there is little room, the status message hides some keys. `?` still lists them all.
         status = fit(self._status, canvas.width - last_width - 2)
         room = canvas.width - (cell_len(status) + 2 if status else 0)
-        visible = [*_fitting(others, room - last_width - margin, gap), *last]
-        needed = [it for it in others if it.action in _FOR_HARD_TASKS]
-        if not set(needed) <= set(visible):  # First `q` gives up its room, then the label of `?`, then other keys.
-            visible = [*_fitting(others, room - last[-1].width, gap), last[-1]]
-        if not set(needed) <= set(visible):
-            kept = _fitting([*needed, *(it for it in others if it not in needed)], room - 1, gap)
-            visible = [*(it for it in others if it in kept), last[-1]._replace(label="")]
+        ranked = sorted(others, key=lambda it: it.action not in _FOR_HARD_TASKS)
+        kept = _fitting(ranked, room - last_width - margin, gap)
+        visible = [*(it for it in others if it in kept), *last]
         x, self._columns = 1, {}
         for key in visible:
             canvas.text(x, 0, key.name, theme.ink, "", BOLD)

@@ -8,7 +8,9 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
 
+from raftlab.core.commands import Propose
 from raftlab.core.errors import LessonError, RaftlabError
+from raftlab.core.events import CommandGiven
 from raftlab.core.widths import cells
 from raftlab.language import sentences, tr
 from raftlab.session.lesson.controls import LessonControls
@@ -22,6 +24,7 @@ from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.lesson_keys import (
     LESSON_KEYS,
+    SAVINGS,
     SHORT_LABELS,
     first_keys,
     is_crowded,
@@ -82,7 +85,7 @@ class LearnScreen(Acting):
         with suppress(LessonError):  # A lesson also works if the list of lessons is broken.
             self._number = lesson_number(play.lesson.name)
         self._keys = KeyLine(id="keys")
-        self._keys.short_labels = SHORT_LABELS
+        self._keys.short_labels, self._keys.savings = SHORT_LABELS, SAVINGS
         self.pause = ReadingPause(self._keys)
         self._clock = Clock(self, lambda: self.show.moving, self._move)
 
@@ -374,7 +377,11 @@ class LearnScreen(Acting):
         return Menus(self, read_key=self.play.step.only_key)
 
     def suggestions(self) -> tuple[str, ...]:
-        return self.play.step.offer
+        """Return the commands of the step's menu, and the learner's last command: a task can repeat it."""
+        play = self.play
+        events = self.timeline().events(play.start.positions[play.session.focus] + 1)
+        sent = [it.command.text for it in events if isinstance(it, CommandGiven) and isinstance(it.command, Propose)]
+        return play.step.menu and tuple(dict.fromkeys((*play.step.menu, *sent[-1:])))
 
     def refused(self, words: str) -> None:
         self.controls.message, self.show.paused = words, False  # The advice can be to wait, so time must go on.

@@ -24,6 +24,11 @@ SHORT_LABELS: Final = {
     tr("check my answer"): tr_as("key", "check"),
     tr("show the solution"): tr_as("key", "solution"),
 }
+SAVINGS: Final = (
+    ("do('back')", "key"), ("keys", "label"), ("quit", "label"), ("do('space')", "label"), ("do('space')", "key"),
+    ("do('reset')", "label"), ("do('solve')", "label"),
+)  # fmt: skip
+"""If the last line is too long, it gives up these keys or their labels, in this order."""
 _ENTER: Final = shown("enter", "enter", tr("go on"))
 _SPACE: Final = shown("space", "do('space')", tr_as("key", "play"), tr("pause, or let time run"))
 
