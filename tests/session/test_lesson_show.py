@@ -898,8 +898,13 @@ def test_after_the_start_of_a_rival_the_winner_first_asks_for_votes() -> None:
 
 
 def test_the_bars_show_that_a_lease_ends_before_a_node_can_vote() -> None:
-    lease, _, voting, *_ = (row[-1] for row in course_step("reads", "lease-rule").board.sheet.rows)
+    show = course_step("reads", "lease-rule")
+    assert not any("305" in box.text for row in show.board.sheet.rows for box in row), "this is the answer"
 
+    show.answer("no")
+    show.finish()
+
+    lease, _, voting, *_ = (row[-1] for row in show.board.sheet.rows)
     assert lease.start + lease.part < voting.start
 
 
@@ -963,3 +968,38 @@ def test_a_membership_change_without_a_beat_is_committed_before_the_next_change(
 
     assert show.play.verdict is not None
     assert show.play.session.state().nodes["n1"].commit_index == 4
+
+
+@pytest.mark.parametrize("step", ["who-knows", "who-tells", "crash-it-now", "own-term"])
+def test_no_term_looks_like_a_commit_index(step: str) -> None:
+    nodes = course_step("commit", step).play.session.state().nodes.values()
+
+    assert {it.current_term for it in nodes}.isdisjoint(it.commit_index for it in nodes)
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "commands", "mistake"),
+    [
+        ("exactly-once", "safe-command", [Propose("x=3-x")], "formula"),
+        (
+            "single-server-changes",
+            "exam-replace",
+            [ChangeMembers(("n1", "n2"), ("n3", "n4")), ChangeMembers(("n1", "n2", "n4"), ("n3",))],
+            "still-learner",
+        ),
+        (
+            "single-server-changes",
+            "own-term-first",
+            [Propose("x=2"), ChangeMembers(("n2", "n3", "n4"), ("n1", "n5"))],
+            "still-learner",
+        ),
+    ],
+)
+def test_a_near_miss_gets_its_own_explanation(lesson: str, step: str, commands: list, mistake: str) -> None:
+    show = course_step(lesson, step)
+    for command in commands:
+        show.do(command)
+        show.finish()
+
+    assert show.play.verdict is not None
+    assert (show.play.verdict.right, show.play.verdict.name) == (False, mistake)

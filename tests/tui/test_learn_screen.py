@@ -123,6 +123,7 @@ async def test_a_cut_in_one_direction_is_offered_only_where_the_step_allows_it(a
         await pilot.press("slash", "1", "o")
         assert "cuts " in words_on(app)
         assert ("one direction" in words_on(app), "cuts only" in words_on(app)) == (is_offered, is_offered)
+        assert "left side           right side" in words_on(app)
 
 
 async def test_time_goes_on_after_the_advice_to_wait_for_a_leader() -> None:

@@ -200,7 +200,7 @@ async def test_paxos_has_a_proposer_and_no_candidate() -> None:
 
 
 async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
-    screen = screen_at("final-exam", 24)
+    screen = screen_at("final-exam", 25)
     async with showing(lambda: screen, SMALL) as (_, pilot):
         await pilot.press("3", "enter", "4", "enter", "1", "enter", "3", "enter")
         assert not screen.play.passed
@@ -380,7 +380,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· gone"),
         ("joint-consensus", 9, "s n", "(n4)"),
-        ("reads", 7, "", "n3 can't win"),
+        ("reads", 7, "2 enter", "n3 can't win"),
         ("raft-and-paxos", 8, "", "3 of 5 promised ballot 4"),
         ("etcd-from-zero", 2, "down " * 6 + "e 1 0 0 0 enter", "ETCD_ELECTION_TIMEOUT=1000"),
         ("etcd-from-zero", 2, "e n 7 enter", "ETCD_NAME=n7"),
@@ -490,8 +490,8 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("tuning", 4, "", ["b back", "q quit"]),
         ("odd-node-sizing", 7, "1 enter", ["s solution", "b back"]),
         ("log-replication", 12, "h h h t", ["solution", "b back", "q quit"]),
-        ("disks", 4, "", ["e election", "x repair", "space play", "h hint", "t retry  ?"]),
-        ("figure-8", 4, "", ["e election", "x repair", "h hint", "t retry  ?"]),
+        ("disks", 4, "", ["e election", "x repair", "space", "h hint", "t retry  q  ?"]),
+        ("figure-8", 4, "", ["e election", "x repair", "h hint", "t retry  q  ?"]),
         ("quorum-math", 6, "s e v e n", ["Type your answer in digits."]),
         ("reads", 6, "n", ["×"]),
         ("split-votes", 4, "2 enter n", ["No node leads yet.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),
@@ -582,7 +582,7 @@ async def test_the_list_of_commands_leaves_out_what_the_step_does_not_allow() ->
 async def test_a_term_in_a_low_entry_does_not_look_like_an_index() -> None:
     async with showing(lambda: screen_at("commit", 1), SMALL) as (app, pilot):
         await pilot.press("n")
-        assert "t1 x=1" in " ".join(words_on(app).split())
+        assert "t5 x=1" in " ".join(words_on(app).split())
 
 
 async def test_the_label_of_the_terms_can_use_the_last_line_of_the_picture() -> None:
@@ -603,7 +603,7 @@ async def test_a_long_command_and_a_snapshot_have_room_for_their_words() -> None
 async def test_the_menu_starts_at_the_command_that_you_have_just_sent() -> None:
     screen = screen_at("exactly-once", 6)
     async with showing(lambda: screen, SMALL) as (_, pilot):
-        await pilot.press("p", "down", "enter", "p", "enter")
+        await pilot.press("p", *"if x==1 then x=2", "enter", "p", "enter")
 
     assert [it.text for it in screen.play.session.state().nodes["n1"].log.tail(2)] == ["if x==1 then x=2"] * 2
 
@@ -611,7 +611,7 @@ async def test_the_menu_starts_at_the_command_that_you_have_just_sent() -> None:
 async def test_the_field_beside_a_list_of_commands_suggests_no_other_command() -> None:
     screen = screen_at("exactly-once", 6)
     async with showing(lambda: screen, SMALL) as (_, pilot):
-        await pilot.press("p", "4", *"x=2", "enter", "p", "4", "enter")  # The empty field sends nothing.
+        await pilot.press("p", "2", *"x=2", "enter", "p", "3", "enter")  # The empty field sends nothing.
 
     assert [it.text for it in screen.play.session.state().nodes["n1"].log.tail(2)] == ["x=1", "x=2"]
 

@@ -80,7 +80,7 @@ async def test_after_a_test_of_the_old_leader_the_screen_offers_a_new_test_and_a
 
 
 async def test_the_last_line_offers_backspace_after_the_first_digit() -> None:
-    async with showing(lambda: screen_at("final-exam", 23), SMALL) as (app, pilot):
+    async with showing(lambda: screen_at("final-exam", 24), SMALL) as (app, pilot):
         assert "backspace" not in words_on(app)
 
         await pilot.press("1")
@@ -122,9 +122,9 @@ async def test_m_says_why_its_only_command_is_impossible(monkeypatch) -> None:
         assert "You can't do this now" in words_in(app, "#text")
 
 
-async def test_the_key_to_try_again_is_more_important_than_the_key_to_leave() -> None:
+async def test_the_key_to_try_again_and_the_key_to_leave_both_stay() -> None:
     async with showing(lambda: screen_at("partition-recovery", 5), (80, 24)) as (app, _):
-        assert words_in(app, "KeyLine").strip().endswith("t retry  ? keys")
+        assert words_in(app, "KeyLine").strip().endswith("t retry  q quit  ?")
 
 
 async def test_help_lists_only_the_keys_that_the_step_allows() -> None:
@@ -243,7 +243,7 @@ async def test_in_a_finished_lesson_n_skips_each_step_and_earns_no_points() -> N
         ("tuning", 7, "s n", "x=6 → n2"),
         ("cost", 1, "1 enter n", "7 of 7 confirmed"),
         ("uses", 9, "s n", "✓file=bob"),
-        ("final-exam", 23, "1 s", "This is the solution."),
+        ("final-exam", 24, "1 s", "This is the solution."),
     ],
 )
 async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, keys: str, words: str) -> None:
@@ -281,3 +281,37 @@ async def test_backspace_keeps_its_place_among_fast_keys() -> None:
         await press_at_once(app, pilot, *"eabc", "backspace", "7", "enter")
 
         assert "ETCD_NAME=ab7" in words_on(app)
+
+
+@pytest.mark.parametrize(("name", "number"), [("odd-node-sizing", 3), ("quorum-math", 4), ("figure-8", 4)])
+@pytest.mark.parametrize("hints_left", [0, 1])
+async def test_a_small_screen_keeps_the_keys_for_the_solution_and_for_leaving(
+    name: str, number: int, hints_left: int
+) -> None:
+    screen = screen_at(name, number)
+    screen.play.follow(screen.play.step.wrong[0].actions)
+    screen.play.conclude()
+    screen.play.reset()
+    while screen.play.hints_left > hints_left:
+        screen.play.hint()
+    async with showing(lambda: screen, SMALL) as (app, _):
+        assert {"p", "/", "x", "t", "s", "q", "?"} <= set(words_in(app, "#keys").split())
+        assert hints_left or "s solution" in words_in(app, "#keys")
+
+
+async def test_the_menu_offers_the_safe_command_only_after_the_learner_has_typed_it() -> None:
+    screen = screen_at("exactly-once", 6)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("p")
+        assert "x=2" not in words_on(app)
+
+        await pilot.press(*"if x==1 then x=2", "enter", "n", "p", "enter", "n")
+        assert screen.play.passed
+
+
+async def test_the_first_clock_speed_is_slow_but_does_not_solve_the_task() -> None:
+    screen = screen_at("reads", 9)
+    async with showing(lambda: screen, SMALL) as (_, pilot):
+        await pilot.press("m", "1", "enter", "n")
+
+        assert screen.play.verdict.name == "too-little"
