@@ -8,9 +8,7 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
 
-from raftlab.core.commands import Propose
 from raftlab.core.errors import LessonError, RaftlabError
-from raftlab.core.events import CommandGiven
 from raftlab.core.widths import cells
 from raftlab.language import sentences, tr
 from raftlab.session.lesson.controls import LessonControls
@@ -377,11 +375,7 @@ class LearnScreen(Acting):
         return Menus(self, read_key=self.play.step.only_key)
 
     def suggestions(self) -> tuple[str, ...]:
-        """Return the commands of the step's menu, and the learner's last command: a task can repeat it."""
-        play = self.play
-        events = self.timeline().events(play.start.positions[play.session.focus] + 1)
-        sent = [it.command.text for it in events if isinstance(it, CommandGiven) and isinstance(it.command, Propose)]
-        return play.step.menu and tuple(dict.fromkeys((*play.step.menu, *sent[-1:])))
+        return self.play.menu()
 
     def refused(self, words: str) -> None:
         self.controls.message, self.show.paused = words, False  # The advice can be to wait, so time must go on.

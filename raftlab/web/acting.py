@@ -95,7 +95,7 @@ class Acting:
         return self._step().parameters if self._step else ()
 
     def suggestions(self) -> tuple[str, ...]:
-        return self._step().offer if self._step else ()
+        return self._step().menu if self._step else ()
 
     # -- the picture --------------------------------------------------------------------------------------------------
 

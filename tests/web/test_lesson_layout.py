@@ -136,3 +136,16 @@ def test_the_field_below_the_offered_commands_has_a_button():
 
     learner.see_all()
     assert "x=2 → n1" in learner.view.text
+
+
+def test_the_menu_hides_the_solution_and_offers_the_last_command_again():
+    learner = at("exactly-once", "safe-command")
+    learner.press("p")
+    assert "if x==" not in learner.view.text
+
+    learner.use("type something else", "input", "if x==1 then x=7")
+    learner.use("Send")
+    learner.see_all()
+    learner.press("p")
+
+    learner.use("if x==1 then x=7")

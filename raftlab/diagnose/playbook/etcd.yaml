@@ -827,6 +827,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   own-cluster:
     - text: "If you don't want a second cluster, stop {node}. Keep its data directory. Then list the writes that clients have sent to {node}."
       command: raftlab etcd writes DATA_DIR --last 100000
+      risk: "Risk: clients that use only {node} will get errors."
       reason: If you do want a second cluster, skip the next steps.
     - text: "{?!removed}Look for {node}'s old data and settings. If you find them, start {node} with them, and skip the next steps."
     - text: "When the other nodes have a leader, list the nodes of their cluster. If the list has {node}'s peer URL, remove this node."

@@ -12,7 +12,9 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError
+from raftlab.core.events import CommandGiven
 from raftlab.language import tr, typed
 from raftlab.session.lesson.clusters import LessonClusters
 from raftlab.session.lesson.record import LessonRecorder
@@ -117,6 +119,14 @@ class LessonPlay:
         if self.chosen and (self.passed or not typed):
             return self.step.form(self.chosen, self._words.options, "")
         return self.step.form(typed, self._words.options, "`▏`")
+
+    def menu(self) -> tuple[str, ...]:
+        """Return the commands of the step's menu, and the learner's last command: a task can repeat it."""
+        if not self.step.menu:
+            return ()
+        events = self.session.timeline.events(self.start.positions[self.session.focus] + 1)
+        sent = [it.command.text for it in events if isinstance(it, CommandGiven) and isinstance(it.command, Propose)]
+        return tuple(dict.fromkeys((*self.step.menu, *sent[-1:])))
 
     def beats_of(self, lane: Lane) -> list[StoryLine]:
         """Return the beats that the step's author has written for this cluster."""

@@ -72,7 +72,7 @@ class LessonStep(Struct, frozen=True, kw_only=True):
     on_the_way: tuple[str, ...] = ()  # The first picture shows the oldest message from this sender to this receiver.
     tables: tuple[Table, ...] = ()
     offer: tuple[str, ...] = ()
-    menu: tuple[str, ...] = ()  # The terminal offers these commands. Normally, they are the same as in `offer`.
+    menu: tuple[str, ...] = ()  # A student can choose these commands. Normally, they are the same as in `offer`.
     hints: int = 0
     taught_in: str = ""
     solution: tuple[Action, ...] = ()

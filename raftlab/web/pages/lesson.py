@@ -53,7 +53,7 @@ class LessonPage(Page):
             play.session.state,
             controls.give,
             self._show.hold,
-            lambda: replace(play.step, allow=(*controls.allowed,)),
+            lambda: replace(play.step, allow=(*controls.allowed,), menu=play.menu()),
             self._refuse,
             player=lambda: self._show.players[play.session.focus],
         )

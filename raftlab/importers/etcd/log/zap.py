@@ -51,8 +51,9 @@ def take(facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> s
 
 def _with_fields(text: str, fields: Fields) -> str:
     """Return a message with its fields in brackets. The field `error` comes last, because it is free text."""
-    keys = ZAP_NOTES.get(text, sorted(fields, key=lambda key: key == "error"))
-    shown = (key for key in keys if fields.get(key, "") != "" and key not in UNIMPORTANT_FIELDS)
+    filled = (key for key, value in fields.items() if value != "")
+    keys = ZAP_NOTES.get(text, sorted(filled, key=lambda key: key == "error"))
+    shown = (key for key in keys if key in fields and key not in UNIMPORTANT_FIELDS)
     details = ", ".join(f"{key}: {_as_logged(fields[key])}" for key in shown)
     return f"{_as_logged(text)} ({details})" if details else _as_logged(text)
 
