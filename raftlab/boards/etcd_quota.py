@@ -91,7 +91,7 @@ class EtcdQuota(Board, frozen=True):
                 )
                 return [replace(self, free=0, sentence=sentence)]
             case "disarm":
-                return [replace(self, alarm=False, sentence=tr("After `alarm disarm`, the alarm is off."))]
+                return [replace(self, alarm=False, sentence=tr("You have switched the alarm off."))]
         if self.alarm:
             return [replace(self, sentence=sentences(_REFUSED, tr("The alarm is still on.")))]
         if self.size >= self.quota:

@@ -261,7 +261,7 @@ class Show:
             before, after, change = self.shown_before(number), movement.act.start, ease(at_ms / TRANSITION_MS)
         else:
             before, after, change = movement.change(moved_ms)
-        sentence, reason = self._caption(number, at_ms, moved_ms, by_key=by_key)
+        sentence, reason = map(_without_article, self._caption(number, at_ms, moved_ms, by_key=by_key))
         if beat.question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS and not beat.question.is_answered_later
@@ -304,3 +304,8 @@ class Show:
         if moved_ms < result_ms and (movement.is_counting or reason_waits or self.lead_in(number)):
             return self.lead_in(number) or beat.caption, beat.wording.command_origin
         return beat.caption, beat.reason
+
+
+def _without_article(text: str) -> str:
+    """Write "Node a" at the start of a text. The name "a" alone would look like an article."""
+    return tr("Node {node}", node="a") + text[1:] if text.startswith(("a ", "a's ")) else text

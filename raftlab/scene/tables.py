@@ -202,7 +202,7 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     full_us = max(limit_us, *(ages_us.get(name, 0) for name in table.names))
     yield from _times(table, cluster, lambda node: ages_us[node.name], full_us)
     if cluster.nodes[table.names[0]].lease_broken:
-        yield (Box(tr("given up"), "muted"),)
+        yield (Box(tr("no lease"), "muted"),)
     else:
         yield (Box(f"{round(limit_us / 1000)} ms", "bar", part=limit_us / full_us),)
 
@@ -326,7 +326,7 @@ def _result(request: _Request, now_us: int, timeout_us: int | None) -> Box:
 
 _IN_ONE_ROW: Final = {
     "timers": tr("time left"), "disks": tr("disks"), "round-trips": tr("round trips"), "commits": tr("commit index"),
-    "clocks": tr("lease age on each clock"),
+    "clocks": tr("time since the heartbeat"),
 }  # fmt: skip
 """On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {

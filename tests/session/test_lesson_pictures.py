@@ -1692,7 +1692,7 @@ def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
 def test_a_lease_has_no_limit_after_a_handover_begins() -> None:
     list(results(show := at("reads", 10)))
 
-    assert [it.text for it in show.tables(headings=True)[-1]] == ["lease ends", "given up"]
+    assert [it.text for it in show.tables(headings=True)[-1]] == ["lease ends", "no lease"]
 
 
 def test_a_skipped_request_has_its_label_without_a_table_of_sessions() -> None:
@@ -1815,3 +1815,21 @@ def test_a_commit_of_two_terms_is_told_as_the_commit_of_the_new_entry() -> None:
 @pytest.mark.parametrize(("step", "running_nodes"), [(4, 2), (8, 3)])
 def test_in_the_end_each_running_node_has_skipped_the_repeated_request(step: int, running_nodes: int) -> None:
     assert pictures("exactly-once", step)[-1].count("✗#") == running_nodes
+
+
+def test_a_condition_with_an_error_does_not_look_like_a_successful_command() -> None:
+    show = at("exactly-once", 6)
+    show.do(Propose("if x=1 then x=2"))
+    story = show.players[0].show
+
+    rows = story.scene(len(story.beats) - 1, story.result_ms(len(story.beats) - 1)).after.rows
+
+    assert {row.log[-1].text for row in rows} <= {"error", "x=2?"}
+    assert rows[0].log[-1].text == "error"
+
+
+def test_no_caption_begins_with_the_bare_name_a() -> None:
+    texts = [text for scene in last_scenes("vote-rule", 5) for text in (scene.sentence, scene.reason)]
+
+    assert [it for it in texts if it.startswith("a ")] == []
+    assert any(it.startswith("Node a ") for it in texts)

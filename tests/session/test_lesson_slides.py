@@ -138,7 +138,7 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
         'On a small screen, "term 1" becomes `t1`.',
         'On a small screen, "term 1" becomes `t1` or `1`.',
         "On a small screen, the label can be `joint`.",
-        'On a small screen, the box is shorter: `?` means "not committed yet", and ✓ marks a success.',
+        "On a small screen, the log shows only the part after `then`, with a ✓ if the condition was true.",
     }
 
 
@@ -304,7 +304,7 @@ def test_a_sentence_on_a_slide_doesnt_end_inside_a_quotation() -> None:
     slides = next(it for it in parts_of("log-replication") if it.name == "wrong-term").open().show.slides
 
     assert any(
-        'entry earlier: "Do you have entry 4, from term 2?"' in text
+        'and asks: "Do you have entry 4, from term 2?"' in text
         for it in slides
         for text in (it.sheet.sentence, it.sheet.reason)
     )

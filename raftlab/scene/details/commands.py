@@ -139,6 +139,8 @@ def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
             if earlier_effects and is_committed and outcomes.get(cell.index) == "ok":
                 whole = f"✓{earlier_effects}{last_effect}"
                 effects = whole, re.sub(r"(=\w+); (?=\w+\1$)", ",", whole)  # "x=1; y=1" becomes "x,y=1".
+        if is_committed and found and outcomes.get(cell.index) == "error":
+            return replace(cell, text=tr("error"))  # The effect would look like a successful command.
         if is_committed and outcomes.get(cell.index) == "else":
             return replace(cell, text=cut(f"✗{text}", _LONGEST_LABEL), command=f"✗ {cell.command}")
         if " @" in cell.command and not text.endswith("?"):

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from raftlab.scene.story.walk import Handlers, Walk
     from raftlab.trace import Timeline
 
-_RULE_IS_OFF: Final = tr("A rule of Raft is off in this run.")
+_RULE_IS_OFF: Final = tr("In this run, the nodes skip a rule of Raft.")
 
 
 def broken_words(event: e.InvariantBroken) -> str:
