@@ -13,6 +13,7 @@ from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import Change, never_answered, undoing_changes
 from raftlab.diagnose.history import ClusterHistory
+from raftlab.diagnose.inference.own_clusters import is_in_own_cluster
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.playbook import System, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
@@ -257,6 +258,7 @@ def comeback(history: ClusterHistory, node: str, after_us: int) -> Sign | None:
     signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
     # A single voter also wins in a new cluster. So its win counts only if it has its data, and was alone before.
     is_same_cluster = history.has_led_alone(node, after_us) and not (start.has_no_data or start.restored)
+    is_same_cluster = is_same_cluster and not is_in_own_cluster(history, start)
     leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 or is_same_cluster else None
     return next((it for it in signs if node in (it.node, it.peer)), leads)
 

@@ -66,8 +66,9 @@ def side_facts(known: Evidence, findings: Sequence[Finding]) -> str:
 def _cut_wal_warning(history: ClusterHistory) -> str:
     """Return a sentence with the etcd nodes that have cut off the damaged end of their WAL."""
     text = tr(
-        "During a start, {nodes} dropped an incomplete record at the end of <nodes:its|their> Raft log on disk. "
-        "A crash can cause this. If a disk ignores fsync, confirmed writes can be missing too."
+        "{nodes} found a damaged record in the Raft log on disk, and dropped the log from this record on. "
+        "After a power failure, this is usually harmless. But a faulty disk can lose confirmed writes in this way. "
+        "etcd keeps the old file, with the ending `.broken`."
     )
     return fill(text, {"nodes": sorted({it.node for it in history.all("wal-repaired")})})
 

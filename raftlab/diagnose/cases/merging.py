@@ -56,7 +56,8 @@ def _continues(group: list[Case], case: Case) -> bool:
             overlap = max(case.first.start_us, group[0].first.start_us) < min(case.first.at_us, group[0].first.at_us)
             return overlap and not any(it.has("new_leader") for it in (before, case))
         case "defragmentations":  # Each one must have ended, because the merged case has only one end.
-            return all(it.is_back and case.is_back and case.start_us + SLACK < it.end_us for it in group)
+            overlap = all(it.is_back and case.start_us + SLACK < it.end_us for it in group)
+            return overlap and is_new_node and case.is_back
         case "leaders-killed":
             return hits_next_leader and before.is_back and case.is_back
         case "leaders-lost":

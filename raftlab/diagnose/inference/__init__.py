@@ -38,6 +38,8 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
     early = sorted({it.node for it in history.all("ended")}.difference(history.files)) if simulated else []
     history.add([it for node in (*history.files, *early) for it in downs(history, node, own[node])])
     history.add([it for node in history.files for it in searches(own[node])])
+    # If the node then returns with its old ID, nobody needs to start the process of the other cluster again.
+    history.hide("down", lambda it: is_in_own_cluster(history, it) and history.newest_name(it.node) != it.node)
     for name in ("unreachable", "connection-broke"):
         history.hide(name, lambda it: peer_is_down(history, it))
     return history

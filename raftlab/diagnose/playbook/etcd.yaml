@@ -825,10 +825,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
     - *restore
   own-cluster:
-    - text: "If you don't want a second cluster, stop {node}. Keep its data directory. Then list the writes that clients have sent to {node}."
-      command: raftlab etcd writes DATA_DIR --last 100000
+    - text: "If you don't want a second cluster, stop {node}. Keep its data directory."
       risk: "Risk: clients that use only {node} will get errors."
       reason: If you do want a second cluster, skip the next steps.
+    - text: "List the writes that clients have sent to the separate cluster. Repeat those that you need in the old cluster."
+      command: raftlab etcd writes DIR --last 100000
+      reason: DIR is the data directory that {node} used in the separate cluster.
+      outlasts_restart: true
     - text: "{?!removed}Look for {node}'s old data and settings. If you find them, start {node} with them, and skip the next steps."
     - text: "When the other nodes have a leader, list the nodes of their cluster. If the list has {node}'s peer URL, remove this node."
       wipes: true
@@ -1103,7 +1106,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       stops: [nodes]
       command: etcdctl member update ID --peer-urls=PEER_URL
     - <<: *stop-all
-      text: "If the stored addresses no longer exist, or if there is no leader after 5 minutes, rebuild the cluster. First stop all nodes and clients, and copy each node's data directory."
+      text: "If there is no leader after 5 minutes, rebuild the cluster. This also works if the stored addresses no longer exist. First stop all nodes and clients, and copy each node's data directory."
       is_fallback: true
       reason: In the restore, use the addresses that the nodes should have from now on.
     - *restore
@@ -1148,7 +1151,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
       reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`."
-    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. The next finding has the steps for this rebuild."
+    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. You find the steps below, in the finding about the lost majority."
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."
@@ -1293,7 +1296,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: After the repair, check that all nodes have the same hash and your old keys. Then start the clients, and restart all programs that watch keys.
       command: etcdctl endpoint hashkv --cluster
   restored:
-    - text: "{?is_split}If you want only one cluster, stop the clients, and choose the cluster whose data you need. Stop the nodes of the other cluster, and keep their data."
+    - text: "{?is_split}Check whether both clusters still run. If they do and you want only one, stop the clients. Choose the cluster whose data you need. Stop the nodes of the other cluster, and keep their data."
       reason: If you keep the old cluster, skip the next steps.
     - <<: *newer-writes
       text: The restored data can lack the last confirmed writes. So list the writes that the restored file can lack. Read the commands, and run them in their order. If possible, do this before you start the clients.
