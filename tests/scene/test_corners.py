@@ -59,7 +59,7 @@ APART = "partition: [[n1, n2], [n3]]"
         (2, "", ALL_LOST, "It gets no answers from n2", "n1 leads, and"),
         (
             2, "preset: etcd", "100 propose: x=1|300 members: [n2]|315 link: {from: n1, to: n2, cut: true}|"
-            "500 remove: n1", "Only some nodes have n1", "is still a voter",
+            "500 remove: n1", "only some nodes count n1", "is still a voter",
         ),
         (2, "membership: single", "50 propose: x=1|99 members: [n2]|100 partition: [[n2]]", "1 voters", "of 1 nodes"),
         (3, "", f"{ALL_LOST}|100 crash: n3|110 propose: x=1", "can't commit it", "n1 commits"),

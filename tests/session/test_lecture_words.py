@@ -25,7 +25,7 @@ def lecture_after(steps: int, keys: str = "") -> Presenter:
     ("steps", "keys", "words"),
     [
         (202, "1 c > > > >", "Earlier, nodes began to disagree about a committed entry."),
-        (209, "4 c", "Only some nodes have n4 in their list of voters."),
+        (209, "4 c", "The lists of voters differ, so only some nodes count n4 for a majority."),
         (198, "x >", "But n3 has already applied"),
     ],
 )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Final, TypeVar
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -14,6 +14,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.quorum import counted_voters, is_removed
+from raftlab.core.times import format_span
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import both_shares, config_of, is_outdated, runs
 from raftlab.scene.story.beat import Draft, Wording
@@ -28,6 +29,9 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Config
     from raftlab.scene.story.elections.refusals import Refusal
     from raftlab.scene.story.walk import Handlers, Walk
+
+_LONG_WAIT_US: Final = 3_000_000
+"""If an election timer has run this long, the caption says so. Otherwise the clock would jump without a reason."""
 
 
 _Family = TypeVar("_Family", bound=ElectionBeat)
@@ -183,6 +187,9 @@ class Elections:
         if leading and name not in leading.config.members():
             text = tr("{node} isn't in {leader}'s list of voters, so it gets no heartbeats.")
             return text.format(node=name, leader=leading.name)
+        timer = self.walk.timeline.event(event.cause) if isinstance(event, e.TimerFired) and event.cause else None
+        if isinstance(timer, e.TimerSet) and event.at_us - timer.at_us >= _LONG_WAIT_US:
+            return tr("Its election timer has run out after {time}.", time=format_span(event.at_us - timer.at_us))
         return tr("Its election timer has run out.")
 
     def _had_leader(self) -> bool:

@@ -203,7 +203,7 @@ def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
 
 
 def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
-    """If the only node that knew about a commit crashes, say why the entry stays filled."""
+    """If the only node that knew about a commit crashes, say that the entry is still safe."""
     crash = timeline.event(fault.position)
     if not isinstance(crash, e.NodeCrashed):
         return
@@ -217,9 +217,9 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
         problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason
         if sentence_count(problem) > 1:
             return  # A third sentence would make the line too small.
-        text = tr("{what} stays filled: it is committed, so it is safe.")
+        text = tr("{what} is committed, so it is still safe.")
         if entry.index > 1:
-            text = tr("All committed entries stay filled, because they are safe.")
+            text = tr("All committed entries are still safe.")
         fault.wording.simple_reason = fault.reason
         fault.reason = sentences(problem, capital(text.format(what=entry_name(entry))))
 

@@ -102,7 +102,7 @@ class NodeFaults:
         if is_removal and (needed := [name for name in who if self._still_votes(name, group)]):
             nodes = list_or_count(needed)
             if any(name not in voters_of(config_of(cluster, name)) for name in needed):
-                return tr("Only some nodes have {nodes} in their list of voters.", nodes=nodes)
+                return tr("The lists of voters differ, so only some nodes count {nodes} for a majority.", nodes=nodes)
             return tr_count("{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=nodes)
         leaders = [str(it.node) for it in group.on_leaders if isinstance(it, e.NodeCrashed) and it.node in who]
         if leaders and self.walk.timeline.header.is_simulation and (text := unused_list(cluster, leaders[0])):
@@ -110,10 +110,11 @@ class NodeFaults:
         if set(who).isdisjoint(voters_of(group.config)):
             if set(who) & _voters_in_change(cluster):
                 return tr("The membership change isn't finished yet.")
-            lists = [voters_of(config_of(cluster, name)) for name in cluster.nodes if runs(cluster, name)]
+            # A removed node can still have an old list, but this list decides nothing.
+            lists = [voters_of(config_of(cluster, name)) for name in cluster.nodes if name in voters_of(group.config)]
             known = [name for name in who if any(name in it for it in lists)]
             is_sure = known and self.walk.timeline.header.is_simulation  # Log files don't show each node's list.
-            text = tr("Only some nodes have {nodes} in their list of voters.")
+            text = tr("The lists of voters differ, so only some nodes count {nodes} for a majority.")
             return text.format(nodes=list_or_count(known)) if is_sure else ""
         return "" if is_removal else who_is_left(cluster, group.config, has_returns=bool(group.returning))
 
