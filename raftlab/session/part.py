@@ -15,6 +15,7 @@ from raftlab.session.player import Player
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from raftlab.scene.sheet import Sheet
     from raftlab.session.lesson.outlook import Outcome
     from raftlab.trace import Timeline
 
@@ -29,7 +30,7 @@ class Task(Struct, frozen=True):
         offered: The students vote on these commands. The key `w` sends the highlighted one.
         last_slide: The solution begins after this slide.
         goal: This text names the goal.
-        reasons: For the name of each failure, this has the lesson's explanation.
+        reasons: For the name of each failure, this has the captions of the lesson's explanation.
         outcome: This function returns whether a run has reached the goal, or has failed, up to a position.
             It is None if one run isn't enough to tell this.
         solved_slide: The solution ends with this slide. Its explanation follows.
@@ -41,7 +42,7 @@ class Task(Struct, frozen=True):
     offered: tuple[str, ...]
     last_slide: int
     goal: str
-    reasons: dict[str, str]
+    reasons: dict[str, list[Sheet]]
     outcome: Callable[[Timeline, int], Outcome] | None
     solved_slide: int = 0
 

@@ -780,13 +780,12 @@ def after_keys(lesson: str, step: str, keys: str) -> Presenter:
     ("lesson", "step", "keys", "words"),
     [
         ("joint-consensus", "write-new", "1 /", "You have reached the goal."),
-        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "The task isn't solved yet. Press u to undo"),
+        ("quorum-math", "stop-it", "/ 1 2 enter end 3 c", "isn't solved yet. Take your next action, or press u"),
         ("quorum-math", "stop-it", "/ 1 2 enter end 3 c end w", "You have reached the goal. The goal was: "),
         ("quorum-math", "stop-it", "3 c", "Goal: One node is down"),
         ("exactly-once", "accident", "1 c", "This task doesn't allow the action “crash”."),
         ("split-votes", "elect-n3", "1 e", "There is a leader, but it isn't n3."),
         ("exactly-once", "safe-command", "vote pagedown w end w", "the second time it changed a value"),
-        ("exactly-once", "safe-command", "vote pagedown w end w", "Try a command with a condition"),
         ("exactly-once", "safe-command", "vote pagedown pagedown w end w", "You have reached the goal."),
         ("exactly-once", "safe-command", "vote pagedown pagedown pagedown w", "Your condition was false"),
         ("uses", "token", "vote pagedown pagedown pagedown w end w", "You have reached the goal."),
@@ -1314,10 +1313,10 @@ def test_the_election_with_two_candidates_shows_no_timers_and_names_none() -> No
     assert not any(it.tables or "timer" in it.sheet.sentence + it.sheet.reason for it in slides)
 
 
-def test_each_row_of_the_two_endings_names_the_owner_of_its_log() -> None:
+def test_each_row_of_the_two_endings_is_one_ending() -> None:
     rows = slides_of("figure-8", "summary")[0].sheet.rows
 
-    assert [it[0].text for it in rows[1:]] == ["n5", "a majority without entry 3", "a majority with entry 3"]
+    assert [it[0].text for it in rows] == ["a majority has", "only the old entry", "both entries"]
 
 
 @pytest.mark.parametrize(
@@ -1381,3 +1380,89 @@ def test_the_next_part_follows_a_solved_try_if_the_task_has_no_explanation() -> 
     to_verdict(it).press("pagedown")
 
     assert it.part is following
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "words"),
+    [
+        ("joint-consensus", "leader-crash", "In this cluster, a new leader first writes an empty entry"),
+        ("joint-consensus", "remove-leader", "Then n1 steps down"),
+        ("figure-8", "save", "Goal: First commit `x=2`. Then crash n1, restart n5"),
+        ("elections", "two-candidates", "The votes of n3 and n4 are still on their way."),
+    ],
+)
+def test_a_slide_says_what_its_picture_leaves_open(lesson: str, step: str, words: str) -> None:
+    assert any(words in f"{it.sheet.sentence} {it.sheet.reason}" for it in slides_of(lesson, step))
+
+
+def test_the_vote_about_the_old_list_has_only_one_question() -> None:
+    asked = next(it.sheet for it in slides_of("joint-consensus", "old-list") if it.question)
+
+    assert "?" not in asked.reason
+
+
+def test_two_removed_nodes_crash_with_the_same_reason() -> None:
+    it, reasons = step_of("joint-consensus", "exam-removed"), []
+    for number in "12":
+        it.press(number)
+        it.press("c")
+        reasons.append(it.player.show.beats[0].reason)
+
+    assert reasons == ["It isn't a voter, so it doesn't count for the majority."] * 2
+
+
+def repaired_after_the_answer() -> Show:
+    it = step_of("joint-consensus", "one-two-four")
+    it.player.go_to_end()
+    it.press("x")
+    return it.player.show
+
+
+def test_a_caption_explains_a_long_wait_for_an_election() -> None:
+    start = next(it for it in repaired_after_the_answer().beats if it.is_about("elect.start"))
+
+    assert start.reason.startswith("Its election timer has run out after 4.2 s.")
+
+
+def test_a_refused_heartbeat_covers_no_label_of_a_voter() -> None:
+    show = repaired_after_the_answer()
+    beat = next(at for at, it in enumerate(show.beats) if it.is_about("down.term"))
+    found = texts(LectureScreen(show.scene(beat, show.duration_ms(beat))))
+
+    assert [(a.text, b.text) for a, b in combinations(found, 2) if covers(a, b)] == []
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "last"),
+    [
+        ("elections", "two-leaders", "/ 4 5 enter", "Put fewer nodes on the side of n1."),
+        ("figure-8", "erase", "5 r", "before another node wins."),
+        ("figure-8", "save", "5 r", "restart n5 only after the commit."),
+        ("exactly-once", "safe-command", "vote pagedown w end w", "Try a command with a condition"),
+    ],
+)
+def test_a_long_reason_for_a_failure_gets_two_steps(lesson: str, step: str, keys: str, last: str) -> None:
+    it = to_verdict(after_keys(lesson, step, keys))
+    first = it.view()
+    it.press("pagedown")
+    second = it.view()
+    it.press("pageup")
+
+    assert all(text.size >= 38 for text in texts(first) + texts(second) if text.key.startswith("reason"))
+    assert last in words_on(second)
+    assert [first.keys[-1][1], second.keys[-1][1]] == ["go on", "show a solution"]
+    assert it.view() == first
+
+
+@pytest.mark.parametrize("lesson", ["elections", "figure-8", "joint-consensus"])
+def test_each_scene_in_the_list_has_a_picture_and_a_whole_readable_title(lesson: str) -> None:
+    it = Presenter([replace(part, player=None) for part in parts_of(lesson)])
+    it.press("s")
+    for number, part in enumerate(it.parts):
+        shapes = [s for s in LectureDrawing(DARK).frame(it.view()).still if s.key.startswith(f"scene {number % 6} ")]
+        lines = [s for s in shapes if isinstance(s, Text) and re.fullmatch(r"scene \d title( end)*", s.key)]
+        it.press("pagedown")
+
+        assert " ".join(line.text for line in lines) == part.title
+        assert min(line.size for line in lines) >= 26
+        assert sum(not isinstance(s, Text) or bool(s.text) for s in shapes) > len(lines) + 1  # 1 is for the number.

@@ -842,7 +842,8 @@ def test_the_key_o_says_so_if_a_scene_has_no_rule_to_switch_off() -> None:
     it = scenario_at("leader-crash", 4)
     press(it, "o")
 
-    assert it.view().message == "In this scene, you can't switch a rule off."
+    assert it.view().message == "In this scene, you can't switch a rule off. Try this key in the scenario `figure-8`."
+    assert scenario_part("figure-8").without
 
 
 def test_the_logs_are_clear_if_the_caption_of_an_election_names_an_entry() -> None:
@@ -1094,7 +1095,7 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     it.player.go([beat.kind for beat in it.player.show.beats].index("entry.commit"))
     press(it, "1", "c")
 
-    assert it.player.show.beats[0].reason.endswith("All committed entries stay filled, because they are safe.")
+    assert it.player.show.beats[0].reason.endswith("All committed entries are still safe.")
 
 
 def test_a_caption_about_an_empty_entry_begins_with_a_capital_letter() -> None:
@@ -1102,7 +1103,7 @@ def test_a_caption_about_an_empty_entry_begins_with_a_capital_letter() -> None:
     press(it, "1", "c")
 
     assert (
-        it.player.show.beats[0].reason == "Entry 1 stays filled: it is committed, so it is safe. "
+        it.player.show.beats[0].reason == "Entry 1 is committed, so it is still safe. "
         "Now you control the run, so the scenario skips the rest of its plan."
     )
 
@@ -1325,7 +1326,7 @@ def test_an_old_voter_counts_until_the_new_list_is_committed() -> None:
     press(it, "1", "c")
 
     assert [row.name for row in stored.after.rows if row.is_learner] == ["n1"]
-    assert it.view().scene.reason == "Only some nodes have n1 in their list of voters."
+    assert it.view().scene.reason == "The lists of voters differ, so only some nodes count n1 for a majority."
 
 
 def test_the_bars_of_two_candidates_with_different_lists_name_their_nodes() -> None:

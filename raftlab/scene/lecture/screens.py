@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from raftlab.language import tr, tr_count
 from raftlab.scene.drawing.frames import Frame
 from raftlab.scene.lecture.slide_drawing import SlideDrawing
-from raftlab.scene.measure import size_to_fit, width_of
+from raftlab.scene.measure import size_to_fit, width_of, wrapped
 from raftlab.scene.places import MARGIN, TEXT_WIDTH, WIDTH
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Shape, Text, moved
@@ -94,6 +94,15 @@ def _upper_keys(view: LectureScreen) -> tuple[Key, ...]:
 def _beside_label(text: Text) -> Text:
     """Return a text of the top line in a size that leaves room for the label "modified Raft"."""
     return replace(text, size=size_to_fit(text.text, text.size, TEXT_WIDTH - _LABEL_ROOM))
+
+
+def _title_lines(title: str, room: float) -> list[tuple[str, float]]:
+    """Return the lines of a title in the list of scenes, each with its font size. A long title gets up to 3 lines."""
+    if (size := size_to_fit(title, 40, room, bold=True)) >= 28:
+        return [(title, size)]
+    lines = wrapped(title, 30, room)  # Bold letters of size 28 are nearly as wide as regular letters of size 30.
+    lines = lines if len(lines) <= 3 else [*lines[:2], f"{lines[2]} …"]
+    return [(it, size_to_fit(it, 28, room, bold=True)) for it in lines]
 
 
 class LectureDrawing:
@@ -243,13 +252,15 @@ class LectureDrawing:
             lit = view.first + place == view.chosen
             rim = theme.ink if lit else theme.lane
             found.append(Box(f"scene {place}", 1, x, y, 568, 272, 24, theme.lane, rim, 6))
-            shapes = [it for it in self._drawing.frame(scene).still if not it.key.startswith("text")]
-            found += moved(shapes, x + 8, y - 52, 0.288, f"scene {place} ")  # not translated
+            still, top = self._drawing.frame(scene).still, y - (52 if scene.after.rows else 32)
+            shapes = [it for it in still if not (scene.after.rows and it.key.startswith("text"))]
+            found += moved(shapes, x + 8, top, 0.288, f"scene {place} ")  # not translated
             number = str(view.first + place + 1)
             indent = 20 + 24 * len(number)
-            size = size_to_fit(name, 40, 552 - indent, bold=True)
-            found.append(Text(f"scene {place} number", 1, x + 4, y + 326, number, 38, theme.muted))
-            found.append(Text(f"scene {place} title", 1, x + indent, y + 326, name, size, theme.ink, bold=True))
+            found.append(Text(f"scene {place} number", 1, x + 4, y + 312, number, 38, theme.muted))
+            for at, (line, size) in enumerate(_title_lines(name, 552 - indent)):
+                key = f"scene {place} title{' end' * at}"  # not translated
+                found.append(Text(key, 1, x + indent, y + 312 + 30 * at, line, size, theme.ink, bold=True))
         keys = (
             ("PageUp PageDown", tr("choose")),
             ("enter F5", tr("show this scene")),

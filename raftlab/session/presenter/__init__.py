@@ -267,7 +267,9 @@ class Presenter:
             self._remove_part_without_rule()
             self.reply.message = tr("The rule is on again.")
         else:
-            self.reply.message = tr("In this scene, you can't switch a rule off.")
+            self.reply.message = tr(
+                "In this scene, you can't switch a rule off. Try this key in the scenario `figure-8`."
+            )
 
     def _remove_part_without_rule(self) -> None:
         """If a rule is off, go to the part with the rule. PageDown must not lead to the other version again."""

@@ -18,7 +18,6 @@ from raftlab.scene.lecture.slides import Slide, SlideScene, SlideShow, has_needl
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.sheet import Sheet
 from raftlab.session.lesson.shown_position import position_on_screen
-from raftlab.session.lesson.slide_texts import sentences_of
 from raftlab.session.presenter.acting import PlannedCut, TeacherAction
 from raftlab.session.presenter.keys import (
     BACK,
@@ -272,7 +271,7 @@ class Story(Layer):
         if outcome and outcome.is_decided:
             hints = (UNDO, _WHAT_IF, GO_ON)
         elif outcome:
-            heading = tr("The task isn't solved yet. Press u to undo your last action.")
+            heading = tr("The task isn't solved yet. Take your next action, or press u to undo the last one.")
             scene = replace(scene, reason=tr("Goal: {text}", text=task.goal))
         elif task.offered and scene.lit is not None:
             heading = _TRY_COMMAND
@@ -315,17 +314,17 @@ class Story(Layer):
 class Verdict(Layer):
     """Says whether a try has solved its task. The students have just seen the beat that decides this.
 
-    After a failure, a second step shows the reason. So the verdict and the reason both get large letters.
+    After a failure, the next steps show the reason. So the verdict and the reason both get large letters.
     """
 
     def __init__(self, presenter: Presenter, task: Task, outcome: Outcome) -> None:
         super().__init__(presenter)
-        self._task, self._outcome, self._shows_reason = task, outcome, False
-        self._reason = [] if outcome.is_solved else sentences_of(task.reasons[outcome.failure])
+        self._task, self._outcome, self._step = task, outcome, 0  # Step 0 is the verdict itself.
+        self._reason = [] if outcome.is_solved else task.reasons[outcome.failure]
 
     def press(self, key: str) -> None:
-        if self._reason and key in (BACK if self._shows_reason else NEXT):
-            self._shows_reason = not self._shows_reason
+        if (key in NEXT and self._step < len(self._reason)) or (key in BACK and self._step):
+            self._step += 1 if key in NEXT else -1
             return
         if key not in (*HELP, "s", "escape"):  # After the help or the list of parts, the verdict returns.
             self.close()
@@ -341,9 +340,10 @@ class Verdict(Layer):
         if has_needless_bars(player.current_beat, player.state()):
             scene = replace(scene, before=replace(scene.before, bars=()), after=replace(scene.after, bars=()))
         verdict = tr("You have reached the goal.") if self._outcome.is_solved else tr("Your try has failed.")
-        if self._shows_reason:
-            scene = replace(scene, sentence=self._reason[0], reason=sentences(*self._reason[1:]))
-            return LectureScreen(scene, heading=verdict, keys=(UNDO, _WHAT_IF, SHOW_SOLUTION))
+        if self._step:
+            caption, *rest = self._reason[self._step - 1 :]
+            scene = replace(scene, sentence=caption.sentence, reason=caption.reason)
+            return LectureScreen(scene, heading=verdict, keys=(UNDO, _WHAT_IF, GO_ON if rest else SHOW_SOLUTION))
         scene = replace(scene, sentence=verdict, reason=tr("The goal was: {text}", text=task.goal))
         go_on = ("PageDown", tr("show the reason")) if self._reason else GO_ON
         return LectureScreen(scene, keys=(UNDO, _WHAT_IF, go_on))
