@@ -101,7 +101,8 @@ def diagnose(
         return diagnose_recording(timeline, name)
     history = history or history_of(timeline, broken)
     restored = {it: plain_name(it, [it]) for it in history.restored_names()}
-    token = PICTURE_NAMES.set(restored | (history.picture_names() if has_picture else {}))
+    earlier = {it: tr("{node} (earlier ID)", node=original_name(it)) for it in history.earlier_ids()}
+    token = PICTURE_NAMES.set((history.picture_names() if has_picture else earlier) | restored)
     try:
         return _diagnosis(timeline, name, history)
     finally:
@@ -226,9 +227,12 @@ def _with_name_notes(findings: tuple[Finding, ...], known: Evidence) -> tuple[Fi
         file = node.removeprefix(UNNAMED)
         text = tr("raftlab didn't find a node name in {file}, so it calls this node {name}.")
         notes[name] = text.format(name=name, file=file)
-    for node in (it for it in known.history.files if it != original_name(it)):
+    for node in (
+        it for it in known.history.files if it != original_name(it) and it not in known.history.restored_names()
+    ):
         text = tr('The files show {node} with more than one ID. To tell them apart, raftlab calls one "{name}".')
-        notes[plain_name(node)] = text.format(node=original_name(node), name=plain_name(node))
+        name = PICTURE_NAMES.get({}).get(node) or plain_name(node)
+        notes[name] = text.format(node=original_name(node), name=name)
     for name, note in notes.items():
         for place, it in enumerate(found):
             if any(name in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):

@@ -141,7 +141,7 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
     has_news = (
         ending.leader or ending.unsure or ending.doubtful_leader or others_can_lead or _nodes_down(known, findings)
     )
-    can_run = known.missing or not {*known.history.files} <= {*ending.down}
+    can_run = known.missing or not {*known.history.files} <= {*_nodes_down(known, findings), *ending.down}
     return WRITES_UNKNOWN if has_news and can_run else ""
 
 

@@ -188,6 +188,11 @@ class ClusterHistory:
         lines = (self.first("line", it) for it in self.files if it.startswith(UNNAMED))
         return {it.node: name for it in lines if it and (name := self._timeline.event(it.position).node)}
 
+    def earlier_ids(self) -> list[str]:
+        """Return each name such as "n2+" whose lines all come before the first line of "n2"."""
+        firsts = {it: self.first("line", original_name(it)) for it in self.files}
+        return [it for it, first in firsts.items() if first and first.at_us > self.last_us[it]]
+
     def restored_names(self) -> set[str]:
         """Return the names in the trace, such as "n3+", whose first start is from a restored snapshot."""
         firsts = {self._timeline.event(it.position).node: it for it in reversed(self.all("started"))}

@@ -6,6 +6,7 @@ A pause ends the beat. Times in milliseconds count from the start of the beat, a
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -307,5 +308,5 @@ class Show:
 
 
 def _without_article(text: str) -> str:
-    """Write "Node a" at the start of a text. The name "a" alone would look like an article."""
-    return tr("Node {node}", node="a") + text[1:] if text.startswith(("a ", "a's ")) else text
+    """Write "Node a" at the start of a sentence. The name "a" alone would look like an article."""
+    return re.sub(r"(^|(?<=\. ))a(?=[ '])", lambda _: tr("Node {node}", node="a"), text)

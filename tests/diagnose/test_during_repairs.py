@@ -17,7 +17,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "three-clusters-repaired", "joined-at-second-try", "firewall-then-stop", "wal-ends-cut", "all-defragment",
 "one-value-damaged", "learner-promoted-later", "restored-in-turn", "alone-then-restored", "alone-then-removed",
 "restored-then-others-stop", "one-way-whole-seconds", "alone-before-the-cluster", "alone-then-old-data",
-"alone-after-a-restart", "one-node-defragments-twice", "alone-then-repaired",
+"alone-after-a-restart", "one-node-defragments-twice", "alone-then-repaired", "proxy-forbids",
+"renewal-with-wrong-usage", "two-rolling-restarts", "alarm-after-defrag-and-restart", "all-change-to-tls",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -128,7 +129,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("link-goes-up-and-down", "some of n1's own messages arrived late", "messages reached"),
         ("slow-uplink", "n2 was probably cut off from the majority", "Find out why n1 and n3"),
         ("three-clusters-repaired", "n1, n2 and n3 each led a separate cluster", "no sign that this trouble has ended"),
-        ("joined-at-second-try", 'raftlab calls one "n4 (new ID)"', "no sign that this trouble has ended"),
+        ("joined-at-second-try", 'raftlab calls one "n4 (earlier ID)"', "no sign that this trouble has ended"),
         ("firewall-then-stop", "test the connection from n3 to n2", "still believed"),
         ("wal-ends-cut", "n1 and n2 found a damaged record", "Also found"),
         ("all-defragment", "n1, n2 and n3 were busy with a defragmentation at the same time", "Also found"),
@@ -144,6 +145,11 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("alone-after-a-restart", "first: If you don't want a second cluster", "works with other nodes again"),
         ("one-node-defragments-twice", "n3 was busy", "at the same time"),
         ("alone-then-repaired", "List the writes that clients have sent", "is still down"),
+        ("proxy-forbids", "look for `HTTP_PROXY`", "whether writes succeed"),
+        ("renewal-with-wrong-usage", "first: Replace this certificate", "n3 still seems to have a similar"),
+        ("two-rolling-restarts", "work with other nodes again", "from 18:14:27 to 18:17:37"),
+        ("alarm-after-defrag-and-restart", "first: If each database is now below", "far above the size"),
+        ("all-change-to-tls", "start n1 with its `http://` addresses again. Then skip", "seems to be over"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

@@ -102,7 +102,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("jwt-35", "`open no.pub: no such file or directory`"),
         ("clone-35", "2. If n3 has a copy of n2's data, wait"),
         ("forcenew-35", "n1 and n2 stopped"),
-        ("forcerest-35", "n2 and n3 stopped: another node told them"),
+        ("forcerest-35", "n2 and n3 stopped with the message"),
         ("../etcd/part_leader3-zap", "higher term (6) and steps down. It had led since"),
         ("latency-35", "2. Measure the network"),
         ("briefleaders-34", "Do this first: Measure the network"),

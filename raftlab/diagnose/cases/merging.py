@@ -63,7 +63,9 @@ def _continues(group: list[Case], case: Case) -> bool:
         case "leaders-lost":
             return hits_next_leader
         case "rolling-restart":
-            is_next = is_new_node and before.is_back and case.is_back and gap_us >= 0
+            # If the node has had its turn just before, a second series begins.
+            had_its_turn = case.history.first("signal", case.node, group[0].start_us - MINUTE, group[0].start_us)
+            is_next = is_new_node and not had_its_turn and before.is_back and case.is_back and gap_us >= 0
             overlaps = (_can_be_down_during(it.node, case) or _can_be_down_during(case.node, it) for it in group)
             return is_next and not any(overlaps)
         case "other-addresses" if before.is_back != case.is_back or before.has("corrected") or case.has("corrected"):

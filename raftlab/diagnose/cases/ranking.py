@@ -181,7 +181,8 @@ def _matters_less_than_a_blockade(case: Case, other: Case) -> bool:
     """Return whether `case` is over or only shows silence, and refused certificates can explain a lasting outage."""
     if not (_refuses_certificates(other) and _reaches_the_end(other)):
         return False
-    has_ended = not (_reaches_the_end(case) or kinds()[case.kind].until)
+    needs_a_repair = kinds()[case.kind].until and case.kind != "certificate-reload"  # etcd reads the files again.
+    has_ended = not (_reaches_the_end(case) or needs_a_repair)
     return _is_blocked(other.history) and (has_ended or case.kind in kinds_with("no-answer"))
 
 
@@ -192,7 +193,7 @@ def _is_blocked(history: ClusterHistory) -> bool:
 
 
 def _refuses_certificates(case: Case) -> bool:
-    return case.first.name == "connection-rejected" and "x509" in case.logged.error
+    return case.kind == "key-usage" or (case.first.name == "connection-rejected" and "x509" in case.logged.error)
 
 
 def _reaches_the_end(case: Case) -> bool:

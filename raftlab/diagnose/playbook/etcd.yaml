@@ -747,7 +747,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?!back}{?start_in_alarm}If each node's limit is now far above the size of its database, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
+    - {text: "{?!back}{?!defragmented}{?start_in_alarm}If each node's limit is now far above the size of its database, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
     - {text: "{?!back}Save a snapshot as a backup. The next steps free space in the database.", purpose: save-snapshot, command: etcdctl snapshot save FILE, reason: *new-file}
     - text: "{?!back}If you have keys that you don't need, delete them with `etcdctl del`. Then look up the current revision."
       command: etcdctl endpoint status -w json
@@ -1025,6 +1025,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If `--initial-cluster` lists only the new node itself, this node starts its own cluster."
     - text: "To look for other problems, give raftlab only the files of one cluster."
   expects-tls:
+    - text: "{?cannot_commit}If you have just changed {node}'s addresses to `https://`, start {node} with its `http://` addresses again. Then skip the next steps."
+      reason: "The other nodes use the address that the cluster has stored. Without a majority, you can't change that address."
     - text: "Run this command, and check that {node}'s peer URL begins with `https`."
       command: etcdctl member list -w table
     - text: "If the URL begins with `http://`, start {node} with `http://` addresses again. Or give all nodes certificates, and then change the URL with the command below."
@@ -1072,6 +1074,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   majority-removed: &keep-data
     - text: "Keep the data of {nodes}, even if etcd tells you to delete this data. Stop the clients."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
+    - text: "If no node has this flag, look for `HTTP_PROXY` or `HTTPS_PROXY` in the environment of {nodes}."
+      reason: "If a proxy answers `403 Forbidden`, etcd believes that it was removed. In that case, add the addresses of all nodes to `NO_PROXY`. Then start the nodes with their old data."
   removal-unseen: *keep-data
   other-address:
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."

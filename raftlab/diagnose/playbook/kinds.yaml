@@ -642,9 +642,9 @@ majority-removed:
   when: [find_removed_majority]
   add: [add_line_of_the_removal]
   unless: [old-id, removed-still-running]
-  headline: "{nodes} stopped: another node told them that they were removed."
-  effect: "The files show this at {time}. A normal removal affects only one node. So somebody probably started another node with `--force-new-cluster`."
-  steps: {first: "{first} learns that it was removed, and stops.", last: "{last} also learns that it was removed, and stops."}
+  headline: "{nodes} stopped with the message that they were removed."
+  effect: "The files show this at {time}. A normal removal affects only one node. Perhaps somebody started another node with `--force-new-cluster`. Or an HTTP proxy refuses the connections between the nodes."
+  steps: {first: "{first} logs that it was removed, and stops.", last: "{last} also logs that it was removed, and stops."}
 removal-unseen:
   traits: [data-can-differ, forces-out, removal]
   until: works-again
@@ -652,10 +652,10 @@ removal-unseen:
   when: [no_file_shows_the_removal]
   add: [add_line_of_the_removal]
   unless: [node, forced-new-cluster]
-  headline: "{node} stopped: another node told it that it was removed."
-  together: "{nodes} stopped: another node told them that they were removed."
+  headline: "{node} stopped with the message that it was removed."
+  together: "{nodes} stopped with the message that they were removed."
   effect: "The files show this at {time}. Perhaps somebody removed {node} on purpose, or started another node with `--force-new-cluster`."
-  steps: {first: "{first} learns that it was removed, and stops."}
+  steps: {first: "{first} logs that it was removed, and stops."}
 other-address:
   traits: [explained, wrong-address, ignores-other-nodes]
   merges_into: other-addresses
