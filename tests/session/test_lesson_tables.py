@@ -214,9 +214,14 @@ def test_a_table_changes_in_the_same_frame_as_the_entry_in_the_picture() -> None
 
 @pytest.mark.parametrize(
     ("name", "step", "is_refused"),
-    [("exactly-once", "safe-command", True), ("reads", "provoke", True), ("why-logs", "break-one", False)],
+    [
+        ("exactly-once", "safe-command", True),
+        ("reads", "provoke", True),
+        ("why-logs", "break-one", True),
+        ("figure-8", "erase", False),
+    ],
 )
-def test_a_step_with_a_table_of_values_refuses_an_unknown_command(name: str, step: str, is_refused: bool) -> None:
+def test_a_lesson_with_a_table_of_values_refuses_an_unknown_command(name: str, step: str, is_refused: bool) -> None:
     play = LessonPlay(*open_lesson(name), Progress(), step)
     controls = LessonControls(play, lambda: None, lambda: None)
 

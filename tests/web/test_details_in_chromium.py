@@ -362,6 +362,22 @@ def test_on_a_phone_the_caption_stays_in_view_after_a_wrong_answer(visit, step):
     assert page.locator(".caption").bounding_box()["y"] >= 0
 
 
+@pytest.mark.parametrize(
+    ("step", "answer"),
+    [("two-candidates", "Yes. Then"), ("leader-crashes", "the next node"), ("exam-lonely-node", "never stops")],
+)
+def test_on_a_phone_a_wrong_answer_leaves_room_for_five_nodes_and_their_caption(visit, step, answer):
+    page = at_step(visit, "elections", step)
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.wait_for_selector(".keyless")
+    page.get_by_text(answer).click()
+    page.click("#enter")
+    page.wait_for_selector(".verdict.wrong")
+
+    assert page.locator(".room .picture").bounding_box()["height"] > 320
+    assert page.locator(".caption").bounding_box()["y"] >= 0
+
+
 def test_the_logo_has_words_before_the_scripts_arrive(chromium, site):
     with chromium.new_page() as page:
         page.route("**/app.js", lambda route: route.fulfill(body="", content_type="text/javascript"))

@@ -310,3 +310,13 @@ def test_on_a_phone_the_label_of_a_second_bar_stays_above_the_indices():
 
     label, index = shapes["bar n2 1 label"], shapes["column 1"]
     assert label.y + label.size / 4 < index.y - index.size
+
+
+def test_the_caption_says_that_a_crashed_node_confirmed_before_its_crash():
+    reader = Reader("")
+    for name in ("n1", "n2", "n3"):
+        reader.use(f"Crash {name}")
+        reader.send({"tick": 1500})
+
+    assert "n4 commits x=4" in sentences(reader, 10)
+    assert "n3 confirmed it before crashing." in reader.view.text

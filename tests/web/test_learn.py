@@ -642,3 +642,19 @@ def test_the_lesson_about_sessions_explains_a_crashed_nodes_filled_entry():
     learner.solve()
 
     assert "filled even on crashed n1" in learner.view.text
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "words"),
+    [
+        ("why-logs", "more-than-half", "n2 and n3 don't know about the commit yet"),
+        ("elections", "two-clients", "n1's log begins with x=7"),
+        ("elections", "cable-repaired", "had another term, so n1 replaced it (see lesson 6)"),
+    ],
+)
+def test_an_explanation_says_what_each_node_has_or_knows(name, step, words):
+    learner = at(name, step)
+
+    learner.solve()
+
+    assert words in learner.view.text

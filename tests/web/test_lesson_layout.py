@@ -3,6 +3,7 @@
 import pytest
 
 from raftlab.scene.measure import width_of
+from tests.web.reader import Reader
 from tests.web.test_learn import at
 
 
@@ -149,3 +150,15 @@ def test_the_menu_hides_the_solution_and_offers_the_last_command_again():
     learner.press("p")
 
     learner.use("if x==1 then x=7")
+
+
+@pytest.mark.parametrize(
+    ("address", "node", "index"), [("figure-8?step=20", "s2", 2), ("symmetric-partition?step=14", "n1", 3)]
+)
+def test_a_deleted_entry_has_its_full_height_on_a_phone(address, node, index):
+    reader = Reader(f"#/watch/{address}", width=390, height=844)
+    reader.wait()
+    shapes = {key: values for _, key, _, *values in reader.now["draw The cluster still"]}
+
+    _, _, _, height, *_ = shapes[f"{node} deleted {index}"]
+    assert height > 70

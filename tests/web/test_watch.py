@@ -80,7 +80,7 @@ def test_figure_8_states_the_vote_rule_just_before_its_question():
     beats = experiment.Experiment("figure-8", {}).player.show.beats
     asked = next(at for at, it in enumerate(beats) if it.question)
 
-    assert beats[asked - 1].reason.startswith("No node votes for a candidate with an older log")
+    assert beats[asked - 1].reason.startswith("A node says no if its last entry has a higher term")
 
 
 @pytest.mark.parametrize(("options", "has_link"), [("step=99", True), ("step=3", False), ("seed=9&step=99", False)])
@@ -163,10 +163,10 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     reader = Reader("#/watch/figure-8")
     reader.use("Play")
     reader.wait()
-    assert "s5's log is the newest" not in reader.view.text
+    assert "s5's last entry has the highest term" not in reader.view.text
     reader.use("No,")
     assert values(reader, "data-look") == ["wrong", "right"]
-    assert "s5's log is the newest" in reader.view.text
+    assert "s5's last entry has the highest term" in reader.view.text
     reader.use("Next")
     assert "Can it win" not in reader.view.text
 
@@ -695,7 +695,7 @@ def test_figure_8_names_its_paper_and_comes_before_its_safe_ending():
     listed = Reader("#/watch").view.text
 
     assert listed.index("the Raft paper's Figure 8") < listed.index("safe ending")
-    assert "The paper names its 5 nodes s1 to s5." in Reader("#/watch/figure-8?step=1").view.text
+    assert "Figure 8 of the Raft paper, with nodes s1 to s5." in Reader("#/watch/figure-8?step=1").view.text
 
 
 def test_the_red_line_of_an_old_entry_still_marks_the_majority():
@@ -794,7 +794,11 @@ def test_a_run_that_ends_with_a_waiting_old_entry_says_how_to_commit_it(step, ac
 @pytest.mark.parametrize(
     ("step", "words"),
     [
-        (1, "Watch what happens to the next entry, x=2."),
+        (1, "Watch the next entry, x=2."),
+        (1, "Is an entry always safe when a majority has it?"),
+        (13, "still shows term 2, because s1 created it then."),
+        (19, "s4's yes arrives later."),
+        (20, "If s1 had committed x=2, a client would now lose data"),
         (14, "s1 can commit it only together with an entry of its own term 4."),
         (1, "The bar counts nodes, for example the nodes that have voted, or that have an entry."),
         (1, "A dotted line leads from a node to its log, or shows a network connection."),
@@ -805,3 +809,10 @@ def test_figure_8_and_its_legend_explain_the_picture(step, words):
     reader.wait()
 
     assert words in reader.view.text
+
+
+def test_the_partition_says_what_a_term_is():
+    reader = Reader("#/watch/symmetric-partition?step=1")
+    reader.wait()
+
+    assert "Elections have numbers, called terms." in reader.view.text

@@ -66,8 +66,7 @@ def _deleted_beside(layout: Layout, row: Row, cells: list[Cell], y: float) -> li
     # A leader's crown reaches into the row above the leader.
     is_near = any(it.role != "follower" and 0 <= layout.y[it.name] - y < 170 for it in picture.rows)
     free = places.leader_x + 40 if is_near else places.margin
-    fits = start >= places.margin and left >= free
-    if not fits or _is_left_taken(layout, row):
+    if left < free or _is_left_taken(layout, row):
         return []
     label = Text(f"{row.name} deleted", 1, start, y + 13, word, SMALLEST, layout.theme.bad)
     found: list[Shape] = [label] if start >= free else []  # Above a crown, it would seem to label the leader.

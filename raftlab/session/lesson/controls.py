@@ -406,7 +406,8 @@ class LessonControls:
     def give(self, command: AnyCommand) -> None:
         """Give a command to the cluster in focus."""
         with self._attempt():
-            if any(it.kind in ("values", "keys") for it in self.play.step.tables):  # In other steps, any text will do.
+            tables = (it for step in self.play.lesson.steps for it in step.tables)
+            if any(it.kind in ("values", "keys") for it in tables):  # In other lessons, any text will do.
                 refuse_unknown(command)
             self.show.hold()
             before = self.play.session.lanes[self.play.session.focus].position

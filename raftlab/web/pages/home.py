@@ -12,7 +12,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
-from raftlab.language import tr, tr_as
+from raftlab.language import listed, tr, tr_as
 from raftlab.scene.beat_acts import COMMIT_KINDS
 from raftlab.scene.picture import COLUMNS, Picture, Row
 from raftlab.scene.scene import Scene
@@ -85,7 +85,11 @@ class Home(Page):
             scene = replace(scene, sentence=sentence, reason=text.format(node=beat.node))
         elif beat.kind == "entry.commit" and scene.reason:
             text = tr("A majority has confirmed the entry, so {node} doesn't wait for more answers.")
-            scene = replace(scene, reason=text.format(node=beat.node))
+            end = player.show.act(player.beat).end
+            counted = {name for bar in end.bars for name in bar.counted}
+            if crashed := [it.name for it in end.rows if it.status == "crashed" and it.name in counted]:
+                text = tr("A majority has confirmed the entry. {nodes} confirmed it before crashing.")
+            scene = replace(scene, reason=text.format(node=beat.node, nodes=listed(crashed)))
         return with_new_roles(scene, earlier)
 
     def view(self) -> Element:
