@@ -227,9 +227,8 @@ def _with_name_notes(findings: tuple[Finding, ...], known: Evidence) -> tuple[Fi
         file = node.removeprefix(UNNAMED)
         text = tr("raftlab didn't find a node name in {file}, so it calls this node {name}.")
         notes[name] = text.format(name=name, file=file)
-    for node in (
-        it for it in known.history.files if it != original_name(it) and it not in known.history.restored_names()
-    ):
+    new_ids = {it for it in known.history.files if it != original_name(it)} - known.history.restored_names()
+    for node in sorted(new_ids):
         text = tr('The files show {node} with more than one ID. To tell them apart, raftlab calls one "{name}".')
         name = PICTURE_NAMES.get({}).get(node) or plain_name(node)
         notes[name] = text.format(node=original_name(node), name=name)

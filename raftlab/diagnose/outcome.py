@@ -233,7 +233,7 @@ def _later_starts(case: Case) -> list[Sign]:
     after_us = max(_shown_us(case), _last_trouble_us(case) - delay_us)
     lasts = {it.node: it for it in history.all("started", start_us=after_us + 1) if it not in case.signs}
     starts = sorted((it for it in lasts.values() if original_name(it.node) in names), key=lambda it: it.position)
-    if case.kind == "certificate-reload":  # Each start reads the files again.
+    if case.kind in kinds_with("reloads-files"):
         return [it for it in starts if it.node == case.node and it.at_us > case.last.at_us]
     return [it for it in starts if comeback(history, it.node, it.at_us - 1)]
 

@@ -262,7 +262,10 @@ class Show:
             before, after, change = self.shown_before(number), movement.act.start, ease(at_ms / TRANSITION_MS)
         else:
             before, after, change = movement.change(moved_ms)
-        sentence, reason = map(_without_article, self._caption(number, at_ms, moved_ms, by_key=by_key))
+        sentence, reason = self._caption(number, at_ms, moved_ms, by_key=by_key)
+        # For the user's own Raft, each caption must be the same as the sentence that `raftlab check` prints.
+        if any(row.name == "a" for row in after.rows) and not self.timeline.header.is_own_raft:
+            sentence, reason = _without_article(sentence), _without_article(reason)
         if beat.question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS and not beat.question.is_answered_later
@@ -309,4 +312,4 @@ class Show:
 
 def _without_article(text: str) -> str:
     """Write "Node a" at the start of a sentence. The name "a" alone would look like an article."""
-    return re.sub(r"(^|(?<=\. ))a(?=[ '])", lambda _: tr("Node {node}", node="a"), text)
+    return re.sub(r"(^|(?<=\. ))a(?=[ '])(?! and )", lambda _: tr("Node {node}", node="a"), text)

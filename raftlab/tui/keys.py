@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from rich.cells import cell_len
 from textual.actions import parse
@@ -101,7 +101,7 @@ class KeyLine(Cells):
         self.is_tight = is_tight
         self.is_shaded = True  # Below a shaded pane, the line needs the normal background.
         self.short_labels: dict[str, str] = {}
-        self.savings: tuple[tuple[str, str], ...] = ()  # Each pair has an action, and "key" or "label".
+        self.savings: tuple[tuple[str, Literal["key", "label"]], ...] = ()  # Each pair begins with an action.
         self._status = ""
         self._columns: dict[range, str] = {}  # A click in these columns runs this action.
 

@@ -19,6 +19,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "restored-then-others-stop", "one-way-whole-seconds", "alone-before-the-cluster", "alone-then-old-data",
 "alone-after-a-restart", "one-node-defragments-twice", "alone-then-repaired", "proxy-forbids",
 "renewal-with-wrong-usage", "two-rolling-restarts", "alarm-after-defrag-and-restart", "all-change-to-tls",
+"all-start-behind-a-proxy", "quiet-old-cluster", "wal-end-cut-34", "one-way-and-pause" (without the file of n1),
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -124,7 +125,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("removed-leader-alone", "n3 seems to be the leader, with a majority", "lease grant"),
         ("learner-alone", "Look for n3's old data and settings", "After its removal"),
         ("learner-restored-alone", "first: Check whether both clusters still run", "is now the only voter"),
-        ("removed-alone-then-crash", "n3 still seems to accept writes", "works again now"),
+        ("removed-alone-then-crash", "n3 still seems to lead a separate cluster", "works again now"),
         ("removed-twice-alone", "first: If you don't want a second cluster", "Also found: After its removal"),
         ("link-goes-up-and-down", "some of n1's own messages arrived late", "messages reached"),
         ("slow-uplink", "n2 was probably cut off from the majority", "Find out why n1 and n3"),
@@ -150,6 +151,12 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("two-rolling-restarts", "work with other nodes again", "from 18:14:27 to 18:17:37"),
         ("alarm-after-defrag-and-restart", "first: If each database is now below", "far above the size"),
         ("all-change-to-tls", "start n1 with its `http://` addresses again. Then skip", "seems to be over"),
+        ("all-start-behind-a-proxy", "look for `HTTP_PROXY`", "was removed from the cluster, but"),
+        ("quiet-old-cluster", "first: Check whether both clusters still run", "is now the only voter"),
+        ("wal-end-cut-34", "found a damaged record", "no trouble"),
+        ("one-way-and-pause", "n3 could not hear leader", "arrived late"),
+        ("removed-alone-then-crash", "After its removal, n3 started", "Look for n3's old data"),
+        ("all-defragment", "n2 finishes the defragmentation", "n3 finishes"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

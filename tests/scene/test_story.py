@@ -60,7 +60,7 @@ def test_figure_8_says_that_three_copies_are_not_enough() -> None:
     drop = next(beat for beat in beats if beat.kind == "log.drop")
 
     assert old.sentence == "3 of 5 nodes have `x=2`. It is still not committed."
-    assert drop.sentence == "s2 and s3 copy s5's log, so they delete `x=2`."
+    assert drop.sentence == "s2 and s3 must copy leader s5's log: they delete `x=2`."
     assert old.position < drop.position
     assert beats[beats.index(drop) - 2].question is not None
 
@@ -842,7 +842,7 @@ def test_figure_8_says_why_its_first_election_starts_and_why_an_entry_of_the_own
     first, election, *_, answer = show("figure-8").beats
 
     assert "Watch the next entry" in first.reason
-    assert election.sentence.startswith("We make s1 start an election.")
+    assert election.sentence.startswith("The story needs s1 as the leader.")
     assert "wouldn't vote for s5" in answer.reason
     assert any("No node without it can win" in it.reason for it in show("figure-8-safe").beats)
 

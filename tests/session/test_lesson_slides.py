@@ -19,6 +19,7 @@ from raftlab.scene.lecture.slides import Slide
 from raftlab.scene.measure import fits_one_line
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
+from raftlab.scene.reach import sides
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Path, Text
 from raftlab.scene.show import Show
@@ -1388,7 +1389,7 @@ def test_the_next_part_follows_a_solved_try_if_the_task_has_no_explanation() -> 
         ("joint-consensus", "leader-crash", "In this cluster, a new leader first writes an empty entry"),
         ("joint-consensus", "remove-leader", "Then n1 steps down"),
         ("figure-8", "save", "Goal: First commit `x=2`. Then crash n1, restart n5"),
-        ("elections", "two-candidates", "The votes of n3 and n4 are still on their way."),
+        ("elections", "two-candidates", "n3's vote hasn't reached n1 yet."),
     ],
 )
 def test_a_slide_says_what_its_picture_leaves_open(lesson: str, step: str, words: str) -> None:
@@ -1466,3 +1467,9 @@ def test_each_scene_in_the_list_has_a_picture_and_a_whole_readable_title(lesson:
         assert " ".join(line.text for line in lines) == part.title
         assert min(line.size for line in lines) >= 26
         assert sum(not isinstance(s, Text) or bool(s.text) for s in shapes) > len(lines) + 1  # 1 is for the number.
+
+
+def test_a_new_cut_replaces_the_old_one_in_the_solution_of_a_task_too() -> None:
+    it = after_keys("elections", "two-leaders", "end / 3 enter")
+
+    assert sorted(map(len, sides(it.player.state()))) == [1, 4]

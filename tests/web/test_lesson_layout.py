@@ -144,10 +144,11 @@ def test_the_menu_hides_the_solution_and_offers_the_last_command_again():
     learner.press("p")
     assert "if x==" not in learner.view.text
 
-    learner.use("type something else", "input", "if x==1 then x=7")
-    learner.use("Send")
-    learner.see_all()
-    learner.press("p")
+    for command in ("y=1", "if x==1 then x=7"):
+        learner.use("type something else", "input", command)
+        learner.use("Send")
+        learner.see_all()
+        learner.press("p")
 
     learner.use("if x==1 then x=7")
 

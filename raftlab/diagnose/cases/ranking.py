@@ -181,7 +181,7 @@ def _matters_less_than_a_blockade(case: Case, other: Case) -> bool:
     """Return whether `case` is over or only shows silence, and refused certificates can explain a lasting outage."""
     if not (_refuses_certificates(other) and _reaches_the_end(other)):
         return False
-    needs_a_repair = kinds()[case.kind].until and case.kind != "certificate-reload"  # etcd reads the files again.
+    needs_a_repair = kinds()[case.kind].until and case.kind not in kinds_with("reloads-files")
     has_ended = not (_reaches_the_end(case) or needs_a_repair)
     return _is_blocked(other.history) and (has_ended or case.kind in kinds_with("no-answer"))
 

@@ -14,7 +14,8 @@ def no_data_was_replaced(case: Case) -> bool:
     if not history.simulated and len(history.lone_leaders()) > 1:
         return False
     starts = history.all("started", end_us=case.end_us)
-    has_new_id = len({(it.node, it.id) for it in starts}) > len({original_name(it.node) for it in starts})
+    has_new_id = len({(it.node, it.id) for it in starts}) > len({it.node for it in starts})
+    has_new_id = has_new_id or any(it != original_name(it) for it in history.files)
     names: Final = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")
     return not (has_new_id or any(it.restored for it in starts) or any(history.first(it) for it in names))
 

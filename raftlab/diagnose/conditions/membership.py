@@ -197,6 +197,11 @@ def no_file_shows_the_removal(case: Case) -> bool:
     return is_listed and not history.first("forced-new-cluster", end_us=case.end_us)
 
 
+def add_doubt_about_the_removal(case: Case) -> None:
+    """Add whether only the node's own message shows its removal. etcd takes each `403 Forbidden` for this message."""
+    case.general.weak_evidence = no_file_shows_the_removal(case)
+
+
 def add_line_of_the_removal(case: Case) -> None:
     """Let the steps cite the line in which a node learns of its removal. Its next line tells you to delete its data."""
     history = case.history

@@ -30,8 +30,16 @@ def add_removal(case: Case) -> None:
     """Add the node's last removal, if the cluster hasn't added the node again. The node can have had several IDs."""
     history, name = case.history, original_name(case.node)
     removals = [it for it in history.all("removed") if original_name(it.node) == name]
-    listed = history.last("voters")
-    if removals and listed and name not in map(original_name, listed.members):
+    if not removals:
+        return
+    # A node that restarts logs its old lists again, so these lists show no addition.
+    since_us = removals[-1].at_us
+    lists = (
+        it
+        for it in history.all("voters", start_us=since_us)
+        if not history.first("started", it.node, since_us, it.at_us)
+    )
+    if not any(name in map(original_name, it.members) for it in lists):
         case.mark("removed", removals[-1])
 
 

@@ -7,7 +7,7 @@ from typing import Final
 from raftlab.language import tr
 
 SPLIT: Final = tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader.")
-APART: Final = tr("{?!is_split}{?!shutdown}In its own cluster, {apart} still seems to accept writes.")
+APART: Final = tr("{?!is_split}{?!shutdown}{apart} still seems to lead a separate cluster.")
 DOUBTFUL: Final = tr(
     "The last known leader is {doubtful_leader}. "
     "Some node IDs were mixed up, so raftlab can't tell whether {doubtful_leader} still has a majority at the end."

@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE
+from raftlab.diagnose.windows import ELECTION_TIMEOUT
 
 
 def no_longer_leads(history: ClusterHistory, win: Sign) -> bool:
@@ -83,10 +83,10 @@ def has_rival(history: ClusterHistory, leader: str) -> bool:
 
 
 def _is_foreign(history: ClusterHistory, win: Sign, leader: str) -> bool:
-    """Return whether the winner meets another cluster, or still logs at the end, after `leader` was restored alone."""
-    start, late_us = history.last("started", leader), history.end_us - JUST_BEFORE
+    """Return whether the winner meets another cluster, or still logs a while after `leader` was restored alone."""
+    start = history.last("started", leader)
     is_alone = start and start.restored and history.voters(leader) == [leader] and not history.shutdown
-    goes_on = start and is_alone and history.first("line", win.node, max(start.at_us + ELECTION_TIMEOUT, late_us))
+    goes_on = start and is_alone and history.first("line", win.node, start.at_us + ELECTION_TIMEOUT)
     return bool(goes_on or history.last("other-cluster", win.node, win.at_us))
 
 

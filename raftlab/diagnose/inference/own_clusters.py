@@ -19,7 +19,7 @@ def own_clusters(history: ClusterHistory) -> list[Sign]:
     for start in history.all("started") if history.is_etcd else ():
         if not start.has_no_data or start.restored or any(_includes(it, start) for it in found):
             continue
-        node, end_us = start.node, _end_of_solitude(history, start)
+        node, end_us = start.node, _end_of_own_cluster(history, start)
         leads = history.first("leads", node, start.at_us, end_us)
         is_refused = any(history.first(it, start_us=start.at_us) for it in ("other-cluster", "stranger"))
         is_restored = any(it.restored for it in history.all("started", start_us=start.at_us))
@@ -38,7 +38,7 @@ def _includes(period: Sign, sign: Sign) -> bool:
     return period.node == sign.node and period.at_us <= sign.at_us <= period.end_us
 
 
-def _end_of_solitude(history: ClusterHistory, start: Sign) -> int:
+def _end_of_own_cluster(history: ClusterHistory, start: Sign) -> int:
     """Return the time just before the node starts with other data, or else the end of the files."""
     for later in history.all("started", start_us=start.at_us):
         if original_name(later.node) != original_name(start.node):

@@ -31,6 +31,7 @@ Trait = Literal[
     "only-at-a-start",  # This error can happen only while a node starts.
     "pause",  # The node's process doesn't run for a while.
     "refused-tls",  # A TLS connection arrives, and one side refuses it.
+    "reloads-files",  # The node reads the faulty files again for each connection, and at each start.
     "removal",  # The finding already says that somebody has removed a node.
     "restart",  # Somebody stops or kills the node.
     "series",  # Several leaders have the same trouble, one after another.

@@ -1065,6 +1065,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       starts: [also_down]
   unused-address: *correct-address
   removed-still-running:
+    - text: "{?weak_evidence}If nobody has removed {node}, look for `HTTP_PROXY` or `HTTPS_PROXY` in its environment."
+      reason: &forbidden "If a proxy answers `403 Forbidden`, etcd believes that it was removed. In that case, add the addresses of all nodes to `NO_PROXY`. Then start the nodes with their old data."
     - text: "If somebody removed {node} on purpose, turn off the etcd service on its machine."
     - text: "If you still need {node}, keep a copy of its data. When the cluster has a leader, add {node} again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
@@ -1075,7 +1077,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Keep the data of {nodes}, even if etcd tells you to delete this data. Stop the clients."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
     - text: "If no node has this flag, look for `HTTP_PROXY` or `HTTPS_PROXY` in the environment of {nodes}."
-      reason: "If a proxy answers `403 Forbidden`, etcd believes that it was removed. In that case, add the addresses of all nodes to `NO_PROXY`. Then start the nodes with their old data."
+      reason: *forbidden
   removal-unseen: *keep-data
   other-address:
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."

@@ -499,6 +499,7 @@ certificate-early:
   effect: *refuse
   steps: *tls-steps
 certificate-reload:
+  traits: [reloads-files]
   until: works-again
   when: [outlasts_a_renewal]
   headline: "While {node} was running, it could not load its certificate or its key: `{error}`."
@@ -626,13 +627,16 @@ removed-still-running:
   traits: [removal, spares-the-cluster]
   until: works-again
   when: [find_start_after_removal]
+  add: [add_doubt_about_the_removal]
   unless: [old-id, forced-new-cluster]
-  headline: "{node} was removed from the cluster, but it restarted."
+  headline:
+    - "{?weak_evidence}{node} restarted, and stopped with the message that it was removed. raftlab found no other sign of this removal."
+    - "{node} was removed from the cluster, but it restarted."
   effect: "{node} stops itself at {end}."
   steps:
-    shut_out: "The cluster refuses {node}, and {node} stops itself."
+    shut_out: ["{?weak_evidence}{node} logs that it was removed, and stops.", "The cluster refuses {node}, and {node} stops itself."]
     start: "{node} restarts with its old data."
-    first: "{node} learns that it was removed."
+    first: ["{?weak_evidence}{node} logs that it was removed.", "{node} learns that it was removed."]
     stop: *stops
 majority-removed:
   traits: [data-can-differ, forces-out, removal]

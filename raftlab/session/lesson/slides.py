@@ -187,7 +187,9 @@ def _task(play: LessonPlay, last_slide: int, goal: str) -> Task:
     first = play.session.lanes[0].position if play.session.lanes else 0
     can_judge = len(play.step.show) == 1 and not play.step.board and play.step.goal is not None
     judge = partial(_outcome_of_try, play.step, first) if can_judge else None
-    texts = {name: sentences(*paragraphs(text)) for name, text in play.words.steps[play.step.id].wrong.items()}
+    # A reason appears only in captions, so the items of a list become plain sentences.
+    wrong = play.words.steps[play.step.id].wrong
+    texts = {name: sentences(*(it.removeprefix("- ") for it in paragraphs(text))) for name, text in wrong.items()}
     reasons = {name: [it.sheet for it in _text_slides(Slide(Sheet()), text, title="")] for name, text in texts.items()}
     return Task(play.step.allow, needed, _proposed(play.step), offered, last_slide, goal, reasons, judge)
 

@@ -24,6 +24,7 @@ def tables_for(play: LessonPlay, cluster: int) -> list[Table]:
     longest_us = max(it.parameters.election_timeout_max_us for it in states) if len(states) > 1 else 0
     # A table can name nodes of both clusters. Each cluster gets only the rows of its own nodes.
     foreign = {name for it in states for name in it.nodes} - {*states[cluster].nodes}
+    # A table without names, such as `voters: []`, only switches on the labels in the picture.
     return [
         replace(it, full_us=longest_us, names=tuple(name for name in it.names if name not in foreign))
         for it in play.step.tables

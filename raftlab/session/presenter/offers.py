@@ -79,10 +79,10 @@ class Offers:
     def partition(self, nodes: Sequence[str]) -> Partition:
         """Return the command that cuts off the `nodes`. Nodes that are already separated stay separated.
 
-        But in a lesson's task, the new cut replaces the old one, as the lesson's text says.
+        But in a scene with a lesson's task, the new cut replaces the old one, as the lesson's text says.
         """
         groups, cluster = [], self.player.state()
-        for side in [members(cluster)] if self.open_task() else sides(cluster):
+        for side in [members(cluster)] if self.part.task else sides(cluster):
             groups += [tuple(it for it in side if it in nodes), tuple(it for it in side if it not in nodes)]
         return Partition(tuple(group for group in groups if group))
 

@@ -164,6 +164,7 @@ TEXTS: Final = (
         "rejected stream from remote peer because it was removed (remote-peer-id-from: {0})",
     ),
     Text("note", r"starting to defragment the storage backend.*", "starting defragment"),
+    Text("note", r"repaired WAL error .*", "repaired WAL"),
     Text("note", r"finished defragmenting the storage backend", "finished defragment"),
     Text(
         "note",
