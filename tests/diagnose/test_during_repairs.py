@@ -20,6 +20,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "alone-after-a-restart", "one-node-defragments-twice", "alone-then-repaired", "proxy-forbids",
 "renewal-with-wrong-usage", "two-rolling-restarts", "alarm-after-defrag-and-restart", "all-change-to-tls",
 "all-start-behind-a-proxy", "quiet-old-cluster", "wal-end-cut-34", "one-way-and-pause" (without the file of n1),
+"added-again-then-alone", "restored-then-others-killed", "alone-removed-restarted",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -152,11 +153,14 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("alarm-after-defrag-and-restart", "first: If each database is now below", "far above the size"),
         ("all-change-to-tls", "start n1 with its `http://` addresses again. Then skip", "seems to be over"),
         ("all-start-behind-a-proxy", "look for `HTTP_PROXY`", "was removed from the cluster, but"),
-        ("quiet-old-cluster", "first: Check whether both clusters still run", "is now the only voter"),
+        ("quiet-old-cluster", "first: Check whether both clusters still run", "each with its own leader"),
         ("wal-end-cut-34", "found a damaged record", "no trouble"),
         ("one-way-and-pause", "n3 could not hear leader", "arrived late"),
         ("removed-alone-then-crash", "After its removal, n3 started", "Look for n3's old data"),
         ("all-defragment", "n2 finishes the defragmentation", "n3 finishes"),
+        ("added-again-then-alone", "old data and settings", "After its removal"),
+        ("restored-then-others-killed", "Check whether both clusters still run", "each with its own leader"),
+        ("alone-removed-restarted", "formed its own cluster", "removes n3 (new ID)"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

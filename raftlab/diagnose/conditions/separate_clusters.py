@@ -27,20 +27,17 @@ def find_lone_leaders(case: Case) -> bool:
 
 
 def add_removal(case: Case) -> None:
-    """Add the node's last removal, if the cluster hasn't added the node again. The node can have had several IDs."""
+    """Add the node's removal, if the cluster hasn't added the node again. The node can have had several IDs."""
     history, name = case.history, original_name(case.node)
-    removals = [it for it in history.all("removed") if original_name(it.node) == name]
-    if not removals:
+    followed_us = max((it.at_us for it in history.all("follows") if original_name(it.node) == name), default=-EVER)
+    removals = (it for it in history.all("removed", start_us=followed_us) if original_name(it.node) == name)
+    if not (removal := next(removals, None)):
         return
-    # A node that restarts logs its old lists again, so these lists show no addition.
-    since_us = removals[-1].at_us
-    lists = (
-        it
-        for it in history.all("voters", start_us=since_us)
-        if not history.first("started", it.node, since_us, it.at_us)
-    )
-    if not any(name in map(original_name, it.members) for it in lists):
-        case.mark("removed", removals[-1])
+    # A node that starts logs its old lists again, so these lists show no addition.
+    lists = history.all("voters", start_us=removal.at_us)
+    news = (it for it in lists if not history.first("started", it.node, it.at_us - START_TIME, it.at_us))
+    if not any(name in map(original_name, it.members) for it in news):
+        case.mark("removed", removal)
 
 
 def is_the_first_report(case: Case) -> bool:

@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import ELECTION_TIMEOUT
+from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE
 
 
 def no_longer_leads(history: ClusterHistory, win: Sign) -> bool:
@@ -70,8 +70,11 @@ def has_left(history: ClusterHistory, node: str) -> bool:
     return bool(old_side_leader(history, node) or rival_of(history, node, forced.at_us))
 
 
-def has_rival(history: ClusterHistory, leader: str) -> bool:
-    """Return whether the files also show another cluster that still has a leader."""
+def has_rival(history: ClusterHistory, leader: str, silence_us: int = JUST_BEFORE) -> bool:
+    """Return whether the files also show another cluster that still has a leader.
+
+    If `leader` was restored alone, the old leader counts only if it is silent for at most `silence_us` at the end.
+    """
     forced = history.last("forced-new-cluster", leader)
     if forced and rival_of(history, leader, forced.at_us):
         return True
@@ -79,14 +82,15 @@ def has_rival(history: ClusterHistory, leader: str) -> bool:
     if not voters:
         return False
     leads = (history.last("leads", node) for node in history.files if node not in (leader, *voters))
-    return any(_is_foreign(history, it, leader) and not no_longer_leads(history, it) for it in leads if it)
+    foreign = (it for it in leads if it and _is_foreign(history, it, leader, history.end_us - silence_us))
+    return any(not no_longer_leads(history, it) for it in foreign)
 
 
-def _is_foreign(history: ClusterHistory, win: Sign, leader: str) -> bool:
-    """Return whether the winner meets another cluster, or still logs a while after `leader` was restored alone."""
+def _is_foreign(history: ClusterHistory, win: Sign, leader: str, late_us: int) -> bool:
+    """Return whether the winner meets another cluster, or logs after `late_us` although `leader` was restored alone."""
     start = history.last("started", leader)
     is_alone = start and start.restored and history.voters(leader) == [leader] and not history.shutdown
-    goes_on = start and is_alone and history.first("line", win.node, start.at_us + ELECTION_TIMEOUT)
+    goes_on = start and is_alone and history.first("line", win.node, max(start.at_us + ELECTION_TIMEOUT, late_us))
     return bool(goes_on or history.last("other-cluster", win.node, win.at_us))
 
 

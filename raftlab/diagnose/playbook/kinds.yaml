@@ -367,7 +367,7 @@ own-cluster:
   steps:
     first: "{node} starts without its data."
     elected: "{elected} is the only voter in its cluster, and elects itself."
-    removed: "Somebody removes {node} from the cluster."
+    removed: "Somebody removes {removed} from the cluster."
 restored-differently:
   traits: [data-can-differ]
   includes: restored

@@ -7,10 +7,12 @@ from functools import cached_property
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
+from raftlab.diagnose.ending.splits import has_rival
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE, not_back_after
 from raftlab.diagnose.playbook import kinds_with
+from raftlab.diagnose.windows import EVER
 
 
 class DataFacts:
@@ -87,9 +89,10 @@ class DataFacts:
         return self._known.was_restored()
 
     @property
-    def is_split(self) -> bool:
-        """At the end of the files, there seem to be separate clusters, each with its own leader."""
-        return self._known.ending.is_split
+    def can_be_split(self) -> bool:
+        """Separate clusters can run at the end of the files. A healthy leader can be silent for a long time."""
+        ending = self._known.ending
+        return ending.is_split or bool(ending.leader and has_rival(self._known.history, ending.leader, EVER))
 
     @property
     def two_versions(self) -> bool:
