@@ -18,6 +18,13 @@ FOLDERS = sorted(it for name in SETS for it in (DATA / name).iterdir() if any(it
 FIRST_LINES = rb'etcd Version: |"Running: "', rb"starting an etcd server|: name = "
 WRONG_WORD = r"member (remove|update|promote) (?!([0-9a-f]{12,16}|ID|NEW_ID)\b)|member add [0-9a-f]{12}"
 CONDITION = "(has|have|needs) a (leader|majority)|healthy majority|all other nodes are running"
+END_AS_TWO_CLUSTERS = (
+    "emptyrepair-35", "removed-nodes-form-cluster", "added-again-then-alone", "alone-after-a-restart", "learner-alone",
+    "quiet-old-cluster", "alone-then-removed", "alone-then-restored", "removed-alone-then-crash", "restored-in-turn",
+    "removed-leader-alone", "removed-twice-alone", "restored-then-others-killed", "restored-then-others-stop",
+    "learner-restored-alone",
+)  # fmt: skip
+"""Only the earlier lines show that the nodes of these outages belong together."""
 
 
 def cut(outage: Path, folder: Path) -> Path:
@@ -34,12 +41,12 @@ def cut(outage: Path, folder: Path) -> Path:
 @pytest.mark.soak
 @pytest.mark.parametrize("outage", [*FOLDERS, DATA / "port-and-database"], ids=lambda it: it.name)
 def test_each_membership_change_has_an_id_and_waits_for_a_majority(outage: Path, tmp_path: Path) -> None:
-    # Only the earlier lines show that these nodes belong together.
-    if outage.name in ("emptyrepair-35", "removed-nodes-form-cluster"):
+    answers = [diagnosed(outage)]
+    if outage.name in END_AS_TWO_CLUSTERS:
         with pytest.raises(SeveralClustersError):
             diagnosed(cut(outage, tmp_path))
-        return
-    answers = diagnosed(outage), diagnosed(cut(outage, tmp_path))
+    else:
+        answers.append(diagnosed(cut(outage, tmp_path)))
     has_stopped = any(it.cannot_write or it.lacks_leader for it in answers)
 
     for finding in (it for answer in answers for it in answer.findings):

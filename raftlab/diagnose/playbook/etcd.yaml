@@ -1032,6 +1032,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If the URL begins with `http://`, start {node} with `http://` addresses again. Or give all nodes certificates, and then change the URL with the command below."
       stops: [node]
       command: "etcdctl member update {id} --peer-urls={url}"
+      reason: This command works only if the cluster has a leader.
   plain-http:
     - text: "Start {node} with `https` addresses, and with the same peer TLS flags as the other nodes."
       stops: [node]
