@@ -838,7 +838,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl member list
         etcdctl member remove ID
-    - text: "If you still need {node}, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
+    - text: "If you still need {node}, add it again when the other nodes have a leader. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
       purpose: add-node
       command: "etcdctl member add {name} --peer-urls=PEER_URL"
