@@ -87,7 +87,10 @@ def has_rival(history: ClusterHistory, leader: str, silence_us: int = JUST_BEFOR
 
 
 def _is_foreign(history: ClusterHistory, win: Sign, leader: str, late_us: int) -> bool:
-    """Return whether the winner meets another cluster, or logs after `late_us` although `leader` was restored alone."""
+    """Return whether the winner is in another cluster than `leader`.
+
+    A different cluster ID shows this. If `leader` was restored alone, a line of the winner after `late_us` is enough.
+    """
     start = history.last("started", leader)
     is_alone = start and start.restored and history.voters(leader) == [leader] and not history.shutdown
     goes_on = start and is_alone and history.first("line", win.node, max(start.at_us + ELECTION_TIMEOUT, late_us))

@@ -13,7 +13,7 @@ from raftlab.diagnose.windows import EVER, SLACK
 def own_clusters(history: ClusterHistory) -> list[Sign]:
     """Return an "own-cluster" period for each node that starts without its data, and then stays the only voter.
 
-    If nodes refuse each other, or if somebody restores a node later, other findings say more. So we skip such a node.
+    We skip the node if nodes refuse each other, or if somebody restores a node later. Other findings cover that.
     """
     found: list[Sign] = []
     for start in history.all("started") if history.is_etcd else ():

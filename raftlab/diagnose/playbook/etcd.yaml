@@ -833,7 +833,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: DIR is the data directory that {node} used in the separate cluster.
       outlasts_restart: true
     - text: "{?!removed}Look for {node}'s old data and settings. If you find them, start {node} with them, and skip the next steps."
-    - text: "When the other nodes have a leader, list the nodes of their cluster. If the list has {node}'s peer URL, remove this node."
+    - text: "When the other nodes have a leader, list the nodes of their cluster. If the list has {node}'s peer URL, remove {node}."
       wipes: true
       command: |-
         etcdctl member list

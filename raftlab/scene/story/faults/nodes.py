@@ -26,6 +26,8 @@ _TO_LEADER: Final = {
     e.NodeRemoved: tr("Leader {node} is switched off."),
 }
 
+_LISTS_DIFFER = tr("The lists of voters differ, so only some nodes count {nodes} for a majority.")
+
 
 class NodeFaults:
     """Writes the sentences about nodes. It remembers which nodes have never run, because they "start" later."""
@@ -102,7 +104,7 @@ class NodeFaults:
         if is_removal and (needed := [name for name in who if self._still_votes(name, group)]):
             nodes = list_or_count(needed)
             if any(name not in voters_of(config_of(cluster, name)) for name in needed):
-                return tr("The lists of voters differ, so only some nodes count {nodes} for a majority.", nodes=nodes)
+                return _LISTS_DIFFER.format(nodes=nodes)
             return tr_count("{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=nodes)
         leaders = [str(it.node) for it in group.on_leaders if isinstance(it, e.NodeCrashed) and it.node in who]
         if leaders and self.walk.timeline.header.is_simulation and (text := unused_list(cluster, leaders[0])):
@@ -114,7 +116,7 @@ class NodeFaults:
             lists = [voters_of(config_of(cluster, name)) for name in cluster.nodes if name in voters_of(group.config)]
             known = [name for name in who if any(name in it for it in lists)]
             is_sure = known and self.walk.timeline.header.is_simulation  # Log files don't show each node's list.
-            text = tr("The lists of voters differ, so only some nodes count {nodes} for a majority.")
+            text = _LISTS_DIFFER
             return text.format(nodes=list_or_count(known)) if is_sure else ""
         return "" if is_removal else who_is_left(cluster, group.config, has_returns=bool(group.returning))
 
