@@ -126,6 +126,7 @@ class Connection(Struct):
 
     refused: bool = False  # The address refuses connections.
     owners: list[str] = []  # These nodes, at least two, have certificates with the same fault.
+    by_proxy: bool = False  # The answer has an HTTP status that etcd itself doesn't send.
     was_open: bool = False  # The connection was open, but brought no data.
     no_answer: bool = False  # The connection was open and brought no data, or the line names no error.
     tls: bool = False  # The error comes from TLS.

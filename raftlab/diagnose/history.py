@@ -326,6 +326,14 @@ class ClusterHistory:
         leads = (self.last("leads", node, end_us=at_us) for node in self.files if self.voters(node, at_us) == [node])
         return [it for it in leads if it and not self.first("down", it.node, it.at_us, at_us)]
 
+    def restored_alone(self, at_us: int = EVER) -> list[Sign]:
+        """Return those of the `lone_leaders` whose last start was from a restored snapshot."""
+        starts = {original_name(it.node): it for it in self.all("started", end_us=at_us)}  # A start can change the ID.
+        restored_us = {it.node: it.at_us for it in starts.values() if it.restored}
+        return [
+            it for it in (self.lone_leaders(at_us) if restored_us else ()) if it.at_us >= restored_us.get(it.node, EVER)
+        ]
+
 
 def _between(signs: list[Sign], start_us: int, end_us: int) -> list[Sign]:
     return signs[bisect_left(signs, start_us, key=_TIME) : bisect_right(signs, end_us, key=_TIME)]

@@ -21,6 +21,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "renewal-with-wrong-usage", "two-rolling-restarts", "alarm-after-defrag-and-restart", "all-change-to-tls",
 "all-start-behind-a-proxy", "quiet-old-cluster", "wal-end-cut-34", "one-way-and-pause" (without the file of n1),
 "added-again-then-alone", "restored-then-others-killed", "alone-removed-restarted",
+"alone-then-adds-a-voter", "alone-with-full-database", "restored-then-old-leader-stops", "two-behind-a-proxy",
+"restored-beside-silent-nodes", "second-node-starts-as-new",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -161,6 +163,19 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("added-again-then-alone", "old data and settings", "After its removal"),
         ("restored-then-others-killed", "Check whether both clusters still run", "each with its own leader"),
         ("alone-removed-restarted", "formed its own cluster", "removes n3 (new ID)"),
+        ("alone-then-adds-a-voter", "n3 started without its data, and formed its own cluster", "nobody can write"),
+        ("alone-with-full-database", "n1 seems to be the leader, with a majority", "NOSPACE"),
+        ("restored-then-old-leader-stops", "is now the only voter of its cluster", "probably paused"),
+        ("restored-then-old-leader-stops", "At the end of these files, n1 and n2 are down", "end with a shutdown"),
+        (
+            "restored-then-others-stop",
+            "If you start the old nodes, both clusters can accept writes",
+            "nobody can write",
+        ),
+        ("restored-then-others-killed", "the old cluster could not accept writes", "nobody can write"),
+        ("restored-beside-silent-nodes", "first: Check whether both clusters still run", "nobody can write"),
+        ("two-behind-a-proxy", "first: Look for `HTTP_PROXY`", "whether the cause is n2 or the network"),
+        ("restored-in-turn", "n1 and n2 started from a restored snapshot", "both clusters"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),
@@ -233,6 +248,14 @@ def test_the_answer_fits_the_state_of_the_repair(folder: str, right: str, wrong:
 
     assert right in text
     assert wrong not in text
+
+
+def test_a_second_finding_shows_no_rebuild_if_no_data_is_damaged() -> None:
+    logs = [str(it) for it in sorted((OUTAGES.parent / "during-repairs" / "second-node-starts-as-new").iterdir())]
+
+    short, full = (CliRunner().invoke(main, ["diagnose", *logs, *it]).output for it in ([], ["--all-steps"]))
+
+    assert ("snapshot restore" in short, "snapshot restore" in full) == (False, True)
 
 
 def test_less_than_a_second_without_refusals_does_not_show_a_repair(tmp_path: Path) -> None:

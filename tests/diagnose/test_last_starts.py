@@ -22,7 +22,8 @@ END_AS_TWO_CLUSTERS = (
     "emptyrepair-35", "removed-nodes-form-cluster", "added-again-then-alone", "alone-after-a-restart", "learner-alone",
     "quiet-old-cluster", "alone-then-removed", "alone-then-restored", "removed-alone-then-crash", "restored-in-turn",
     "removed-leader-alone", "removed-twice-alone", "restored-then-others-killed", "restored-then-others-stop",
-    "learner-restored-alone",
+    "learner-restored-alone", "alone-then-adds-a-voter", "alone-with-full-database", "restored-beside-silent-nodes",
+    "restored-then-old-leader-stops",
 )  # fmt: skip
 """Only the earlier lines show that the nodes of these outages belong together."""
 

@@ -16,7 +16,12 @@ from raftlab.diagnose.advice.membership import (
     with_third_voter,
     without_second_repair,
 )
-from raftlab.diagnose.advice.starts import with_safe_stops, with_start_after_the_end, with_starts_for_a_majority
+from raftlab.diagnose.advice.starts import (
+    with_safe_stops,
+    with_split_warning,
+    with_start_after_the_end,
+    with_starts_for_a_majority,
+)
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
@@ -50,7 +55,23 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
     finding = with_forced_start_warning(known, finding)
     finding = with_other_voters_first(known, finding, findings)
     finding = with_safe_stops(known, finding, findings)
-    return _with_last_resort(known, finding, findings)
+    finding = with_split_warning(known, finding)
+    return _with_last_resort(known, _with_short_side_advice(finding, findings[0]), findings)
+
+
+def _with_short_side_advice(finding: Finding, main: Finding) -> Finding:
+    """If a finding under "Also found" has damaged no data, mark its rebuild as the last resort."""
+    first, last = finding.place_of("prepare-rebuild"), finding.place_of("restart-watchers")
+    if first is None or last is None or finding.kind == main.kind or finding.kind not in kinds_with("spares-the-node"):
+        return finding
+    return _as_last_resort(finding, first, last)
+
+
+def _as_last_resort(finding: Finding, first: int, last: int) -> Finding:
+    actions = (
+        replace(it, is_last_resort=True) if first <= at <= last else it for at, it in enumerate(finding.do_first)
+    )
+    return replace(finding, do_first=tuple(actions))
 
 
 def _with_last_resort(known: Evidence, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
@@ -58,15 +79,14 @@ def _with_last_resort(known: Evidence, finding: Finding, findings: tuple[Finding
     first, last = finding.place_of("prepare-restore"), finding.place_of("restart-watchers")
     if first is None or last is None or finding.kind not in kinds_with("majority-can-repair"):
         return finding
-    history, actions = known.history, finding.do_first
+    history = known.history
     # A restored leader can have accepted writes. The steps that save these writes belong to the rebuild.
     has_other_writes = any(history.first("leads", it.node, it.at_us) for it in history.all("started") if it.restored)
     others = (it for it in findings if (it.kind, it.nodes) != (finding.kind, finding.nodes))
     has_leader = known.shows_majority() or (known.ending.leader and known.ending.enough and not known.ending.searching)
     if not has_leader or has_other_writes or _shares_steps(others):
         return finding
-    rebuild = (replace(it, is_last_resort=True) for it in actions[first : last + 1])
-    return replace(finding, do_first=(*actions[:first], *rebuild, *actions[last + 1 :]))
+    return _as_last_resort(finding, first, last)
 
 
 def _shares_steps(findings: Iterable[Finding]) -> bool:

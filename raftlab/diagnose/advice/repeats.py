@@ -72,6 +72,8 @@ def _rest_of(action: Action, main: Finding) -> Action | None:
         return None
     if action.purpose == "ask-leader" and _is_in(main, action):
         return None
+    if action.purpose == "choose-cluster" and main.place_of("new-cluster") is not None:
+        return None
     if action.purpose == "remove-new-voter":
         return None if main.has_command(action.command) else action  # The user can have chosen to keep this voter.
     started = {node for it in main.do_first for node in it.starts if node in it.mentions}

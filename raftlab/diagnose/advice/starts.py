@@ -15,7 +15,7 @@ from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE, not_back_after
 from raftlab.diagnose.playbook import Action, Advice, kinds_with
 from raftlab.diagnose.signs import Sign
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 
 _START: Final = tr(
     "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
@@ -124,6 +124,21 @@ def with_safe_stops(known: Evidence, finding: Finding, findings: tuple[Finding, 
     if nodes := sorted(down.difference(*(it.starts for it in actions[:place]))):
         start = _start_of(nodes)
         actions[place:] = start, *_without_copies(actions[place:], start)
+    return replace(finding, do_first=tuple(actions))
+
+
+def with_split_warning(known: Evidence, finding: Finding) -> Finding:
+    """If a restored node runs as its own cluster, warn before each action that starts a node of the old cluster."""
+    if not (leads := next(iter(known.history.restored_alone()), None)):
+        return finding
+    warning = tr(
+        "Risk: {node} seems to run a separate cluster with restored data. "
+        "If you start the old nodes, both clusters can accept writes. "
+        "So first decide which cluster you need. If you need the restored one, skip this step.",
+        node=leads.node,
+    )
+    old = {*known.ending.down}
+    actions = (replace(it, risk=sentences(warning, it.risk)) if old & {*it.starts} else it for it in finding.do_first)
     return replace(finding, do_first=tuple(actions))
 
 

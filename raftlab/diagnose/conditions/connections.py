@@ -47,6 +47,7 @@ def find_failed_connection(case: Case) -> bool:
     case.connection.was_open = bool(re.match("read tcp .*timeout", error))
     case.connection.no_answer = case.connection.was_open or not error
     case.connection.tls = bool(re.search("tls: |x509: ", error))
+    case.connection.by_proxy = bool(re.search("HTTP status code (403|407|50[234]) .*/raft/probing", error))
     if broke := _earlier_break(case):
         case.marks["link_lost"], case.start_us = broke, broke.at_us
         case.mark_new_leader(case.node)

@@ -70,11 +70,8 @@ def has_left(history: ClusterHistory, node: str) -> bool:
     return bool(old_side_leader(history, node) or rival_of(history, node, forced.at_us))
 
 
-def has_rival(history: ClusterHistory, leader: str, silence_us: int = JUST_BEFORE) -> bool:
-    """Return whether the files also show another cluster that still has a leader.
-
-    If `leader` was restored alone, the old leader counts only if it is silent for at most `silence_us` at the end.
-    """
+def has_rival(history: ClusterHistory, leader: str) -> bool:
+    """Return whether the files also show another cluster that still has a leader."""
     forced = history.last("forced-new-cluster", leader)
     if forced and rival_of(history, leader, forced.at_us):
         return True
@@ -82,16 +79,16 @@ def has_rival(history: ClusterHistory, leader: str, silence_us: int = JUST_BEFOR
     if not voters:
         return False
     leads = (history.last("leads", node) for node in history.files if node not in (leader, *voters))
-    foreign = (it for it in leads if it and _is_foreign(history, it, leader, history.end_us - silence_us))
+    foreign = (it for it in leads if it and _is_foreign(history, it, leader))
     return any(not no_longer_leads(history, it) for it in foreign)
 
 
-def _is_foreign(history: ClusterHistory, win: Sign, leader: str, late_us: int) -> bool:
+def _is_foreign(history: ClusterHistory, win: Sign, leader: str) -> bool:
     """Return whether the winner is in another cluster than `leader`.
 
-    A different cluster ID shows this. If `leader` was restored alone, a line of the winner after `late_us` is enough.
+    A different cluster ID shows this. If `leader` was restored alone, a line of the winner near the end is enough.
     """
-    start = history.last("started", leader)
+    start, late_us = history.last("started", leader), history.end_us - JUST_BEFORE
     is_alone = start and start.restored and history.voters(leader) == [leader] and not history.shutdown
     goes_on = start and is_alone and history.first("line", win.node, max(start.at_us + ELECTION_TIMEOUT, late_us))
     return bool(goes_on or history.last("other-cluster", win.node, win.at_us))

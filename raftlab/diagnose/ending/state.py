@@ -153,6 +153,8 @@ def _keeps_its_data(history: ClusterHistory, start: Sign) -> bool:
 def _last_win(history: ClusterHistory) -> Sign | None:
     """Return the last win. If the winner has left its own cluster since then, return the win of its new leader."""
     win = history.last("new-leader")
+    if win and no_longer_leads(history, win) and (alone := history.restored_alone()):
+        return history.last("new-leader", alone[0].node)  # The old cluster has stopped, but the restored one runs.
     follows = win and history.last("follows", win.node, win.at_us)
     if not (win and follows and history.first("other-cluster", ANY_NODE, win.at_us, follows.at_us)):
         return win

@@ -2,7 +2,7 @@
 
 - "new-leader" means that a node becomes the leader. `peer` is the previous leader, if the files name it.
 - "down" is a period in which a process doesn't run.
-- "own-cluster" is a period in which a node has left its cluster, and is the only voter of a new one.
+- "own-cluster" is a period in which a node has left its cluster, and has formed a new one.
 - "search" is a period in which a node knows no leader and asks for votes.
 - "wiped" means that a node which ran before starts without data.
 """
@@ -32,12 +32,14 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
     for sign in history.before_the_shutdown():
         own[sign.node].append(sign)
     history.add(own_clusters(history))
-    history.hide("voters", lambda it: is_in_own_cluster(history, it))
+    for name in ("voters", "lost-majority", "no-space", "unreachable"):
+        history.hide(name, lambda it: is_in_own_cluster(history, it))
     history.add(new_leaders(history))
     # A simulated node can crash before it has done anything else.
     early = sorted({it.node for it in history.all("ended")}.difference(history.files)) if simulated else []
     history.add([it for node in (*history.files, *early) for it in downs(history, node, own[node])])
     history.add([it for node in history.files for it in searches(own[node])])
+    history.hide("search", lambda it: is_in_own_cluster(history, it))
     # If the node then returns with its old ID, nobody needs to start the process of the other cluster again.
     history.hide("down", lambda it: is_in_own_cluster(history, it) and history.newest_name(it.node) != it.node)
     for name in ("unreachable", "connection-broke"):

@@ -20,8 +20,11 @@ def new_leaders(history: ClusterHistory) -> list[Sign]:
         has_own_line = (sign.peer, sign.term) in elected
         if sign.name == "follows" and (has_own_line or (before and _is_known(history, sign, before))):
             continue
-        old = before.node if before else _leader_before(history, sign)
-        replaced = "" if _has_left_out(history, old, sign) else old
+        # A node that was restored alone is in another cluster. So it replaces no leader, and no leader replaces it.
+        apart = {it.node for it in history.restored_alone(sign.at_us)}
+        old = next((it.node for it in reversed(found) if not (it.node in apart and it.peer == "")), "")
+        old = old if found else _leader_before(history, sign)
+        replaced = "" if sign.peer in apart or _has_left_out(history, old, sign) else old
         found.append(replace(sign, name="new-leader", node=sign.peer, peer=replaced))
     return found
 

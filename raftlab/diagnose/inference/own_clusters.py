@@ -11,7 +11,7 @@ from raftlab.diagnose.windows import EVER, SLACK
 
 
 def own_clusters(history: ClusterHistory) -> list[Sign]:
-    """Return an "own-cluster" period for each node that starts without its data, and then stays the only voter.
+    """Return an "own-cluster" period for each node that starts without its data, and then leads as the only voter.
 
     We skip the node if nodes refuse each other, or if somebody restores a node later. Other findings cover that.
     """
@@ -44,7 +44,9 @@ def _end_of_own_cluster(history: ClusterHistory, start: Sign) -> int:
         if original_name(later.node) != original_name(start.node):
             continue
         following = history.first("started", later.node, later.at_us + 1)
-        lists = history.all("voters", later.node, later.at_us, following.at_us - 1 if following else EVER)
+        until_us = following.at_us - 1 if following else EVER
+        leads = history.first("leads", later.node, later.at_us, until_us)  # After this, somebody can add nodes.
+        lists = history.all("voters", later.node, later.at_us, leads.at_us if leads else until_us)
         if later.node != start.node or any(it.members != {start.node} for it in lists):
             return later.at_us - 1
     return history.end_us

@@ -67,4 +67,9 @@ def final_shutdown(signs: list[Sign]) -> Sign | None:
             break
         together.append(earlier)
     others = last_us.keys() - {it.node for it in together}
-    return together[-1] if together and all(last_us[node] < together[-1].at_us for node in others) else None
+    if not together or any(last_us[node] >= together[-1].at_us for node in others):
+        return None
+    # A node of another cluster doesn't notice the stops. So its silence doesn't show that it has ended.
+    voters = {it.node: it.members for it in signs if it.name == "voters"}
+    restored = (node for node in others if node in last and last[node].restored)
+    return None if any(voters.get(node) == {node} for node in restored) else together[-1]

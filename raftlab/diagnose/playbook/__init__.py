@@ -74,6 +74,7 @@ Purpose = Literal[
     "check-running",  # The action checks the nodes that it names, and starts them with their old data.
     "check-keys",  # The action checks whether a restored node has the old keys.
     "ask-leader",  # The action asks a silent leader whether it still leads. One answer is enough for all findings.
+    "choose-cluster",  # The action stops one of two clusters. A rebuild makes this unnecessary.
     "find-error",  # The action only asks what stops or blocks the nodes that it names.
     "add-node",  # The command adds a node to the cluster.
     "remove-new-voter",  # The command removes an added voter that has never answered.

@@ -1067,7 +1067,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   unused-address: *correct-address
   removed-still-running:
     - text: "{?weak_evidence}If nobody has removed {node}, look for `HTTP_PROXY` or `HTTPS_PROXY` in its environment."
-      reason: &forbidden "If a proxy answers `403 Forbidden`, etcd believes that it was removed. In that case, add the addresses of all nodes to `NO_PROXY`. Then start each stopped node with its old data, and skip the next steps."
+      reason: &forbidden "If a proxy answers `403 Forbidden`, etcd believes that it was removed. In that case, add the addresses of all nodes to `NO_PROXY`. Then start each stopped node with its old data. Restart each running node that uses the proxy, one at a time. Skip the next steps."
     - text: "If somebody removed {node} on purpose, turn off the etcd service on its machine."
     - text: "If you still need {node}, keep a copy of its data. When the cluster has a leader, add {node} again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
@@ -1304,6 +1304,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint hashkv --cluster
   restored:
     - text: "{?can_be_split}Check whether both clusters still run. If they do and you want only one, stop the clients. Choose the cluster whose data you need. Stop the nodes of the other cluster, and keep their data."
+      purpose: choose-cluster
       reason: If you keep the old cluster, skip the next steps.
     - <<: *newer-writes
       text: The restored data can lack the last confirmed writes. So list the writes that the restored file can lack. Read the commands, and run them in their order. If possible, do this before you start the clients.

@@ -166,6 +166,8 @@ advice:
     - {<<: *network, text: "{?!silent_node}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
+    - text: "{?by_proxy}Look for `HTTP_PROXY` or `HTTPS_PROXY` in the environment of {others}."
+      reason: If a node has such a variable, add the addresses of all nodes to its `NO_PROXY`, and restart it. Restart only one node at a time. If no node has one, look for a proxy or a load balancer between the nodes.
     - text: "{?has_recovered}Read {node}'s log file at {earliest} and shortly before. Look for a stop, a restart or a pause."
       reason: "At {back.time}, {back} was connected to {node} again."
     - text: "{?!has_recovered}Check that {node} is running, and read the end of its log file."

@@ -1027,6 +1027,7 @@ majority-lost:
     - "{down_first} <down_first:was|were> down, so the cluster of {size} nodes lost its majority. Later, {down_later} stopped too."
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
+    - "From about {time} on, the old cluster could not accept writes. But {rival} had started from a restored snapshot, and had its own cluster."
     - "{?is_untimed}This began at {time} or later. Nobody could write until at least {back.time}."
     - "{?is_untimed}This began at {time} or later."
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
@@ -1671,6 +1672,7 @@ unreachable:
   headline: ["{others} could not reach leader {node}. Then {new_leader} became the leader.", "{others} could not reach {node}."]
   effect:
     - "{?tls}The files show a connection problem at {time}. The error comes from TLS."
+    - "{?by_proxy}The files show a connection problem at {time}. An HTTP proxy seems to answer in place of {node}."
     - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
   steps: {first: ["{?is_old_error}{first} still logs an error about {node}, probably an old one: `{error}`.", "{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], link_lost: "{link_lost} loses its connection to {node}.", new_leader: ["{?new_leader.is_earliest}{new_leader} replaces {node} as the leader. Nodes often log a connection problem only later, after a timeout.", "{new_leader} leads term {new_leader.term}.", "{new_leader} leads."], back: "{back} reports a new connection to {node}.", last: "{last} reports another failed connection to {node}."}

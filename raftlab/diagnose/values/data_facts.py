@@ -7,12 +7,10 @@ from functools import cached_property
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
-from raftlab.diagnose.ending.splits import has_rival
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.history import is_majority
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE, not_back_after
 from raftlab.diagnose.playbook import kinds_with
-from raftlab.diagnose.windows import EVER
 
 
 class DataFacts:
@@ -91,8 +89,9 @@ class DataFacts:
     @property
     def can_be_split(self) -> bool:
         """Separate clusters can run at the end of the files. A healthy leader can be silent for a long time."""
-        ending = self._known.ending
-        return ending.is_split or bool(ending.leader and has_rival(self._known.history, ending.leader, EVER))
+        history, ending = self._history, self._known.ending
+        running = {history.newest_name(it) for it in history.files}.difference(ending.down, history.gone())
+        return ending.is_split or any(running - {it.node} for it in history.restored_alone() if not ending.shutdown)
 
     @property
     def two_versions(self) -> bool:
