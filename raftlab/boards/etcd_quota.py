@@ -22,7 +22,6 @@ class EtcdQuota(Board, frozen=True):
     """A full database file. In lesson.yaml, write its sizes in MB: `etcd-quota: {needed: 300, junk: 1748}`.
 
     The file has `needed` and `junk` keys, `old` values that wait for a compaction, and `free` space.
-    `alarms` counts how often the alarm came back after the learner turned it off.
     """
 
     quota: int
@@ -31,7 +30,6 @@ class EtcdQuota(Board, frozen=True):
     old: int = 0
     free: int = 0
     alarm: bool = True
-    alarms: int = 0
     written: bool = False
     sentence: str = _REFUSED
 
@@ -61,7 +59,7 @@ class EtcdQuota(Board, frozen=True):
         return Sheet(self.sentence, rows=(*rows, (Box(tr("alarm")), alarm)))
 
     def facts(self) -> dict[str, object]:
-        return {name: getattr(self, name) for name in ("junk", "old", "free", "alarms", "written")}
+        return {name: getattr(self, name) for name in ("junk", "old", "free", "written")}
 
     def controls(self) -> list[Key]:
         keys = {"a": "disarm", "c": "compact", "x": "del", "f": "defrag", "p": "put"}
@@ -96,5 +94,5 @@ class EtcdQuota(Board, frozen=True):
             return [replace(self, sentence=sentences(_REFUSED, tr("The alarm is still on.")))]
         if self.size >= self.quota:
             sentence = sentences(_REFUSED, tr("The file is still too large, so the alarm is on again."))
-            return [replace(self, alarm=True, alarms=self.alarms + 1, sentence=sentence)]
+            return [replace(self, alarm=True, sentence=sentence)]
         return [replace(self, written=True, sentence=tr("`put` works again."))]

@@ -21,6 +21,8 @@ from raftlab.tui.prompt import KEYS_HINT, Prompt
 from raftlab.view.looks import to_the_leader, word_for
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from raftlab.core.model import Cluster
     from raftlab.trace import Timeline
 
@@ -42,8 +44,8 @@ class ProposeScreen(Prompt):
         Binding("shift+tab", "target(-1)", tr("ask another node"), show=False, priority=True),
     ]
 
-    def __init__(self, cluster: Cluster, value: str, *, with_roles: bool) -> None:
-        super().__init__(tr_as("key", "write"), value=value)
+    def __init__(self, cluster: Cluster, value: str, check: Callable[[str], None], *, with_roles: bool) -> None:
+        super().__init__(tr_as("key", "write"), value=value, check=check)
         text = tr("to {name} ({role})") if with_roles else tr("to {name}")
         self._targets: list[tuple[str | None, str]] = [(None, to_the_leader(cluster))]
         for name, node in present(cluster).items():
@@ -89,6 +91,9 @@ class Acting(Screen[None]):
     def give(self, command: AnyCommand) -> None:
         """Give a command to the cluster. If the command is refused, show the reason."""
 
+    def check_text(self, text: str) -> None:
+        """Raise a RaftlabError if a client can't send this text. The dialog then stays open."""
+
     def refused(self, words: str) -> None:
         """Show the user why an action is not possible."""
         self.notify(words, severity="warning", timeout=6)
@@ -132,13 +137,13 @@ class Acting(Screen[None]):
         """Open the dialog that asks `question`."""
         match question:
             case Choice(title, options, place, then, hint, takes_text):
-                chooser = Chooser(title, options, place, hint=hint, takes_text=takes_text)
+                chooser = Chooser(title, options, place, hint=hint, check=self.check_text if takes_text else None)
                 chooser.add_class("in-corner", update=False).ask(self, then)
             case Field(label, value, hint, check, then):
                 prompt = Prompt(label, value=value, hint=f"{hint} · {KEYS_HINT}", check=lambda text: check(typed(text)))
                 prompt.ask(self, lambda text: then(typed(text)))
             case Writing():
-                dialog = ProposeScreen(self.cluster(), question.value, with_roles=self.shows_roles)
+                dialog = ProposeScreen(self.cluster(), question.value, self.check_text, with_roles=self.shows_roles)
                 dialog.ask(self, lambda text: question.then(dialog.command(text)))
             case Cut():
                 CutScreen(question, offers_one_way=self.offers("link")).ask(self, self._cut)

@@ -12,6 +12,7 @@ from textual import events
 from textual.app import ComposeResult
 from textual.binding import BindingType
 
+from raftlab.core.errors import RaftlabError
 from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as, typed
 from raftlab.scene.cells import BOLD
@@ -30,8 +31,8 @@ _LEAST_NOTE: Final = 40
 class Chooser(Modal[str]):
     """A list whose result is the value of the chosen option. A digit, a click or enter chooses, and letters filter.
 
-    The cursor starts on the row `current`. `hint` appears under the list. With `takes_text`, the typed text is an
-    option, too.
+    The cursor starts on the row `current`. `hint` appears under the list. With `check`, the typed text is an
+    option, too. `check` can refuse this text with a RaftlabError. A short list of nodes has no filter.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -46,15 +47,17 @@ class Chooser(Modal[str]):
     ]
 
     def __init__(
-        self, title: str, options: Sequence[Option], current: int = 0, *, hint: str = "", takes_text: bool = False
-    ) -> None:
+        self, title: str, options: Sequence[Option], current: int = 0, *, hint: str = "",
+        check: Callable[[str], None] | None = None,
+    ) -> None:  # fmt: skip
         super().__init__(title)
         self._all = self._options = list(options)  # `_options` has those that match the typed text.
-        self._typed, self._hint, self._takes_text = "", hint, takes_text
+        self._typed, self._hint, self._check = "", hint, check
         self._empty = tr("Nothing matches.")
         # In a list of nodes, 3 means n3, even if the list has no n2.
         are_nodes = all(re.fullmatch("n[1-9]", it.value) for it in options)
         self._digits = "".join(it.value[1] for it in options) if are_nodes else _DIGITS
+        self._has_filter = bool(check) or not all(re.fullmatch("n[1-9]|[a-z]?", it.value) for it in options)
         self._foot_pane = Pane(id="box-foot")
         self._places: list[int | None] = []
         possible = [place for place, option in enumerate(options) if option.possible]
@@ -122,7 +125,9 @@ class Chooser(Modal[str]):
         return [(), *((Piece(row),) for row in rows), *((Piece(row, "muted"),) for row in keys)]
 
     def _key_words(self) -> str:
-        if self._takes_text and not self._typed:
+        if not self._has_filter:
+            return tr("digit or enter: choose · esc: close")
+        if self._check and not self._typed:
             return tr("type a command · digit or enter: choose · esc: close")
         if not self._typed:
             return tr("type to search · digit or enter: choose · esc: close")
@@ -167,7 +172,13 @@ class Chooser(Modal[str]):
 
     def _choose(self, place: int) -> None:
         if place < len(self._options) and self._options[place].possible:
-            self.dismiss(self._options[place].value)
+            try:
+                if self._check and self._options[place] not in self._all:
+                    self._check(self._options[place].value)
+            except RaftlabError as error:
+                self.refresh_lines(str(error))
+            else:
+                self.dismiss(self._options[place].value)
         elif place < len(self._options):
             self.refresh_lines(tr("You can't choose this now: {option}", option=self._options[place].label.strip()))
         else:
@@ -190,7 +201,7 @@ class Chooser(Modal[str]):
         self._typed = text
         words = text.casefold().split()
         self._options = [option for option in self._all if all(word in _words_of(option) for word in words)]
-        if self._takes_text and words and all(it.value != text for it in self._options):
+        if self._check and words and all(it.value != text for it in self._options):
             self._options.insert(0, Option(typed(text).strip(), text))
         # Without a filter, the cursor stays on its option. Otherwise it goes to an exact match, or to the top.
         exact = (place for place, it in enumerate(self._options) if it.label.casefold().split() == words)
@@ -205,13 +216,15 @@ class Chooser(Modal[str]):
     def _press(self, event: events.Key) -> bool:
         """Choose an option, or add a letter to the filter. Return False if the key is for one of the bindings."""
         letter, names = event.character, [it.value for it in self._all]
-        is_text = self._takes_text and self._typed and event.is_printable  # A command can have any character.
+        is_text = self._check and self._typed and event.is_printable  # A command can have any character.
         if letter is None or not (letter.isalnum() or letter in " -'=" or is_text):
             return False
         if not self._typed and letter in _DIGITS:
             self._choose(self._digits.index(letter) if letter in self._digits else len(self._options))
         elif not self._typed and letter in names and all(len(name) == 1 for name in names):
             self._choose(names.index(letter))  # The nodes of Figure 7 have names such as "f".
+        elif not self._has_filter:
+            self.refresh_lines(tr("First choose a row, or close this list."))
         elif not self._options:
             self.app.bell()  # No option matches, so more letters can't help.
         elif self._typed or letter != " ":

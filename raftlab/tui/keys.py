@@ -28,6 +28,9 @@ _ALWAYS: Final = ("q", "?")
 _FOR_HARD_TASKS: Final = ("do('hint')", "do('reset')")
 """In a lesson, the keys of these two actions stay in the line, even if other keys must disappear."""
 
+_CHANGES: Final = ("ask_for(", "open_menu(")
+"""The actions that change a cluster begin like this."""
+
 _DISPLAY: Final = {
     "right": "→", "left": "←", "up": "↑", "down": "↓", "question_mark": "?", "slash": "/", "colon": ":", "plus": "+",
     "minus": "-", "left_square_bracket": "[", "right_square_bracket": "]", "pageup": "PgUp", "pagedown": "PgDn",
@@ -94,6 +97,7 @@ class KeyLine(Cells):
     With `is_tight`, the keys are closer together, and closer to the right edge.
     If the line has `short_labels` and some keys don't fit, it uses these labels and becomes tight.
     If that isn't enough, it gives up its `savings`, one by one. But the first key always stays.
+    If the widget is two lines high, the keys that change the cluster get the upper line.
     """
 
     def __init__(self, *, id: str | None = None, is_tight: bool = False) -> None:
@@ -103,7 +107,7 @@ class KeyLine(Cells):
         self.short_labels: dict[str, str] = {}
         self.savings: tuple[tuple[str, Literal["key", "label"]], ...] = ()  # Each pair begins with an action.
         self._status = ""
-        self._columns: dict[range, str] = {}  # A click in these columns runs this action.
+        self._places: dict[tuple[range, int], str] = {}  # A click in these columns of this line runs this action.
 
     def on_mount(self) -> None:
         self.app.screen_change_signal.subscribe(self, lambda _: self.redraw())
@@ -123,8 +127,8 @@ class KeyLine(Cells):
                     yield binding
 
     async def on_click(self, event: events.Click) -> None:
-        for columns, action in self._columns.items():
-            if event.x in columns and self.screen.is_active:
+        for (columns, y), action in self._places.items():
+            if event.x in columns and event.y == y and self.screen.is_active:
                 owner = self.app if action == "keys" else self.screen
                 await self.app.run_action(action, owner)
 
@@ -132,7 +136,9 @@ class KeyLine(Cells):
         theme = self.word_colours
         canvas = self.blank(theme.panel if self.is_shaded else theme.ground)
         gap, margin = (2, 0) if self.is_tight else (3, 1)
-        keys = list(self._labelled())
+        keys, bottom = list(self._labelled()), canvas.height - 1
+        upper = _fitting([it for it in keys if bottom and it.action.startswith(_CHANGES)], canvas.width - margin, gap)
+        keys = [it for it in keys if it not in upper]
         if self.short_labels and _fitting(keys, canvas.width - margin, gap) != keys:
             keys = [it._replace(label=self.short_labels.get(it.label, it.label)) for it in keys]
             gap, margin = 2, (0 if self._status else -2)  # The last key needs no gap after it.
@@ -149,14 +155,16 @@ class KeyLine(Cells):
         ranked = sorted(others, key=lambda it: it.action not in _FOR_HARD_TASKS)
         kept = _fitting(ranked, room - last_width - margin, gap)
         visible = [*(it for it in others if it in kept), *last]
-        x, self._columns = 1, {}
-        for key in visible:
-            canvas.text(x, 0, key.name, theme.ink, "", BOLD)
-            canvas.text(x + cell_len(key.name) + 1, 0, key.label, theme.muted)
-            self._columns[range(x, x + key.width)] = key.action
-            x += key.width + gap
+        self._places = {}
+        for y, line in ((0, upper), (bottom, visible)):
+            x = 1
+            for key in line:
+                canvas.text(x, y, key.name, theme.ink, "", BOLD)
+                canvas.text(x + cell_len(key.name) + 1, y, key.label, theme.muted)
+                self._places[range(x, x + key.width), y] = key.action
+                x += key.width + gap
         if status:
-            canvas.text(canvas.width - cell_len(status) - 1, 0, status, theme.ink)
+            canvas.text(canvas.width - cell_len(status) - 1, bottom, status, theme.ink)
         return canvas
 
     def _labelled(self) -> Iterator[_Key]:

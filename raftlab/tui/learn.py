@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
 
+from raftlab.core.commands import Propose
 from raftlab.core.errors import LessonError, RaftlabError
 from raftlab.core.widths import cells
-from raftlab.language import sentences, tr
+from raftlab.language import sentences, tr, typed
 from raftlab.session.lesson.controls import LessonControls
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.lesson.show import LessonShow
@@ -27,6 +28,7 @@ from raftlab.tui.lesson_keys import (
     first_keys,
     is_crowded,
     is_possible,
+    key_rows,
     label_of,
     why_refused,
 )
@@ -60,7 +62,8 @@ BESIDE: Final = Size(124, 28)
 NAME_WIDTH: Final = 12
 """The title line needs this many cells for the name raftlab and the gaps."""
 _RELOAD_EVERY_S: Final = 0.5
-_USE_DIGITS: Final = tr("Type your answer in digits. To see the solution, press `s` twice in a row.")
+_USE_DIGITS: Final = tr("Type your answer in digits.")
+_ASK_AGAIN: Final = tr("Do you want to see the solution? Then press `s` again.")
 
 
 class LearnScreen(Acting):
@@ -136,6 +139,7 @@ class LearnScreen(Acting):
         """Redraw the text, the pictures, the title and the keys."""
         if not is_open(self):
             return
+        self._keys.styles.height = key_rows(self)
         self.text.show()
         self.pictures.arrange()
         if self.play.progress.notice not in ("", self._notice):
@@ -183,7 +187,7 @@ class LearnScreen(Acting):
         wants_number = self.controls.asks and self.play.asks_number and self.play.step.kind != "order"
         if name == "solve" and wants_number and not self._may_solve:  # Perhaps the learner is typing "six".
             self._may_solve = True
-            self.refused(_USE_DIGITS)
+            self.refused(_ASK_AGAIN)
             return
         self.pause.end()
         self._is_held = False
@@ -324,7 +328,10 @@ class LearnScreen(Acting):
     # -- the board ----------------------------------------------------------------------------------------
 
     def on_key(self, event: events.Key) -> None:
-        self._may_solve &= event.key == "s"
+        if self._may_solve and event.key != "s":
+            self._may_solve = False
+            if self.controls.message == _ASK_AGAIN:
+                self.refused(_USE_DIGITS)
         if event.key in ("space", "comma") and self.controls.typed and self.is_active:
             self.controls.typed = self.play.step.type_key(self.controls.typed, " ")
             self.update_views()
@@ -369,6 +376,9 @@ class LearnScreen(Acting):
 
     def give(self, command: AnyCommand) -> None:
         self._act(lambda: self.controls.give(command))
+
+    def check_text(self, text: str) -> None:
+        self.controls.check(Propose(typed(text)))
 
     def menus(self) -> Menus:
         self.hold()

@@ -20,6 +20,7 @@ _MORE_COMMANDS: Final = tuple(it.word for name, it in ACTIONS.items() if name no
 """These commands have no key of their own. The key `m` works if the current step allows one of them."""
 MOST_COMMANDS: Final = 4
 """If a task allows more commands, the last line of a small terminal has no room for all their keys."""
+_HIGH: Final = 28
 SHORT_LABELS: Final = {
     tr("check my answer"): tr_as("key", "check"),
     tr("show the solution"): tr_as("key", "solution"),
@@ -61,6 +62,11 @@ LESSON_KEYS: list[BindingType] = [
 def is_crowded(screen: LearnScreen) -> bool:
     """Return whether the last line has no room for the keys of all commands that the step allows."""
     return not screen.beside and len(screen.play.allowed) > MOST_COMMANDS
+
+
+def key_rows(screen: LearnScreen) -> int:
+    """Return how many lines the keys get. If the window is high enough, a task with many commands gets two lines."""
+    return 2 if is_crowded(screen) and not screen.controls.on_board and screen.size.height >= _HIGH else 1
 
 
 def first_keys(screen: LearnScreen) -> list[Binding]:

@@ -6,13 +6,15 @@ from typing import TYPE_CHECKING, Final
 
 from textual.content import Content
 
+from raftlab.core.widths import cells
 from raftlab.language import tr
-from raftlab.scene.cells.places import HALF_WIDTH, fits_half_width, roomiest_height
+from raftlab.scene.cells.places import MARGIN, fits_half_width, roomiest_height
 from raftlab.scene.sheet import Sheet
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
 
 if TYPE_CHECKING:
+    from raftlab.scene.scene import Scene
     from raftlab.tui.learn import LearnScreen
 
 LEAST_PICTURE: Final = 13
@@ -42,11 +44,11 @@ class LessonPictures:
 
     @property
     def are_side_by_side(self) -> bool:
-        """Whether a small window shows both clusters of a question or a result. An animation needs the full width."""
+        """Whether a small window shows both clusters. An animation or an open task needs the full width."""
         screen, players = self._screen, self._screen.show.players
-        has_room = screen.text.with_picture and not screen.beside and screen.size.width >= 2 * HALF_WIDTH
-        compares = len(players) == 2 and (screen.controls.asks or screen.play.verdict is not None)
-        fits = (fits_half_width(it.scene().after) for it in players)
+        has_room = screen.text.with_picture and not screen.beside
+        compares = len(players) == 2 and not screen.controls.allowed
+        fits = (_fits(it.scene(), screen.size.width // 2) for it in players)
         return has_room and compares and not screen.show.is_playing and all(fits)
 
     @property
@@ -122,3 +124,9 @@ class LessonPictures:
                 scene = screen.show.labelled_scene(cluster) if self._has_labels else players[cluster].scene()
                 view.styles.max_height = roomiest_height(scene.after) if has_tables else None
                 view.show(scene)
+
+
+def _fits(scene: Scene, width: int) -> bool:
+    """Return whether a still scene fits into `width` columns. Without a reason, its sentence can use two lines."""
+    room = (width - 2 * MARGIN) * (1 if scene.reason else 2)
+    return cells(scene.sentence) <= room and not scene.flying and fits_half_width(scene.after, width)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.language import tr
 from raftlab.scene.cells.places import fewest_lines
+from raftlab.tui.lesson_keys import key_rows
 from raftlab.tui.lesson_pictures import LEAST_PICTURE
 from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.task import step_parts
@@ -92,8 +93,8 @@ class LessonText:
         if screen.show.is_playing and not self.wants_picture:
             self.wants_picture = None  # The learner must see the animation, so forget the choice of the text.
         width = _WIDTH_BESIDE if screen.beside else screen.size.width
-        # The title and the keys each need a line. Beside the picture, raftlab.tcss also puts a margin above the text.
-        height = screen.size.height - (3 if screen.beside else 2)
+        # The title and the keys need lines. Beside the picture, raftlab.tcss also puts a margin above the text.
+        height = screen.size.height - (2 if screen.beside else 1) - key_rows(screen)
         lines_alone = height - len(screen.pictures.tables().rows)
         lines_below = lines_alone - LEAST_PICTURE - (1 if screen.pictures.are_two else 0)  # 1 for a title
         parts = spaced = step_parts(screen.controls)

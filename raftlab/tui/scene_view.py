@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.cells import CellDrawing
-from raftlab.scene.cells.places import HALF_WIDTH, LEAST_WIDTH, fewest_lines, fits_half_width
+from raftlab.scene.cells.places import LEAST_WIDTH, fewest_lines, fits_half_width
 from raftlab.tui.cells import Cells
 from raftlab.tui.playing import Clock
 from raftlab.tui.terminal import Size
@@ -54,7 +54,7 @@ class SceneView(Cells):
             return None
         self._scene = scene
         width, height = self.size
-        least_width = HALF_WIDTH if fits_half_width(scene.after) and not scene.flying else LEAST.width
-        if width < least_width or height < min(LEAST.height, fewest_lines(scene.after)):
+        is_wide_enough = width >= LEAST.width or (fits_half_width(scene.after, width) and not scene.flying)
+        if not is_wide_enough or height < min(LEAST.height, fewest_lines(scene.after)):
             return self.blank()
         return CellDrawing(width, height, self.theme_colours, self.colours, ascii=self.ascii).draw(scene)

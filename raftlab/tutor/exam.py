@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from math import ceil
 from typing import Final, Literal
 
 from msgspec import Struct
 
 from raftlab.core.errors import LessonError
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.sheet import Box, Look, Sheet
 from raftlab.tutor.course import Entry, course, lesson_entry
 from raftlab.tutor.lesson import Lesson
@@ -23,6 +24,8 @@ MARKS: Final[dict[Mark, str]] = {
     "shown": tr("asked for the solution"),
     "open": tr("not answered"),
 }
+_GOOD_PERCENT: Final = 60
+_VERY_GOOD_PERCENT: Final = 80
 
 
 class Question(Struct, frozen=True):
@@ -62,11 +65,11 @@ def by_lesson(asked: list[Question]) -> dict[str, list[Question]]:
 
 
 def where_to_learn(name: str) -> str:
-    """Return a sentence such as "You learn this in lesson 3: Log replication"."""
+    """Return a sentence such as "This question is about lesson 3: Log replication"."""
     with suppress(LessonError):
         if entry := lesson_entry(name):
-            return tr("You learn this in lesson {number}: {title}", number=entry.number, title=entry.title)
-    return tr("You learn this in lesson {name}", name=name)
+            return tr("This question is about lesson {number}: {title}", number=entry.number, title=entry.title)
+    return tr("This question is about lesson {name}", name=name)
 
 
 def _title(name: str, entries: dict[str, Entry]) -> str:
@@ -82,6 +85,16 @@ def _entries() -> dict[str, Entry]:
     return {}
 
 
+def _judgement(asked: list[Question]) -> str:
+    """Return how good the result is, or "" if the learner hasn't finished the exam."""
+    right, good = sum(it.mark == "right" for it in asked), ceil(len(asked) * _GOOD_PERCENT / 100)
+    if any(it.mark == "open" for it in asked):
+        return ""
+    if right * 100 >= len(asked) * _VERY_GOOD_PERCENT:
+        return tr("That is very good.")
+    return tr("That is good.") if right >= good else tr("A good result is {count} or more.", count=good)
+
+
 def result_sheet(lesson: Lesson, record: LessonRecord) -> Sheet:
     """Return the exam's result as a table, with a row for each lesson."""
     asked = questions(lesson, record)
@@ -90,7 +103,7 @@ def result_sheet(lesson: Lesson, record: LessonRecord) -> Sheet:
         boxes = [Box(f"{it.number:>2}", "filled" if it.mark == "right" else "dashed", 1) for it in own]
         look: Look = "muted" if all(it.mark == "right" for it in own) else "strong"
         rows.append((Box(title, look), Box(score(own), look), Box(tr_as("score", "questions"), "muted"), *boxes))
-    advice = tr("Each box is a question. If a box is dashed, repeat that lesson.")
+    advice = sentences(_judgement(asked), tr("If a box is dashed, repeat that lesson."))
     return Sheet(
         tr("You got {score} questions right at the first try, without a hint.", score=score(asked)), advice, tuple(rows)
     )

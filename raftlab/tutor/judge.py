@@ -42,8 +42,9 @@ class Verdict(Struct, frozen=True):
 class Judge:
     """A judge decides whether the learner has solved one step.
 
-    `tries` counts the wrong tries, and `hints_shown` counts the hints. `solution_shown` means that the learner asked
-    for the solution before the step was done. `chosen` is the last answer. `verdict` is None until the judge decides.
+    `tries` counts the wrong tries, and `hints_shown` has the indices of the hints that the learner has seen.
+    `solution_shown` means that the learner asked for the solution before the step was done.
+    `chosen` is the last answer. `verdict` is None until the judge decides.
     `open` means that the judge is checking the goal, so the next event or a deadline can bring a verdict.
     """
 
@@ -51,7 +52,7 @@ class Judge:
         self.step = step
         self.words = words
         self.tries = 0
-        self.hints_shown = 0
+        self.hints_shown: list[int] = []
         self.solution_shown = False
         self.open = False
         self.chosen: str | None = None
@@ -167,17 +168,10 @@ class Judge:
         if self.step.goal is None:
             self._decide()
 
-    def hint(self) -> str | None:
-        """Return the next hint, or None if there are no more."""
-        if self.hints_shown >= len(self.words.hints):
-            return None
-        self.hints_shown += 1
-        return self.words.hints[self.hints_shown - 1]
-
     @property
     def credit(self) -> int:
         """Return the finished step's points, from 0 to FULL_CREDIT. A step with nothing to solve earns no points."""
         if not self.step.solution or self.solution_shown:
             return 0
         is_right = self.verdict is not None and self.verdict.right
-        return max(1, FULL_CREDIT - self.tries - self.hints_shown) if is_right else 1
+        return max(1, FULL_CREDIT - self.tries - len(self.hints_shown)) if is_right else 1

@@ -160,7 +160,7 @@ class StepFields:
         queries = {}
         for name, value in (reader.pairs() if reader.is_mapping else {focus: reader}).items():
             if name in self.show:
-                queries[name] = self._query(value, name)
+                queries[name] = self.query(value, name)
             else:
                 (value.key or value).wrong(
                     tr(
@@ -177,7 +177,8 @@ class StepFields:
         """Return the cluster or board that the key `in` names, or else the one in focus."""
         return fields["in"].choice(self.show) if "in" in fields else self.focus
 
-    def _query(self, reader: Reader, cluster: str) -> Query:
+    def query(self, reader: Reader, cluster: str) -> Query:
+        """Read a query about the cluster or board with this name."""
         try:
             query = Query(reader.text(), nodes=self._clusters[cluster].nodes if cluster in self._clusters else ())
         except QueryError as error:

@@ -234,8 +234,8 @@
   new: and any(self._holding.values())
   why: A goal of two clusters is met as soon as it holds in one of them.
 - file: raftlab/tutor/judge.py
-  old: return max(1, FULL_CREDIT - self.tries - self.hints_shown) if is_right else 1
-  new: return max(0, FULL_CREDIT - self.tries - self.hints_shown) if is_right else 1
+  old: return max(1, FULL_CREDIT - self.tries - len(self.hints_shown)) if is_right else 1
+  new: return max(0, FULL_CREDIT - self.tries - len(self.hints_shown)) if is_right else 1
   why: A step that is solved after three or more hints and wrong tries earns nothing (or the 1 point that should always remain is lost).
 - file: raftlab/tutor/step_fields.py
   old: queries[name] = self._query(value, name)

@@ -949,7 +949,7 @@ def test_a_slow_request_waits_for_the_second_command_of_a_task() -> None:
 
 def test_a_slow_request_arrives_if_the_learner_lets_time_pass() -> None:
     show = course_step("uses", "token")
-    show.do(Propose("file=bob"))
+    show.do(Propose("if token==2 then file=bob"))
     told(show)
     assert show.stops_early
 

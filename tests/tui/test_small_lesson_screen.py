@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.commands import Partition, Restart, SetTimer
+from raftlab.core.commands import Crash, Partition, Propose, Restart, SetTimer
 from raftlab.scene.cells.canvas import CROWN
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tui.cells import REVERSE
@@ -12,7 +12,7 @@ from raftlab.tui.learn import LearnScreen
 from raftlab.tui.task import step_parts
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
-from tests.tui.screens import SMALL, picture_on, showing, words_in, words_on
+from tests.tui.screens import SMALL, given, picture_on, showing, words_in, words_on
 from tests.tui.test_task_keys import screen_at
 
 
@@ -390,7 +390,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
         ("snapshots", 3, "", "node …entry 3 4"),
         ("why-logs", 5, "c 1 p enter n", "n2 leads now. Send your value again."),
         ("quorum-math", 4, "slash 4 5 enter c 1 p enter n", "has at least 3 nodes. enter next step"),
-        ("odd-node-sizing", 1, "enter n", "3 of 4 confirmed"),
+        ("odd-node-sizing", 1, "enter n", "3 of 4 nodes have confirmed"),
         ("disks", 4, "c 2 r 1", "You can't choose this now: ♛ n1"),
         ("disks", 3, "", "disk of n2: term 1 voted for n1"),
     ],
@@ -622,3 +622,108 @@ async def test_a_typed_command_keeps_all_its_characters() -> None:
         await pilot.press("p", *"x=x+1", "enter")
 
     assert screen.play.session.state().nodes["n1"].log.tail(1)[0].text == "x=x+1"
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "keys", "words", "count"),
+    [
+        ("odd-node-sizing", 1, "", "x=1", 7),
+        ("odd-node-sizing", 1, "enter n", "commits x=2", 2),
+        ("odd-node-sizing", 5, "1 enter n", "round trip: 160 ms", 3),
+        ("partition-recovery", 7, "", "t1 x=1", 10),
+    ],
+)
+async def test_100_columns_show_both_clusters(lesson: str, step: int, keys: str, words: str, count: int) -> None:
+    async with showing(lambda: screen_at(lesson, step), (100, 30)) as (app, pilot):
+        await pilot.press(*keys.split())
+
+        assert picture_on(app).count(words) == count
+
+
+async def test_30_lines_have_room_for_the_labels_of_all_keys() -> None:
+    screen = screen_at("vote-rule", 2)
+    async with showing(lambda: screen, (100, 30)) as (app, pilot):
+        await pilot.press("h", "h", "h")
+        upper, lower = words_in(app, "#keys").splitlines()
+        assert "e election" in upper
+        assert all(it in lower for it in ("t retry", "s show the solution", "b back", "q quit", "? keys"))
+
+        await pilot.click("#keys", offset=(lower.index("b back"), 1))
+        assert screen.play.index == 0
+
+
+@pytest.mark.parametrize("first", ["p", "p2"])
+async def test_you_can_correct_an_unknown_command(first: str) -> None:
+    screen = screen_at("exactly-once", 6)
+    async with showing(lambda: screen, SMALL) as (_, pilot):
+        await pilot.press(*first, "y", "enter")
+        assert not screen.is_active
+
+        await pilot.press(*"=3", "enter")
+
+    assert screen.play.session.state().nodes["n1"].log.tail(1)[0].text == "y=3"
+
+
+async def test_a_list_of_nodes_takes_a_digit_after_a_wrong_key() -> None:
+    screen = screen_at("vote-rule", 2)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press("c", "x")
+        assert "First choose a row" in words_on(app)
+
+        await pilot.press("3")
+        assert given(app)[-1] == Crash("n3")
+
+
+async def test_the_screen_asks_for_a_second_s_only_while_it_would_show_the_solution() -> None:
+    async with showing(lambda: screen_at("final-exam", 25)) as (app, pilot):
+        await pilot.press("s")
+        assert "press s again" in " ".join(words_on(app).split())
+
+        await pilot.press("i", "x")
+        assert "press s again" not in " ".join(words_on(app).split())
+        assert "Type your answer in digits." in words_on(app)
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "done", "hint"),
+    [
+        ("figure-7", 4, 0, "Only a leader"),
+        ("figure-7", 4, 3, "Cut f off"),
+        ("figure-7", 4, 4, "send a request"),
+        ("disks", 4, 0, "second vote"),
+        ("disks", 4, 3, "start its election"),
+        ("etcd-from-zero", 7, 2, "empty space"),
+    ],
+)
+def test_a_hint_is_about_something_that_is_not_done_yet(lesson: str, step: int, done: int, hint: str) -> None:
+    play = screen_at(lesson, step).play
+    play.follow(play.step.solution[:done])
+
+    assert hint in str(play.hint())
+
+
+def test_a_new_try_offers_the_hints_that_the_last_try_has_skipped() -> None:
+    play = screen_at("figure-7", 4).play
+    play.follow(play.step.solution[:4])
+    play.hint()
+    assert play.hints_left == 0
+
+    play.reset()
+    assert "Only a leader" in str(play.hint())
+
+
+def test_you_can_still_empty_the_database_after_the_alarm_has_come_back_twice() -> None:
+    play = screen_at("etcd-from-zero", 7).play
+    for move in ("disarm", "put", "disarm", "put", "del", "compact", "defrag", "disarm", "put"):
+        play.move(move)
+
+    assert play.passed
+
+
+def test_a_write_before_the_new_token_fails_before_the_late_request_arrives() -> None:
+    play = screen_at("uses", 9).play
+    play.do(Propose("file=bob"))
+    play.let_pass(1_000_000)
+
+    assert play.verdict is not None
+    assert play.verdict.name == "unprotected"

@@ -38,7 +38,8 @@ def test_a_lesson_lets_the_learner_act_and_ends_with_exam_questions(name: str) -
 
     assert 7 <= len(lesson.steps) <= 13
     assert any(isinstance(step, ActStep) for step in lesson.steps)
-    assert all(len({it.leads_to for it in step.wrong} - {"not-yet"}) >= 2 for step in lesson.steps if step.allow)
+    tasks = (step for step in lesson.steps if step.allow and step.id != "quota")  # There, no mistake ends the try.
+    assert all(len({it.leads_to for it in step.wrong} - {"not-yet"}) >= 2 for step in tasks)
     exam = [step for step in lesson.steps if not isinstance(step, ReadStep)][-2:]  # a summary can follow
     assert any(step.id.startswith("exam-") for step in exam)
 

@@ -164,7 +164,7 @@ def test_the_reply_to_an_answer_opens_only_the_lesson_that_it_names(monkeypatch:
     monkeypatch.setattr(course, "_our_course", course._read_course)  # Another test may have filled the cache.
     monkeypatch.setattr(course, "open_lesson", lambda name: names.append(name) or opened(name))
 
-    assert where_to_learn("final-exam") == "You learn this in lesson 25: Final exam"
+    assert where_to_learn("final-exam") == "This question is about lesson 25: Final exam"
     assert names == ["final-exam"]
 
 
@@ -286,3 +286,15 @@ def test_the_exam_asks_when_a_lease_ends() -> None:
     sent_ms = sorted(int(row[1].text.split()[0]) for row in it.boards[-1].sheet().rows[1:])
 
     assert it.answer(f"{sent_ms[-2] + 300}").right, "the leader and two followers are a majority"
+
+
+@pytest.mark.parametrize(
+    ("right", "answered", "start"),
+    [(18, 22, "That is very good."), (17, 22, "That is good."), (14, 22, "That is good."),
+     (13, 22, "A good result is 14 or more."), (13, 21, "If a box")],
+)  # fmt: skip
+def test_a_finished_exam_says_how_good_the_result_is(right: int, answered: int, start: str) -> None:
+    lesson, _ = open_lesson("final-exam")
+    tries = {step.id: FirstTry("1", number < right) for number, step in enumerate(lesson.exam[:answered])}
+
+    assert result_sheet(lesson, LessonRecord(first_tries=tries)).reason.startswith(start)

@@ -54,4 +54,4 @@ def test_a_text_to_read_asks_nothing() -> None:
 
     with pytest.raises(CommandError, match="this step asks no question"):
         judge.answer("2")
-    assert (judge.done, judge.credit, judge.hint()) == (True, 0, None)
+    assert (judge.done, judge.credit) == (True, 0)

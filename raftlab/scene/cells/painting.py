@@ -37,7 +37,7 @@ class Painting:
     def paint(self, without: Collection[str] = ()) -> None:
         """Paint the picture, except the nodes in `without`. The caller paints those nodes while they move."""
         paint_columns(self)
-        if not self.shows_only_terms:
+        if self.places.bar and not self.shows_only_terms:
             paint_bars(self)
         self._cuts()
         for row in self.picture.rows:

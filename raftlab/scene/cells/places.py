@@ -20,6 +20,8 @@ MARGIN: Final = 2
 LEAST_WIDTH: Final = 60
 """A narrower picture has no room for entries and messages."""
 HALF_WIDTH: Final = 40
+_HALF_LOG_X: Final = 19
+"""In half of the width, the nodes and the margins need this many columns."""
 BAR: Final = 28
 """A majority bar normally has this width, even with 9 voters. So "more than half" always looks about the same."""
 LEAST_BAR: Final = 19
@@ -95,9 +97,11 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     from_bar, entry_count, entry_width = _share_room(picture, room, is_narrow=is_narrow)
     leader_x -= from_bar
     message_room = min(MOST_MESSAGE_ROOM, room + from_bar - entry_count * entry_width + 1)
-    if width < LEAST_WIDTH and fits_half_width(picture):
-        from_bar, message_room, flat = BAR - LEAST_BAR, 1, True  # Two clusters side by side must have the same shapes.
-        leader_x = MARGIN + (LEAST_BAR + gap if picture.bars else 0)
+    if width < LEAST_WIDTH and fits_half_width(picture, width):
+        bar = LEAST_BAR if picture.bars and _has_room_for_bars(picture) else 0
+        from_bar, message_room, flat = BAR - bar, 1, True  # Two clusters side by side must have the same shapes.
+        leader_x, entry_width = MARGIN + (bar + gap if bar else 0), _half_entry_width(picture)
+        entry_count = max(1, len({it.index for row in picture.rows for it in row.log}))
     follower_x = leader_x + leader_width + 1 + message_room
     high_spacing = None if flat else _high_spacing(picture, height)
     ys, cuts = _row_and_cut_lines(picture, high_spacing or _flat_spacing(picture, height))
@@ -118,10 +122,22 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     )
 
 
-def fits_half_width(picture: Picture) -> bool:
-    """Return whether a still picture fits into `HALF_WIDTH`: it has only nodes, labels, and short bars."""
-    has_more = picture.client or picture.cuts or picture.broken or any(len(it.voters) > 3 for it in picture.bars)
-    return not (has_more or any(row.log or row.snapshot or row.last for row in picture.rows))
+def fits_half_width(picture: Picture, width: int) -> bool:
+    """Return whether a still picture fits into `width` columns, if it leaves no room for messages."""
+    if picture.client or picture.broken or any(row.snapshot or row.last for row in picture.rows):
+        return False
+    entries = len({it.index for row in picture.rows for it in row.log})
+    label = max((cells(row.group) for row in picture.rows), default=0) if entries else 0
+    return width >= HALF_WIDTH and _HALF_LOG_X + entries * _half_entry_width(picture) + label <= width
+
+
+def _half_entry_width(picture: Picture) -> int:
+    return max(5, picture.longest + 2) + (0 if picture.without_terms else 4)
+
+
+def _has_room_for_bars(picture: Picture) -> bool:
+    """Return whether a picture of half the width shows its bars. The logs matter more."""
+    return not any(row.log for row in picture.rows) and all(len(it.voters) <= 3 for it in picture.bars)
 
 
 def fewest_lines(picture: Picture) -> int:

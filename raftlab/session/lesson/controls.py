@@ -403,12 +403,15 @@ class LessonControls:
         with self._attempt():
             self.show.move(move)
 
+    def check(self, command: AnyCommand) -> None:
+        """Raise a CommandError if the nodes don't know a client's command. A lesson without values takes any text."""
+        if any(it.kind in ("values", "keys") for step in self.play.lesson.steps for it in step.tables):
+            refuse_unknown(command)
+
     def give(self, command: AnyCommand) -> None:
         """Give a command to the cluster in focus."""
         with self._attempt():
-            tables = (it for step in self.play.lesson.steps for it in step.tables)
-            if any(it.kind in ("values", "keys") for it in tables):  # In other lessons, any text will do.
-                refuse_unknown(command)
+            self.check(command)
             self.show.hold()
             before = self.play.session.lanes[self.play.session.focus].position
             self.show.do(command)

@@ -175,7 +175,7 @@ class LessonPlay:
     @property
     def hints_shown(self) -> tuple[str, ...]:
         """Return the hints that the learner has asked for."""
-        return self._words.hints[: self._current.judge.hints_shown]
+        return tuple(self._words.hints[it] for it in self._current.judge.hints_shown)
 
     @property
     def solution_shown(self) -> bool:
@@ -193,7 +193,16 @@ class LessonPlay:
 
     @property
     def hints_left(self) -> int:
-        return len(self._words.hints) - self._current.judge.hints_shown
+        return len(self._next_hints())
+
+    def _next_hints(self) -> list[int]:
+        """Return the indices of the unseen hints, without the hints about things that this try has already done."""
+        left = set(range(len(self._words.hints))).difference(self._current.judge.hints_shown)
+        on_board = self.step.focus == self.step.board
+        for index, query in enumerate(self.step.skip_hints if self.verdict is None else ()):
+            if query.holds_with(self.boards[-1].facts()) if on_board else query.holds(self.session.state()):
+                left.discard(index)
+        return sorted(left)
 
     @property
     def verdict(self) -> Verdict | None:
@@ -365,10 +374,12 @@ class LessonPlay:
 
     def hint(self) -> str | None:
         """Return the next hint, or None if there are no more. After the step is done, a hint costs no points."""
-        hint = self._current.judge.hint()
-        if hint and self.step.taught_in:
+        if not (left := self._next_hints()):
+            return None
+        self._current.judge.hints_shown.append(left[0])
+        if self.step.taught_in:
             self.progress.note_hint(self.lesson.name, self.step.id)
-        return hint
+        return self._words.hints[left[0]]
 
     def show_solution(self) -> None:
         """Show the solution. This try then earns no points, but the points from earlier tries stay."""

@@ -40,7 +40,7 @@ class LessonRecorder:
             self._progress.note_try(name, step.id, FirstTry(answer, answer == step.answer))
         if judge.done:
             played.result_saved = True
-            record = StepRecord(judge.tries, judge.hints_shown, judge.solution_shown, judge.credit)
+            record = StepRecord(judge.tries, len(judge.hints_shown), judge.solution_shown, judge.credit)
             self._progress.finish_step(name, step.id, record)
 
     def save_end(self) -> None:

@@ -57,7 +57,7 @@ class ActStep(LessonStep, frozen=True, kw_only=True):
     right_title = tr("Done.")
     wrong_title = tr("Not yet.")
     required = ("allow", "goal", "hints", "solution", "wrong")
-    optional = ("holds-for", "within", "offer", "menu", "parameters", "experiment", "tested-by", "fail")
+    optional = ("holds-for", "within", "offer", "menu", "parameters", "experiment", "tested-by", "fail", "skip-hints")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -65,6 +65,7 @@ class ActStep(LessonStep, frozen=True, kw_only=True):
         wrong = fields.wrong_paths("wrong", (*(fail.name for fail in fails), LATE, NOT_YET))
         parameters = fields["parameters"].items() if "parameters" in fields else ()
         tests = fields["tested-by"].items() if "tested-by" in fields else ()
+        skips = fields["skip-hints"].items() if "skip-hints" in fields else ()
         allow = tuple(item.choice(fields.commands) for item in fields["allow"].items())
         if not allow:
             fields["allow"].wrong(tr("a task needs at least one command, such as [crash]"))
@@ -79,6 +80,7 @@ class ActStep(LessonStep, frozen=True, kw_only=True):
             "experiment": "experiment" in fields and fields["experiment"].boolean(),
             "tested_by": tuple(item.choice(fields.commands) for item in tests),
             "hints": fields["hints"].integer(1, 9),
+            "skip_hints": tuple(fields.query(item, fields.focus) for item in skips),
             "solution": fields.actions("solution"),
             "wrong": wrong,
         }

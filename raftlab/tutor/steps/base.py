@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.scenario import StoryLine
     from raftlab.scene.tables import Table
+    from raftlab.trace.query import Query
     from raftlab.tutor.lesson import Action, Goal
     from raftlab.tutor.step_fields import StepFields
 
@@ -74,6 +75,7 @@ class LessonStep(Struct, frozen=True, kw_only=True):
     offer: tuple[str, ...] = ()
     menu: tuple[str, ...] = ()  # A student can choose these commands. Normally, they are the same as in `offer`.
     hints: int = 0
+    skip_hints: tuple[Query, ...] = ()  # While a query is true, the learner doesn't need the hint at the same place.
     taught_in: str = ""
     solution: tuple[Action, ...] = ()
     wrong: tuple[WrongPath, ...] = ()
