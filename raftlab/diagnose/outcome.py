@@ -103,7 +103,7 @@ def _connection_after_refusals(case: Case) -> Sign | None:
         return None
     for node in {it.node for it in case.signs}:
         refusals = [it for it in case.signs if it.node == node]
-        after_us = max(refusals[0].at_us, *map(_surely_wrong_us, refusals))
+        after_us = max(refusals[0].at_us, *map(surely_wrong_us, refusals))
         connection = history.first_about("connected", case.node, after_us + 1, by=node)
         if not connection or history.final_stop(node):
             return None
@@ -200,10 +200,10 @@ def _repair(case: Case) -> CaseOutcome | None:
 def _last_trouble_us(case: Case) -> int:
     """Return the last time at which the trouble was surely still there."""
     files_go_on = case.history.end_us > case.last.at_us + REPORT_DELAY
-    return max(_surely_wrong_us(it) if files_go_on else it.at_us for it in case.signs)
+    return max(surely_wrong_us(it) if files_go_on else it.at_us for it in case.signs)
 
 
-def _surely_wrong_us(sign: Sign) -> int:
+def surely_wrong_us(sign: Sign) -> int:
     """Return when the error of this sign was surely real. Nodes can repeat an old error for a while after a repair."""
     return sign.at_us - REPORT_DELAY if REPEATS_OLD_ERRORS.match(sign.logged.text) else sign.at_us
 
@@ -243,7 +243,7 @@ def _start_before_other_trouble(case: Case) -> list[Sign]:
     history, node = case.history, case.node
     # If other nodes complain about the node, then the node's own complaints are about other trouble.
     signs = [it for it in case.signs if it.peer == node or case.first.peer != node]
-    last_us = max(map(_surely_wrong_us, signs))
+    last_us = max(map(surely_wrong_us, signs))
     starts = history.all("started", node, max(case.first.at_us, last_us) + 1) if node else []
     follows = history.all("follows", node, starts[0].at_us, starts[-1].at_us) if len(starts) > 1 else []
     return starts[:1] if any(it.peer != node for it in follows) else []

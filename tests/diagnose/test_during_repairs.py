@@ -22,7 +22,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "all-start-behind-a-proxy", "quiet-old-cluster", "wal-end-cut-34", "one-way-and-pause" (without the file of n1),
 "added-again-then-alone", "restored-then-others-killed", "alone-removed-restarted",
 "alone-then-adds-a-voter", "alone-with-full-database", "restored-then-old-leader-stops", "two-behind-a-proxy",
-"restored-beside-silent-nodes", "second-node-starts-as-new",
+"restored-beside-silent-nodes", "second-node-starts-as-new", "certificates-swapped-slowly",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -176,6 +176,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("restored-beside-silent-nodes", "first: Check whether both clusters still run", "nobody can write"),
         ("two-behind-a-proxy", "first: Look for `HTTP_PROXY`", "whether the cause is n2 or the network"),
         ("restored-in-turn", "n1 and n2 started from a restored snapshot", "both clusters"),
+        ("certificates-swapped-slowly", "didn't allow the usage `clientAuth`", "could not load its certificate"),
+        ("certificates-swapped-slowly", "n1 seems to be the leader", "can't serve clients"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

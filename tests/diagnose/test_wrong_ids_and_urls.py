@@ -67,7 +67,7 @@ def test_the_final_state_comes_after_the_earlier_periods(render: Callable[[Diagn
         "sent an answer to PreVote",
         "sent an answer to RequestVote for term 2",
         " s ago, n",
-        "raftlab no longer knows n1's commit index and log end, which is normal with log files",
+        "Log files don't list every entry, so n1's last entry is unknown from here on",
     ],
 )
 def test_the_debugger_says_what_the_files_leave_open(words: str) -> None:

@@ -11,6 +11,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory
 from raftlab.diagnose.names import SignName
+from raftlab.diagnose.outcome import surely_wrong_us
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, SLACK
 
 
@@ -75,9 +76,10 @@ def outlasts_a_renewal(case: Case) -> bool:
     """Check that the error lasts. During a renewal, the key and the certificate don't match for a moment."""
     # Nodes retry all the time, so their errors would go on. A client can fail once, and never try again.
     is_between_nodes = all(it.peer or "peer endpoint" in it.logged.text for it in case.signs)  # not translated
-    is_short = case.last.at_us < case.first.at_us + (2 * SLACK if is_between_nodes else SLACK)
+    last_us = max(map(surely_wrong_us, case.signs))
+    is_short = last_us < case.first.at_us + (2 * SLACK if is_between_nodes else SLACK)
     until_us = case.history.end_us if is_between_nodes else case.last.at_us + SLACK
-    return not (is_short and case.history.first("connected", case.node, case.last.at_us, until_us))
+    return not (is_short and case.history.first("connected", case.node, last_us, until_us))
 
 
 def is_rejected_often(case: Case) -> bool:

@@ -13,7 +13,7 @@ from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.outcome import empty_vote
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import SAME_TROUBLE, SECOND, SLACK, START_TIME
+from raftlab.diagnose.windows import EVER, MOMENT, SAME_TROUBLE, SECOND, SLACK, START_TIME
 
 _PUBLISH_TIMEOUT: Final = 30 * SECOND
 """After a start, etcd first sends a request of its own ("publish"). We wait this long for its timeout."""
@@ -176,6 +176,10 @@ def find_failed_first_request(case: Case) -> bool:
     if not (follows and failures) or (follows.term != start.term and len(failures) < OFTEN):
         return False  # A change of the leader can explain a failure, but not a series.
     failed = failures[0]
+    timeout = re.search(r"publish-timeout: `?(\d+)s", failed.logged.text)
+    retry_us = failed.at_us + int(timeout[1]) * SECOND + MOMENT if timeout else EVER
+    if len(failures) == 1 and retry_us < history.last_us[node] and not history.first("down", node, start.at_us):
+        return False  # etcd repeats the request. The second attempt has succeeded.
     if any(history.about(it, node, start.at_us, failed.at_us) for it in ("wrong-id", "snapshot-fails")):
         return False  # The ID of another node or a missing snapshot explains the failed request.
     if history.first("snapshot-slow", follows.peer, start.at_us, start.at_us + _SLOW_SNAPSHOT):

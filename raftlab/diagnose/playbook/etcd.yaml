@@ -1135,7 +1135,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?!other_error}Set `--{in_ms}` to a number of milliseconds without a unit, and start {node}."
     - text: "{?!other_error}Put the file `{tls_file}` back, or correct the TLS flag that names it. Then start {node}."
       reason: The TLS flags end with `cert-file`, `key-file` or `ca-file`. In a container, also check the mount. Don't delete any data.
-    - text: "{?!other_error}Check whether {node}'s machine has the address `{address}`. If this address should be there, repair the network, and start {node}."
+    - text: "{?!other_error}Check whether the machine of {node} has the address `{address}`. If this address should be there, repair the network, and start {node}."
       command: ip -brief address
       starts: [node]
       reason: "If the address is wrong, correct `--listen-peer-urls`, `--listen-client-urls` or `--listen-metrics-urls`, and start {node}. If the machine has a new address, also correct the node's advertised URLs, and run `etcdctl member update`. If this command times out, try to get the old addresses back. Don't delete any data."

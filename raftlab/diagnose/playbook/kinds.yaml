@@ -1704,7 +1704,9 @@ heartbeat-late:
   when: [find_delay_that_matters]
   unless: [any]
   headline: "{node} sent a heartbeat too late. Perhaps its CPU or its disk was overloaded."
-  effect: "{node} first reports this at {first.time}."
+  effect:
+    - "{?!new_leader}{node} first reports this at {first.time}. A late heartbeat explains only a short delay. If clients got errors for a longer time, also look for another cause."
+    - "{node} first reports this at {first.time}."
   steps: *late-steps
 send-buffer-full:
   unless: [any]

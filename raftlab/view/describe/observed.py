@@ -55,7 +55,7 @@ def _observed(event: e.NodeObserved) -> str:
     unknown = ""
     if {*event.unknown} == {"commit", "applied", "last_index", "last_term"}:  # This is common, so keep it short.
         unknown = tr(
-            "raftlab no longer knows {node}'s commit index and log end, which is normal with log files", node=event.node
+            "Log files don't list every entry, so {node}'s last entry is unknown from here on", node=event.node
         )
     elif event.unknown:
         fields = listed(_NAMES.get(name, name) for name in event.unknown)
