@@ -136,10 +136,9 @@ def lesson_parts(name: str) -> list[Part]:
     """
     from raftlab.boards.result import Result
     from raftlab.scene.lecture.slides import SlideShow
-    from raftlab.session.lesson.details import add_slide_details
     from raftlab.session.lesson.play import LessonPlay
     from raftlab.session.lesson.slide_texts import paragraphs, plain
-    from raftlab.session.lesson.slides import solve_on_slides
+    from raftlab.session.lesson.slides import add_slide_details, solve_on_slides
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress
 

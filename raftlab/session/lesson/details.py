@@ -23,7 +23,6 @@ from raftlab.scene.details.nodes import (
     with_voter_roles,
     without_pale_nodes,
 )
-from raftlab.scene.lecture.details import without_covered_groups
 from raftlab.scene.show import Show
 from raftlab.scene.story.explanations.lessons import explain_late_votes, explain_results, name_old_candidates
 
@@ -82,13 +81,6 @@ def add_details(
         show.add_detail(with_check)
         if not show.has_bar_or_client():
             show.add_detail(lambda act, *_: act.changed(lambda it: replace(it, has_rows_only=True)))
-
-
-def add_slide_details(lesson: Lesson, step: LessonStep, show: Show) -> None:
-    """Give the effects of a teacher's action the look of the step's slides."""
-    add_details(lesson, step, show)
-    show.add_detail(without_pale_nodes)
-    show.add_detail(lambda act, beat, _: without_covered_groups(act) if beat.is_about("down.term") else act)
 
 
 def check_and_entry(sent: MessageSent) -> str:

@@ -26,6 +26,7 @@ from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import Question
 from raftlab.scene.story.beat_families import Deletion
+from raftlab.session.lesson.details import add_details
 from raftlab.session.lesson.outlook import Outcome, outcome
 from raftlab.session.lesson.show import LessonShow
 from raftlab.session.lesson.shown_position import result_position
@@ -36,8 +37,11 @@ from raftlab.tutor.lesson import Give
 from raftlab.view.markdown import blocks
 
 if TYPE_CHECKING:
+    from raftlab.scene.show import Show
+    from raftlab.scene.story.beat import Beat
     from raftlab.session.lesson.play import LessonPlay
     from raftlab.trace import Timeline
+    from raftlab.tutor.lesson import Lesson
     from raftlab.tutor.steps import LessonStep
 
 _BOLD_WORDS: Final = 5
@@ -249,12 +253,24 @@ def _with_caption(page: Slide, sentence: str, reason: str = "") -> Slide:
     return replace(page, sheet=replace(page.sheet, sentence=sentence, reason=reason))
 
 
+def add_slide_details(lesson: Lesson, step: LessonStep, show: Show) -> None:
+    """Give the effects of a teacher's action the look of the step's slides."""
+    add_details(lesson, step, show)
+    show.add_detail(lambda act, beat, _: _with_slide_look(act, beat))
+
+
+def _with_slide_look(act: Act, beat: Beat) -> Act:
+    """Return the act without pale nodes, because a hall has no legend. Remove the labels that an arrow would cross."""
+    act = act.changed(Picture.without_pale_nodes)
+    return without_covered_groups(act) if beat.is_about("down.term") else act
+
+
 def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     """Return the slide for one beat of a cluster, with the step's tables."""
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
     pictured = min(result_position(story, number), lane.position)  # A later beat can show the rest of a node's step.
-    act = story.act(number).changed(Picture.without_pale_nodes)  # A hall has no legend that explains them.
+    act = _with_slide_look(story.act(number), beat)
     # The picture shows the commit indices.
     tables = tuple(it for it in tables_for(play, cluster) if it.kind != "commits")
     has_room = len(show.players) == 1 and not show.board and len(act.end.columns) <= COLUMNS
@@ -265,8 +281,6 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
         act = with_check_answer(replace(act, flights=tuple(replace(it, stays=True) for it in act.flights)))
     elif play.step.is_task and play.verdict is not None and has_needless_bars(beat, lane.state()):
         act = act.changed(lambda it: replace(it, bars=()))
-    elif beat.is_about("down.term"):  # This arrow passes through the place of the labels.
-        act = without_covered_groups(act)
     slide = Slide(
         Sheet(beat.sentence, beat.reason, act=act), title, moment, lead_in=story.lead_in(number), tables=tables
     )
