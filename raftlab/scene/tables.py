@@ -141,11 +141,11 @@ def _voters(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
             lists, near = groups(config_of(cluster, name)), set(reached(cluster, name))
             names = [" ".join(voters) for _, voters in lists]
             shares = [share_of(len(near & set(voters)), len(voters)) for _, voters in lists]
-            counts = tr("its voters: {voters}", voters=names[0])
-            reaches = tr("it reaches {share} voters", share=shares[0])
+            counts = tr("uses the list ({voters})", voters=names[0])
+            reaches = tr("reaches {share} voters", share=shares[0])
             if len(lists) == 2:
-                counts = tr("voters: old {old}, new {new}", old=names[0], new=names[1])
-                reaches = tr("it reaches {old} old, {new} new", old=shares[0], new=shares[1])
+                counts = tr("uses old ({old}) + new ({new})", old=names[0], new=names[1])
+                reaches = tr("reaches {old} old, {new} new", old=shares[0], new=shares[1])
             yield Box(counts, "strong"), Box(reaches)
 
 

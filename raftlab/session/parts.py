@@ -138,7 +138,7 @@ def lesson_parts(name: str) -> list[Part]:
     from raftlab.scene.lecture.slides import SlideShow
     from raftlab.session.lesson.play import LessonPlay
     from raftlab.session.lesson.slide_texts import paragraphs, plain
-    from raftlab.session.lesson.slides import add_slide_details, solve_on_slides
+    from raftlab.session.lesson.slides import add_slide_details, solve_on_slides, whole_answer
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress
 
@@ -151,8 +151,7 @@ def lesson_parts(name: str) -> list[Part]:
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title
         # The slides show the situation. So the teacher's notes have what comes after it.
-        questions = [it.question for it in slides if it.question and it.question.because]
-        texts = [it.because for it in questions] + [it.options[it.right] for it in questions if it.options]
+        texts = [whole_answer(it.question) for it in slides if it.question and it.question.because]
         notes = "\n\n".join((sentences(*texts), *paragraphs(play.words.steps[play.step.id].right))).strip()
         # Leave out a step that shows the learner's result, because a lecture has no learner.
         if not any(isinstance(it, Result) for it in play.boards):

@@ -24,10 +24,10 @@ def with_trips(picture: Picture, table: Rows) -> Picture:
 
 @lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
 def with_timers(picture: Picture, table: Rows) -> Picture:
-    """Return the picture with the timers of a table."""
+    """Return the picture with the timers of a table. A timer takes the place of a node's remark."""
     bars = _time_bars(table)
     rows = (
-        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=False, is_dim=False)
+        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=False, is_dim=False, remark="")
         if (bar := bars.get(row.name)) and row.role != "leader" and row.status == "up"
         else row
         for row in picture.rows

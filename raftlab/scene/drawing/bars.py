@@ -84,8 +84,8 @@ def _bars_at_left(layout: Layout) -> list[Shape]:
     height = 84.0 if apart >= 210 and not is_tight else 56.0
     for rank, place in enumerate(order):
         bar = bars[place]
-        if layout.has_rivals and bar.has_votes and sum(it.node == bar.node for it in bars) > 1:
-            # Two bars can't both be beside their node, so name the node.
+        if layout.has_rivals and bar.has_votes and bar.label and len(bars) > 1:
+            # A label between two bars could belong to either of them, so name the node.
             bar = replace(bar, label=tr("{node}: {quotation}", node=bar.node, quotation=bar.label))
         above = middles[order[rank - 1]] if rank else -inf
         title = bar.title if middles[place] - above >= 250 and not is_tight else ""

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.language import tr
+from raftlab.scene.acts.messages import HEARTBEAT
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.drawing.layout import SMALLEST, Curve
 from raftlab.scene.drawing.parts import (
@@ -53,6 +54,8 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
         x, lines = way.end_x - 40, [layout.cut_y(it) for it in layout.picture.cuts]
         y = min(lines, key=lambda it: abs(it - way.start_y), default=(way.start_y + way.end_y) / 2)
         return Curve(way.start_x, way.start_y, x, way.start_y, x, way.start_y, x, y)
+    if _waits_at_follower(flight, way):  # The arrows bend early, so that they pass left of the other boxes.
+        return way._replace(out_x=way.start_x, in_x=way.start_x - 40)
     if not flight.is_paired:
         return way
     side, down = copysign(1, way.out_x - way.start_x), copysign(1, way.end_y - way.start_y)
@@ -66,6 +69,11 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
     return way._replace(
         start_y=way.start_y + shift, out_y=way.out_y + shift, in_y=way.in_y + shift, end_y=way.end_y + shift
     )
+
+
+def _waits_at_follower(flight: Flight, way: Curve) -> bool:
+    """Return whether a message is a leader's heartbeat that stays in the picture."""
+    return flight.stays and flight.text == HEARTBEAT and not flight.is_paired and way.start_x < way.end_x
 
 
 def trail_colour(flight: Flight, theme: Theme) -> str:
@@ -101,6 +109,8 @@ def draw_flying(layout: Layout, flying: Flying) -> tuple[Box | None, list[Shape]
         back = 20 if way.in_x > way.end_x else -20
         x = way.end_x - copysign(layout.places.message_gap - 10, back)
         trail = arrow_shapes(key, way._replace(end_x=x + back), (x, way.end_y), back, colour)
+        if _waits_at_follower(flight, way):  # The box goes all the way into the follower's row.
+            flying = replace(flying, progress=min(1, flying.progress / STAYS_AT))
     else:
         trail = [Path(key, 0.85 if flight.back else 0.5, points_of(way, flying.progress), colour, 6)]
     if flight.is_slow and way.start_x < way.end_x:  # Without an arrow's head, the message could be an answer.

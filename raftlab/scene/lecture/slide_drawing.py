@@ -14,7 +14,7 @@ from raftlab.scene.drawing.frames import Drawing, Frame
 from raftlab.scene.drawing.options import draw_options, draw_options_below, options_top
 from raftlab.scene.drawing.painting import Painting
 from raftlab.scene.lecture.slides import SlideScene
-from raftlab.scene.measure import size_to_fit, width_of, wrapped
+from raftlab.scene.measure import LEAST_SENTENCE, size_to_fit, width_of, wrapped
 from raftlab.scene.picture import COLUMNS
 from raftlab.scene.places import GAP, MARGIN, TEXT_WIDTH, WIDTH, narrow, wide
 from raftlab.scene.shapes import Box, Circle, Shape, Text, moved
@@ -231,7 +231,8 @@ class SlideDrawing(Drawing):
 
     def _words(self, slide: Slide, text: Sequence[str]) -> tuple[list[Shape], float]:
         """Return the shapes of a slide's text and titles, and the y at which they end."""
-        found, y = list[Shape](), 144.0 if text and not slide.question else 188.0
+        is_one_line = size_to_fit(slide.sheet.sentence, 60, TEXT_WIDTH, bold=True) >= LEAST_SENTENCE
+        found, y = list[Shape](), 144.0 if text and is_one_line and not slide.question else 188.0
         is_alone = not (slide.sheet.act or slide.sheet.rows or slide.clusters or slide.question)
         is_large = is_alone and sum(len(wrapped(it, 44, TEXT_WIDTH)) + 0.6 for it in text) < 15  # 15 large lines fit.
         most, gap = (44, 30) if is_large else (38, 10)

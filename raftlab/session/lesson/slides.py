@@ -91,14 +91,17 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
         slides[task.last_slide] = Slide(Sheet(slides[task.last_slide].sheet.sentence, rows=rows), is_still=True)
     page = _page(show)
     if question:
-        return slides + _answer(play, page, _without_options(question) if run else question), task
+        if run:  # After a run, the options would push the nodes aside.
+            question = replace(question, options=(), because=whole_answer(question))
+        return slides + _answer(play, page, question), task
     return slides + _text_slides(page, words.right, title=title), task
 
 
 def _task_slides(page: Slide, goal: str, step: LessonStep) -> list[Slide]:
     """Return the slide with a task's goal. If the task offers commands, the hall votes, and then sees our choice."""
     if len(step.offer) <= 1:
-        return [_with_caption(page, goal)]
+        sent = [tr("A client will send `{command}`.", command=it) for it in step.offer if it in _proposed(step)]
+        return [_with_caption(page, it) for it in (goal, *sent)]
     right = next((step.offer.index(it) for it in _proposed(step) if it in step.offer), 0)
     vote = Question(tuple(f"`{it}`" for it in step.offer), right, is_answered_later=True)
     chosen = _chosen_commands(step)
@@ -118,11 +121,11 @@ def _question(play: LessonPlay) -> Question:
     return Question(options, right, answer, is_answered_later=True)
 
 
-def _without_options(question: Question) -> Question:
-    """Put the right option into the answer's sentence. After a run, the options would push the nodes aside."""
+def whole_answer(question: Question) -> str:
+    """Return the sentence with the answer to a question. If the question has options, quote the right one."""
     if not question.options:
-        return question
-    return replace(question, options=(), because=sentences(question.because, question.options[question.right]))
+        return question.because
+    return tr("The answer is {letter}: “{text}”", letter=LETTERS[question.right], text=question.options[question.right])
 
 
 def _answer(play: LessonPlay, page: Slide, question: Question) -> list[Slide]:

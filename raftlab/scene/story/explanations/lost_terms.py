@@ -180,6 +180,8 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     ]
     if not counts:
         return beats
+    if len(counts) > 2:  # Nobody could read so many numbers in one line, and the picture has them.
+        counts = [tr("This election has {count} candidates.", count=len(counts))]
     reason = sentences(*counts, _why_nobody_wins(timeline, term, end))
     lost = Beat("custom", end, timeline.time_of(end), sentence, reason, term=term)
     lost.wording.without_term = tr("Nobody wins this election.")
