@@ -1082,7 +1082,7 @@ def test_the_task_about_a_safe_command_shows_only_the_old_value_and_the_learners
     assert [it.text for it in show.players[0].scene().after.rows[0].log] == ["x=1", "x=2", "x=2"]
 
 
-@pytest.mark.parametrize(("name", "step"), [("disks", 2), ("figure-8", 6), ("partition-recovery", 6)])
+@pytest.mark.parametrize(("name", "step"), [("disks", 2), ("figure-8", 7), ("partition-recovery", 6)])
 def test_a_later_lesson_tells_a_commit_in_one_beat(name: str, step: int) -> None:
     show = at(name, step)
     show.solve()
@@ -1163,10 +1163,11 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
     assert [row[3].text for row in show.tables()] == [f"entries: {count} of 1" for count in (1, 0)]
 
 
-def test_the_hard_question_about_figure_8_ends_with_the_logs_that_its_answer_explains() -> None:
-    rows = last_scenes("figure-8", 8)[0].after.rows
+def test_the_hard_question_about_figure_8_shows_the_deletions_that_its_answer_explains() -> None:
+    rows = last_scenes("figure-8", 9)[0].after.rows
 
-    assert [(len(it.log), it.role == "leader") for it in rows[2:]] == [(4, False), (3, False), (3, True)]
+    assert [[cell.term for cell in it.log] for it in rows] == [[1, 1, 3]] * 5
+    assert any("deleted" in it for it in pictures("figure-8", 9))
 
 
 def test_joint_consensus_labels_the_voters_of_each_list() -> None:
@@ -1381,7 +1382,7 @@ def test_a_removed_node_keeps_its_label_when_it_starts_an_election() -> None:
     show.finish()
 
     for picture in (before, show.players[0].scene().after):
-        assert [row.group for row in picture.rows] == ["removed, unaware"] * 2 + ["", "", ""]
+        assert [row.group for row in picture.rows] == ["removed, not told"] * 2 + ["", "", ""]
 
 
 @pytest.mark.parametrize(("step", "shows_term"), [(6, False), (7, True)])
@@ -1446,7 +1447,7 @@ def test_a_vote_that_is_still_on_its_way_gets_a_label() -> None:
 
 
 def test_the_bar_of_a_commit_counts_the_entry_of_the_leaders_term() -> None:
-    picture = last_scenes("figure-8", 7)[0].after
+    picture = last_scenes("figure-8", 8)[0].after
 
     assert (picture.lit, picture.bars[0].term) == (3, 4)
 
@@ -1672,7 +1673,7 @@ def test_a_page_of_a_board_stays_until_people_have_read_its_second_sentence() ->
 
 
 def test_figure_8_has_no_test_of_the_new_entry_if_n5_restarts_first() -> None:
-    show = at("figure-8", 6)
+    show = at("figure-8", 7)
 
     show.do(Restart("n5"))
     show.play.conclude()

@@ -139,6 +139,7 @@ def test_only_these_sentences_of_the_lessons_are_left_out() -> None:
         'On a small screen, "term 1" becomes `t1`.',
         'On a small screen, "term 1" becomes `t1` or `1`.',
         "On a small screen, the label can be `joint`.",
+        'On a small screen, its label is `(n4)`: the brackets mean "no vote".',
         "On a small screen, the log shows only the part after `then`, with a ✓ if the condition was true.",
     }
 
@@ -333,7 +334,7 @@ def test_a_slide_shows_each_price_in_its_row_and_no_commit_before_the_majority()
 def test_a_teachers_notes_have_the_answer_and_its_reason() -> None:
     notes = next(it for it in parts_of("log-replication") if it.name == "wrong-term").notes
 
-    assert re.match(r"The answer is \w\. It refuses the message\.\n\nn5's entry 4 is from another term", notes)
+    assert re.match(r"The answer is \w: “It refuses the message\.”\n\nn5's entry 4 is from another term", notes)
 
 
 def test_the_situation_stays_while_the_class_votes() -> None:
@@ -507,7 +508,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
     ("lesson", "step", "sentence", "words"),
     [
         ("exactly-once", "again", "n2 commits", "n3 hasn't heard of the commit yet"),
-        ("exactly-once", "session", "The answer is B.", "request number `#1`"),
+        ("exactly-once", "session", "The answer is B:", "request number `#1`"),
         ("exactly-once", "session", "Alice repeats request #1", "#1 term 1 add x 1"),
         ("exactly-once", "session", "So the node doesn't run", "the node's list already has `#1`"),
         ("exactly-once", "safe-command", "Goal:", "`if x==2 then x=2`"),
@@ -1098,7 +1099,7 @@ def test_a_hall_hears_about_a_surprise_before_the_teachers_try(lesson: str, step
     assert any(words in f"{it.sentence} {it.reason}" for it in it.player.show.sheets[: it.part.task.last_slide])
 
 
-@pytest.mark.parametrize(("step", "rule"), [("one-majority", "any 3 of 5"), ("two-candidates", "only 2 of 3 old")])
+@pytest.mark.parametrize(("step", "rule"), [("one-majority", "any 3 of 5"), ("two-candidates", "any 3 of 5")])
 def test_a_vote_shows_the_wrong_rule_that_it_is_about(step: str, rule: str) -> None:
     show = step_of("joint-consensus", step).player.show
 
@@ -1223,15 +1224,15 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("figure-8", "save", "protect", "Wait for its commit."),
         ("figure-8", "empty-entry", "no-op", "calls the empty entry"),
         ("figure-8", "empty-entry", "n1 sends an empty entry", "a dash"),
-        ("joint-consensus", "two-candidates", "both win term 2?", "n1 and n4 both start"),
+        ("joint-consensus", "two-candidates", "both win term 3?", "n1 and n4 both start"),
         ("joint-consensus", "old-list", "a leader waits", "After the commit of"),
         ("joint-consensus", "one-majority", "Which side", "no connection"),
         ("joint-consensus", "one-majority", "Which side", "With the wrong rule"),
-        ("joint-consensus", "two-candidates", "both win term 2?", "n1, n2, n3"),
-        ("joint-consensus", "two-candidates", "In real Raft", "a majority of each list"),
+        ("joint-consensus", "two-candidates", "both win term 3?", "The new list is n3, n4, n5"),
+        ("joint-consensus", "two-candidates", "With the real rule", "only n3 voted for n1"),
         ("joint-consensus", "empty-node", "n3 is down", "n4 hasn't joined"),
         ("figure-8", "save", "protect", "`y=4`"),
-        ("figure-8", "on-four-of-five", "The answer is", "The answer is C. No:"),
+        ("figure-8", "on-four-of-five", "The answer is", "The answer is C: “No:"),
         ("figure-8", "votes-came-first", "n5 could erase it", "Why didn't the vote rule"),
     ],
 )
@@ -1279,11 +1280,68 @@ def test_a_new_leader_sends_its_empty_entry_on_a_slide_of_its_own() -> None:
     assert [[it.state for it in row.log[1:]] for row in slide.sheet.act.end.rows[1:]] == [["waiting"] * 2] * 4
 
 
-def test_the_table_of_two_candidates_shows_their_voters_only_after_the_question() -> None:
+def test_the_two_leaders_of_one_term_get_their_crowns_only_after_the_question() -> None:
     slides = slides_of("joint-consensus", "two-candidates")
     asked = next(it for it in slides if it.question)
 
-    assert [any(row[-1].text.endswith(" n1") for row in it.sheet.rows) for it in (asked, slides[-1])] == [False, True]
+    leaders = [[(row.name, row.term) for row in it.sheet.act.end.rows if row.has_crown] for it in (asked, slides[-1])]
+    assert leaders == [[], [("n1", 3), ("n4", 3)]]
+
+
+def test_the_wrong_commit_rule_loses_a_committed_entry() -> None:
+    captions = [f"{it.sheet.sentence} {it.sheet.reason}" for it in slides_of("figure-8", "commit-anyway")]
+
+    assert "n2, n3 and n4 delete `x=2`. But a leader had committed it." in captions
+
+
+def test_the_rule_of_figure_8_is_golden() -> None:
+    (rule,) = (it.sheet.sentence for it in slides_of("figure-8", "on-four-of-five") if it.is_bold)
+
+    assert rule.endswith("the leader's own term.")
+
+
+def test_a_solution_names_the_only_offered_command_before_its_commit() -> None:
+    last = step_of("figure-8", "save").part.task.last_slide
+
+    found = [it.sheet.sentence for it in slides_of("figure-8", "save")[last + 1 : last + 3]]
+    assert found == ["A client will send `y=4`.", "n1 commits `y=4`."]
+
+
+def test_a_slide_names_no_label_that_only_a_small_screen_has() -> None:
+    assert not any("(n4)" in it.sheet.sentence + it.sheet.reason for it in slides_of("joint-consensus", "empty-node"))
+
+
+def test_each_heartbeat_waits_in_the_row_of_its_follower() -> None:
+    it = step_of("elections", "heartbeats")
+    it.player.go_to_end()
+
+    found = texts(it.view())
+    boxes, timers = (sorted(it.y for it in found if it.text.startswith(word)) for word in ("heartbeat", "timer:"))
+    assert boxes == pytest.approx(timers, abs=4)
+
+
+def nobody_wins_after(step: str, *actions: tuple[str, int]) -> LectureScreen:
+    """Press each action's keys, and go to a beat of its effects. Return the next picture in which nobody wins."""
+    it = step_of("elections", step)
+    for keys, beat in actions:
+        for key in keys.split():
+            it.press(key)
+        it.player.go(beat)
+    it.player.go(next(at for at, beat in enumerate(it.player.show.beats) if "Nobody wins" in beat.sentence))
+    return it.view()
+
+
+def test_in_a_network_with_four_parts_each_count_of_votes_names_its_candidate() -> None:
+    shown = words_on(nobody_wins_after("two-candidates", ("1 /", 0), ("5 /", 4), ("2 /", 0)))
+
+    assert re.findall(r"(n\d): (\d) of 5 votes", shown) == [("n1", "1"), ("n2", "1"), ("n3", "2"), ("n5", "1")]
+    assert "This election has 4 candidates. Nobody has enough votes." in shown
+
+
+def test_a_label_of_a_vote_does_not_cover_a_timer() -> None:
+    found = texts(nobody_wins_after("heartbeats", ("/ 1 2 enter", 2), ("/ 3 enter", 0)))
+
+    assert [(a.text, b.text) for a, b in combinations(found, 2) if covers(a, b)] == []
 
 
 @pytest.mark.parametrize("name", ["elections", "figure-8", "joint-consensus"])
@@ -1317,14 +1375,17 @@ def test_the_election_with_two_candidates_shows_no_timers_and_names_none() -> No
 def test_each_row_of_the_two_endings_is_one_ending() -> None:
     rows = slides_of("figure-8", "summary")[0].sheet.rows
 
-    assert [it[0].text for it in rows] == ["a majority has", "only the old entry", "both entries"]
+    assert [" ".join(it.text for it in row if it.text) for row in rows] == [
+        "If a majority has only term 2: x=2 then n5 can win.",
+        "If a majority has term 2: x=2 term 4: y=4 then n5 can't win.",
+    ]
 
 
 @pytest.mark.parametrize(
     ("lesson", "words", "is_golden"),
     [
         ("joint-consensus", "any 3 of the 5 nodes", False),
-        ("joint-consensus", "Make n3 write", False),
+        ("joint-consensus", "Cut the network in another", False),
         ("joint-consensus", "In real Raft, both candidates", True),
         ("cost", "grows linearly", False),
     ],
@@ -1366,7 +1427,7 @@ def test_the_label_of_the_lessons_own_solution_stays_in_its_part() -> None:
 
     it.press("pagedown")
 
-    assert (it.part.name, it.view().label) == ("votes-came-first", "")
+    assert (it.part.name, it.view().label) == ("commit-anyway", "")
 
 
 def test_the_next_part_follows_a_solved_try_if_the_task_has_no_explanation() -> None:

@@ -63,8 +63,8 @@ def words(show: LessonShow) -> str:
         (
             "voters: [n1, n2]",
             "{partition: [[n1], [n2, n3]]}, {members: [n1, n2]}",
-            "n1 voters: old n1 n2 n3, new n1 n2 it reaches 1 of 3 old, 1 of 2 new "
-            "n2 its voters: n1 n2 n3 it reaches 2 of 3",
+            "n1 uses old (n1 n2 n3) + new (n1 n2) reaches 1 of 3 old, 1 of 2 new "
+            "n2 uses the list (n1 n2 n3) reaches 2 of 3",
         ),
         (
             "hears: [n1, n2, n3]",
@@ -179,8 +179,8 @@ def watched(lesson: str, step: str) -> LessonShow:
     [
         ("reads", "old-answer", "entry.commit", "Alice x=2 → n2 no answer yet"),
         ("reads", "old-answer", "read.ask", "Bob read x → n1 no answer yet"),
-        ("joint-consensus", "swap", "conf.joint", "voters: old n1 n2 n3, new n3 n4 n5"),
-        ("joint-consensus", "swap", "conf.new", "voters: old n1 n2 n3, new n3 n4 n5"),
+        ("joint-consensus", "swap", "conf.joint", "uses old (n1 n2 n3) + new (n3 n4 n5)"),
+        ("joint-consensus", "swap", "conf.new", "uses old (n1 n2 n3) + new (n3 n4 n5)"),
     ],
 )
 def test_a_table_shows_the_first_picture_of_a_beat(lesson: str, step: str, kind: str, expected: str) -> None:

@@ -771,7 +771,7 @@ def test_two_candidates_behind_a_partition_keep_the_bar_that_lacks_votes() -> No
     shapes = Drawing(DARK).painting(show.act([beat.kind for beat in show.beats].index("elect.split")).end).shapes()
 
     labels = [shape.text for shape in shapes if shape.key.startswith("bar") and shape.key.endswith("label")]
-    assert labels == ["0 of 3 old voters"] * 2
+    assert labels == ["n4: 0 of 3 old voters", "n5: 0 of 3 old voters"]
 
 
 def test_a_split_vote_names_the_nodes_that_refuse_because_of_their_logs() -> None:

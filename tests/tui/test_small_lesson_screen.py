@@ -101,11 +101,11 @@ async def test_a_short_table_stays_visible_above_a_long_text() -> None:
 
 async def test_a_restarted_node_shows_its_old_list_of_voters_and_becomes_a_second_leader() -> None:
     async with showing(lambda: screen_at("single-server-changes", 6), SMALL) as (app, pilot):
-        assert "n2 its voters: n1 n2 n3 n4 n5" in " ".join(words_on(app).split())
+        assert "n2 uses the list (n1 n2 n3 n4 n5)" in " ".join(words_on(app).split())
 
         await pilot.press("2", "enter", "n")
 
-        assert "n2 its voters: n1 n2 n3 it reaches 2 of 3" in " ".join(words_on(app).split())
+        assert "n2 uses the list (n1 n2 n3) reaches 2 of 3" in " ".join(words_on(app).split())
         assert "n2 becomes the leader" in words_on(app)
 
 
@@ -376,7 +376,7 @@ async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
     [
         ("why-logs", 1, "enter n", "┆tea=2┆"),
         ("log-replication", 12, "s n", "its old log t1 t1 t1 t1 × t1 × t1"),
-        ("single-server-changes", 5, "s enter enter enter", "n1 its voters: n1 n2 n3 n4"),
+        ("single-server-changes", 5, "s enter enter enter", "n1 uses the list (n1 n2 n3 n4)"),
         ("joint-consensus", 10, "s enter", "reaches 4 of 4 old, 3 of 3 new n2"),
         ("snapshots", 5, "", "· gone"),
         ("joint-consensus", 9, "s n", "(n4)"),
