@@ -14,7 +14,7 @@ from raftlab.scene.colours import mix, term_colour, term_line
 from raftlab.scene.drawing.layout import SMALLEST, Layout
 from raftlab.scene.drawing.parts import draw_ballot, draw_label, inner_edges
 from raftlab.scene.measure import size_to_fit, width_of
-from raftlab.scene.shapes import DASHED, DOTTED, Box, Circle, Path, Shape, Text, faded, moved
+from raftlab.scene.shapes import DASHED, Box, Circle, Path, Shape, Text, faded, moved
 from raftlab.scene.short_names import short_name
 
 if TYPE_CHECKING:
@@ -166,7 +166,7 @@ def _counted_answer(
 
 
 def draw_client(layout: Layout, client: Client) -> list[Shape]:
-    """Draw the client as a person, with a dotted line to its node."""
+    """Draw the client as a person, with a line to its node."""
     theme, places = layout.theme, layout.places
     row = layout.rows[client.node]
     x, y = layout.x(row), layout.y[client.node]
@@ -188,7 +188,7 @@ def draw_client(layout: Layout, client: Client) -> list[Shape]:
     body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
     key = f"client {client.name}"  # not translated
     colour = theme.bad if client.name in layout.picture.marked.clients else theme.muted
-    line = [Path(f"{key} way", 1, way, theme.muted, 4, DOTTED)] if has_line else []
+    line = [Path(f"{key} way", 1, way, theme.muted, 3)] if has_line else []
     shapes: list[Shape] = [
         *line,
         Circle(f"{key} head", 1, 112, y - 24, 16.5, "", theme.ink, 5),

@@ -17,20 +17,18 @@ if TYPE_CHECKING:
 
 
 def draw_deleted(layout: Layout, row: Row, y: float) -> list[Shape]:
-    """If a node has just deleted entries, draw them crossed out, beside the node or below their places.
+    """If a node has just deleted entries, draw them crossed out at the left of the node.
 
-    If there is no room for them, only say how many they are.
+    Without room there, draw them below their places, or only say how many they are.
     """
     every = [cell for name, cell in layout.picture.deleted if name == row.name]
     cells = [cell for cell in every if cell.index in layout.columns]
     if not cells:
         return []
     lowest = layout.picture.rows[-1]
-    # An entry between two rows could belong to either row. So we prefer the place beside the node.
-    is_between_rows = layout.are_rows_close or any(name != lowest.name for name, _ in layout.picture.deleted)
     has_check = layout.picture.check is not None and row is lowest  # A check needs the columns.
     beside = _deleted_beside(layout, row, every, y) or _deleted_beside(layout, row, cells, y)
-    if is_between_rows and not has_check and beside:
+    if beside and not has_check:
         return beside
     if layout.gap < 40:
         return _count_beside(layout, row, len(every), y)
