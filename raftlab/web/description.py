@@ -1,14 +1,15 @@
-"""Describe the picture of a cluster in words, for a screen reader."""
+"""Describe the picture of a cluster in words: all of it for a screen reader, and some labels for a phone."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from itertools import pairwise
 from typing import Final
 
-from raftlab.language import sentences, tr
+from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.drawing.logs import last_terms
 from raftlab.scene.lecture.tickets import ticket_labels
-from raftlab.scene.picture import UNTOLD, WRONG_COMMIT, Picture, Row
+from raftlab.scene.picture import NO, UNTOLD, WRONG_COMMIT, Picture, Row
 from raftlab.scene.reach import share_of
 from raftlab.web.elements import Element, tag
 
@@ -57,6 +58,38 @@ def description(shown: Picture) -> Element:
     if tickets := ticket_labels(shown):
         lines.append(f"{tr('Sold tickets:')} {'; '.join(tickets.values())}")
     return tag("ul.unseen", (tag("li", line) for line in lines))
+
+
+def missing_labels(shown: Picture, drawn: Collection[str]) -> Iterator[str]:
+    """Yield the important labels that a narrow picture has no room for. `drawn` has the keys of its shapes."""
+    if sides := last_terms(shown):
+        one, other = (f"{tr('term {term}', term=term)} ({listed(names)})" for term, names in sides)
+        yield from (tr("The last entries:"), f"{one} {'>' if sides[0] > sides[1] else '<'} {other}")
+    nodes: dict[str, list[str]] = {}  # Nodes with the same label share one line.
+    for name, reason in shown.reasons:
+        if reason != NO and f"{name} refusal text 1" not in drawn:  # not translated
+            nodes.setdefault(reason, []).append(name)
+    for name in (it for it in shown.late_voters if f"{it} late vote" not in drawn):  # not translated
+        nodes.setdefault(tr("yes (late)"), []).append(name)
+    for label, names in nodes.items():
+        yield tr("{node}: {quotation}", node=listed(names), quotation=f"“{label}”")
+    deleted: dict[tuple[str, ...], list[str]] = {}
+    for name in dict(shown.deleted):
+        if f"{name} deleted" not in drawn:  # not translated
+            deleted.setdefault(tuple(str(it.index) for node, it in shown.deleted if node == name), []).append(name)
+    for indices, names in deleted.items():
+        entries = listed(indices) if len(indices) < 3 else f"{indices[0]}–{indices[-1]}"
+        yield tr_count(
+            "{nodes} deleted entry {indices}.", "{nodes} deleted entries {indices}.", len(indices),
+            nodes=listed(names), indices=entries,
+        )  # fmt: skip
+    running = {it.name for it in shown.rows if it.status != "crashed"}
+    links = [f"{one}–{other}" for one, other in shown.on_map if {one, other} <= running]
+    if links and not any(it.startswith("network ") for it in drawn):  # not translated
+        yield tr("{node}: {quotation}", node=tr("links that work"), quotation=", ".join(links))
+    for client in (it for it in shown.clients if f"client {it.name} name" not in drawn):  # not translated
+        name = client.name if client.has_left else tr("{client} at {node}", client=client.name, node=client.node)
+        yield tr("{node}: {quotation}", node=name, quotation=client.words)
 
 
 def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:

@@ -119,6 +119,14 @@ def button(label: str, action: Callable[[], object] | None, *, main: bool = Fals
     return tag("button.button.main" if main else "button.button", marked(label), on_click=action, **attributes)
 
 
+def step_list(count: int, current: int, go: Callable[[int], object], last_open: int) -> Element:
+    """Return a list that covers the marks of the steps on a touch screen, because a finger can't hit one mark."""
+    steps = (
+        tag("option", tr("Step {number}", number=at + 1), value=at, disabled=at > last_open) for at in range(count)
+    )
+    return tag("select.step-list", steps, value=current, on_input=lambda at: go(int(at)), aria_label=tr("Go to a step"))
+
+
 def header(*children: Child) -> Element:
     """Return the top of a page, with the logo."""
     return tag("header", tag("a.logo", tag("img", src="logo-wide.svg", alt="raftlab"), href="#/"), children)

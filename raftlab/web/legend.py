@@ -53,7 +53,7 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
         tr("A **grey crown** marks an old leader. Another node has won a later election."): (Row("n1", "old", term=1),),
         tr(
             "The **boxes** beside a node are the entries of its log. The number above an entry is its index. "
-            "A **dotted line** leads from a node to its log, or shows a network connection."
+            "A **dotted line** leads from a node to its log. A **thin line** is a network connection."
         ): (_FIRST, _SECOND),
         tr(
             "A **filled** entry is committed in the cluster. A follower learns about the commit later, and "

@@ -18,7 +18,7 @@ from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.scene import STAYS_AT, Scene
 from raftlab.scene.sheet import Sheet
 from raftlab.session.player import Player
-from raftlab.web.description import description
+from raftlab.web.description import description, missing_labels
 from raftlab.web.elements import Child, Element, marked, tag
 from raftlab.web.page import Browser
 
@@ -96,6 +96,7 @@ class Stage:
         self.is_tall = False  # If true, a narrow picture gives the room of a second bar to its rows.
         self.zooms = False  # If true, a wide picture is enlarged while all logs are empty.
         self.was_crowded = False  # This stays true once it is set, so the rows don't jump up and down.
+        self.labels: Child = None  # After `view`, this has the labels that a page must show below a phone's picture.
         self._drawings: dict[tuple[bool, Places | Callable[[int], Places]], Drawing] = {}
 
     def view(
@@ -128,6 +129,9 @@ class Stage:
                 label, handler = click
                 marks = {"aria_label": label, "data_tip": label, "aria_pressed": row.name in chosen and "true"}
                 buttons.append(tag("button.node", on_click=handler, id=f"node-{row.name}", style=style, **marks))
+        shapes = drawing.nodes(calm(scene())).still if browser.is_phone else []
+        missing = [tag("p", it) for it in missing_labels(shown, {it.key for it in shapes})] if shapes else []
+        self.labels = bool(missing) and tag("div.labels", missing)
         links = _links(painting, shown, link) if link else None
         lines = tag("svg.links", links, viewBox=" ".join(map(str, area)), aria_hidden="true")
 
@@ -138,7 +142,7 @@ class Stage:
 
     def _fixed_layout(self, shown: Picture, *, is_narrow: bool) -> tuple[Drawing, Area]:
         self.was_crowded |= is_crowded(shown)
-        on_phone = _tall if self.is_tall and len(shown.rows) > 3 and not self.was_crowded else _narrow
+        on_phone = _tall if self.is_tall and not self.was_crowded else _narrow
         layout = on_phone if is_narrow else wide
         drawing = self._drawings.setdefault((self._browser.is_dark, layout), Drawing(self._browser.theme, layout))
         if is_narrow:
@@ -197,7 +201,10 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
 
     The other links are left out, because so many lines would hide the picture.
     """
-    voters = {it.voter for it in shown.arrows()}  # A dotted line would run through the label of a vote.
+    # A visible line would run through a vote, a deleted entry, or the words at the left of a follower.
+    clients = {it.node for it in shown.clients}
+    has_words = any(it.group or it.name in clients for it in shown.rows if it.role == "follower")
+    has_labels = shown.arrows() or shown.deleted or has_words
     for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
         side = shown.rows[start:stop]
         for leader, row in product(side, side):
@@ -210,6 +217,6 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
                     else tr("Cut the link {one} – {other}", one=one, other=other)
                 )
                 action = partial(click, one, other, row.is_cut)
-                kind = "g.cut" if row.is_cut else "g.voter" if other in voters else "g"
+                kind = "g.hidden" if has_labels else "g.cut" if row.is_cut else "g"
                 # The CSS makes one curve wide and invisible, so that it is easy to click.
                 yield tag(kind, tag("title", words), curve, curve, on_click=action)

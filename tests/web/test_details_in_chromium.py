@@ -54,11 +54,31 @@ def test_f5_presents_the_step_that_the_reader_watches(visit):
     assert "#/present/scenario/figure-8?step=3" in page.url
 
 
-def test_no_dotted_link_runs_through_the_label_of_a_vote(visit):
-    page = visit("#/watch/figure-8?step=2", reduced_motion="reduce")
+@pytest.mark.parametrize("step", [2, 20])
+def test_no_link_runs_through_a_vote_or_a_deleted_entry(visit, step):
+    page = visit(f"#/watch/figure-8?step={step}", reduced_motion="reduce")
     page.wait_for_selector(".links path", state="attached")
     colours = page.locator(".links path + path").evaluate_all("all => all.map((it) => getComputedStyle(it).stroke)")
-    assert [it == "rgba(0, 0, 0, 0)" for it in colours] == [True, True, False, False]
+    assert set(colours) == {"rgba(0, 0, 0, 0)"}
+
+
+def test_a_link_does_not_look_like_the_dots_to_a_log(visit):
+    page = visit("#/watch/healthy-cluster?step=99", reduced_motion="reduce")
+    link = page.locator(".links path + path").first
+    assert link.evaluate("it => getComputedStyle(it).strokeDasharray") == "none"
+
+
+def test_on_a_touch_screen_the_marks_of_the_steps_open_a_list(visit):
+    page = visit("#/watch/figure-8", 390, 844, reduced_motion="reduce", has_touch=True)
+    steps = page.get_by_label("Go to a step")
+    assert steps.bounding_box()["height"] >= 44
+
+    steps.focus()
+    steps.select_option(label="Step 20")
+    page.get_by_text("s2 and s3 deleted entry 2.").wait_for()
+    page.locator("#next").tap()
+    page.wait_for_url("**step=21")
+    assert steps.input_value() == "20"
 
 
 def test_a_key_hides_the_lectures_buttons_under_a_resting_mouse(visit):
@@ -598,17 +618,16 @@ def test_on_a_phone_the_game_shows_its_main_button_and_cannot_go_back_from_pictu
     assert page.get_by_text("Previous picture").is_disabled()
 
 
-def test_on_a_phone_a_strip_says_that_more_answers_follow(visit):
-    page = at_step(visit, "figure-8", "empty-entry")
+def test_on_a_phone_a_button_says_that_more_answers_follow(visit):
+    page = at_step(visit, "elections", "exam-lonely-node")
     page.set_viewport_size({"width": 390, "height": 844})
     page.wait_for_selector(".keyless")
-    strip = "getComputedStyle(document.querySelector('.answers'), '::after')"
-    assert "More answers below" in page.evaluate(f"{strip}.content")
 
-    page.locator(".option").last.scroll_into_view_if_needed()
+    page.get_by_role("button", name="See all 3 answers").click(timeout=10_000)
 
-    page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
-    assert page.evaluate(f"{strip}.visibility") == "hidden"
+    page.locator("#more").wait_for(state="hidden")
+    last = page.locator(".option").last.bounding_box()
+    assert last["y"] + last["height"] <= 845
 
 
 def test_on_a_phone_the_list_of_nodes_does_not_cover_the_logs(visit):
@@ -623,7 +642,7 @@ def test_on_a_phone_the_list_of_nodes_does_not_cover_the_logs(visit):
     assert 0 <= picture["y"] <= top - picture["height"]
 
 
-def test_on_a_phone_the_strip_about_answers_does_not_show_below_the_button(visit):
+def test_on_a_phone_only_one_button_leads_to_the_answers(visit):
     page = at_step(visit, "figure-8", "empty-entry")
     page.set_viewport_size({"width": 390, "height": 400})
     page.wait_for_selector(".keyless")
@@ -631,7 +650,7 @@ def test_on_a_phone_the_strip_about_answers_does_not_show_below_the_button(visit
     page.evaluate("scrollTo(0, 0); new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
 
     assert page.locator("#to-task").is_visible()
-    assert page.evaluate("getComputedStyle(document.querySelector('.answers'), '::after').visibility") == "hidden"
+    assert page.locator("#more").is_hidden()
 
 
 def test_on_a_small_phone_the_game_shows_its_question_and_both_answers(visit):

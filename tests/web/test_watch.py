@@ -801,7 +801,7 @@ def test_a_run_that_ends_with_a_waiting_old_entry_says_how_to_commit_it(step, ac
         (20, "that client would now lose data"),
         (14, "s1 can commit it only together with an entry of its own term 4."),
         (1, "The bar counts nodes, for example the nodes that have voted, or that have an entry."),
-        (1, "A dotted line leads from a node to its log, or shows a network connection."),
+        (1, "A dotted line leads from a node to its log. A thin line is a network connection."),
     ],
 )
 def test_figure_8_and_its_legend_explain_the_picture(step, words):

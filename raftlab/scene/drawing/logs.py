@@ -18,7 +18,7 @@ from raftlab.scene.shapes import Box, Path, Shape, Text
 from raftlab.scene.words import off_screen
 
 if TYPE_CHECKING:
-    from raftlab.scene.picture import Row
+    from raftlab.scene.picture import Picture, Row
 
 _SMALLEST_REMARK: Final = 20
 """Nobody can read a remark with a smaller font."""
@@ -175,26 +175,30 @@ def _group_at_left(layout: Layout, row: Row, y: float) -> list[Shape]:
     ]
 
 
-def draw_last_terms(layout: Layout) -> list[Shape]:
-    """If the terms of the last entries decide an election, compare them in large letters in the free space."""
-    picture, theme, left = layout.picture, layout.theme, layout.places.margin
+def last_terms(picture: Picture) -> list[tuple[int, list[str]]]:
+    """If the terms of the last entries decide an election, return the candidates' and the voters' term and names."""
     rows = [it for it in picture.rows if it.name in picture.marked.compared and it.log and not it.has_newer]
     candidates = [it for it in rows if any(bar.has_votes and bar.node == it.name for bar in picture.bars)]
     voters = [it for it in rows if it not in candidates]
-    left_terms, right_terms = ({it.log[-1].term for it in side} for side in (candidates, voters))
-    top, room = layout.free_place(0)
-    has_room = room >= 230 and layout.places.leader_x >= WIDE.leader_x and not (picture.is_asked or picture.client)
-    are_two_terms = len(left_terms) == len(right_terms) == 1 and left_terms != right_terms
-    if not has_room or picture.without_terms or not are_two_terms:
+    left, right = ({it.log[-1].term for it in side} for side in (candidates, voters))
+    if picture.without_terms or picture.is_asked or not (len(left) == len(right) == 1 and left != right):
         return []
-    y, sign = top + min(60, room - 230), ">" if max(left_terms) > max(right_terms) else "<"
+    return [(side[0].log[-1].term, [it.name for it in side]) for side in (candidates, voters)]
+
+
+def draw_last_terms(layout: Layout) -> list[Shape]:
+    """Compare the `last_terms` in large letters in the free space."""
+    sides, theme, left = last_terms(layout.picture), layout.theme, layout.places.margin
+    top, room = layout.free_place(0)
+    if not sides or room < 230 or layout.places.leader_x < WIDE.leader_x or layout.picture.client:
+        return []
+    y, sign = top + min(60, room - 230), ">" if sides[0] > sides[1] else "<"
     found: list[Shape] = [
         Text("last terms", 1, left + 300, y + 40, tr("The last entries:"), 40, theme.muted, "middle"),
         draw_label("last terms sign", left + 300, y + 136, sign, 88, theme.ink),
     ]
-    for side, x in ((candidates, left + 128), (voters, left + 472)):
-        term, names = side[0].log[-1].term, listed([it.name for it in side])
-        key, words = f"last terms {side[0].name}", tr("term {term}", term=term)  # not translated
+    for (term, side), x in zip(sides, (left + 128, left + 472), strict=True):
+        key, words, names = f"last terms {side[0]}", tr("term {term}", term=term), listed(side)  # not translated
         found += [
             draw_label(key, x, y + 140, words, size_to_fit(words, 84, 264, bold=True), term_line(term, theme)),
             draw_label(f"{key} nodes", x, y + 204, names, size_to_fit(names, 48, 264, bold=True), theme.ink),

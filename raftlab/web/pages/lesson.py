@@ -25,7 +25,7 @@ from raftlab.tutor.library import open_lesson
 from raftlab.tutor.report import report_page
 from raftlab.web.acting import Acting
 from raftlab.web.answers import answers_of
-from raftlab.web.elements import Child, Element, button, header, marked, tag
+from raftlab.web.elements import Child, Element, button, header, marked, step_list, tag
 from raftlab.web.legend import legend
 from raftlab.web.page import Browser, Page
 from raftlab.web.progress import BrowserProgress, storage_warning, unreadable_warning
@@ -111,18 +111,21 @@ class LessonPage(Page):
         reply = tag("div.reply", self._reply(), tabindex=-1)
         if reply.text and play.kind != "read" and not self._show.is_playing:
             reply.attributes["data-focus"] = reply.text
-        more = tr("More answers below")
+        count = len(play.step.options or play.step.parts)
+        more = button(tr("See all {count} answers", count=count), self._jump, main=True, id="more")
         hint = bool(controls.hints) and tag("div.muted.hint", self._prose(controls.hints[-1]))
         task = tag(
             "div.task",
             self._acting.view(self._picture_buttons(), hint=hint),
             bool(play.step.answer) and goal,
-            tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal", data_more=more),
+            tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
+            self._browser.is_phone and controls.asks and not play.asks_number and tag("div.more", more),
             reply,
             play.index == 0 and play.is_repeated and tag("p.muted", tr("You have finished this lesson before.")),
             storage_warning(self._browser),
             tabindex=-1,
             data_focus=self._jumps or None,
+            data_reveal=self._jumps or None,
         )
         self._has_moved |= self._show.is_playing
         card = tag(
@@ -159,17 +162,19 @@ class LessonPage(Page):
         back = tag("a", tr("All lessons"), href="#/learn")
         links = tag("nav.muted", legend(self._browser, play.lesson), not self._browser.is_phone and present, back)
         title.attributes["data-reveal"] = self._begun  # Each step opens at the top of the page.
-        return header(tag("div.steps", title, tag("div", marks)), links)
+        steps = step_list(play.steps, play.index, self._controls.go, play.last_open)
+        return header(tag("div.steps", title, tag("div", marks, steps)), links)
+
+    def _jump(self) -> None:
+        self._jumps += 1
 
     def _way_to_task(self) -> Child:
         """Return a button that scrolls to the task. Only on a phone is the task below the picture."""
-
-        def jump() -> None:
-            self._jumps += 1
-
         label = tr("Go to the question") if self.play.step.answer else tr("Go to the buttons")
         is_needed = not (self._has_moved or self.play.passed or self.play.step.plays_by_itself)
-        return self._browser.is_phone and tag("div.jump", is_needed and button(label, jump, main=True, id="to-task"))
+        return self._browser.is_phone and tag(
+            "div.jump", is_needed and button(label, self._jump, main=True, id="to-task")
+        )
 
     def _reply(self) -> Iterator[Child]:
         controls = self._controls
@@ -293,7 +298,7 @@ class LessonPage(Page):
             if len(step.show) > 1 and words.text == caption(scenes[1 - number]).text:
                 # One caption tells about both clusters.
                 words.attributes["data-shared"] = "hidden" if number else "across"
-            yield figure(name, is_animated, words, room, len(step.show) > 1 and self._tables(number))
+            yield figure(name, is_animated, words, room, stage.labels, len(step.show) > 1 and self._tables(number))
 
     def _tables(self, cluster: int) -> Child:
         if self._show.has_table_in_picture:
@@ -328,6 +333,7 @@ class LessonPage(Page):
         if scene := board.scene():
             stage = self._stage(self.play.step.board)
             yield tag("div.room", stage.view(lambda: board.scene() or scene, is_narrow=self._lacks_room))
+            yield stage.labels
         yield table(board.sheet, self._browser, self._move)
 
     def _picture_buttons(self) -> Iterator[Element]:

@@ -173,7 +173,13 @@ class RoomPage(Page):
             if it.look == "previous"
         )
         bar = tag("div.beat-bar", previous, tag("span.muted", panel.progress), not panel.hides_count and _marks(player))
-        parts = caption(scene), tag("div.floor", picture), tag("p.problem", inline(panel.problem)), bar
+        parts = (
+            caption(scene),
+            tag("div.floor", picture),
+            self._stage.labels,
+            tag("p.problem", inline(panel.problem)),
+            bar,
+        )
         # On a phone, a long note can scroll the caption out of view. The next picture brings the caption back.
         reveals = self._browser.is_phone and not panel.is_right  # After a win, the title matters more.
         return tag("div.card.playing", parts, data_reveal=reveals and panel.progress)

@@ -17,12 +17,12 @@ from raftlab.scene.story import Beat
 from raftlab.scene.story.after_action import waits_for_new_entry
 from raftlab.scene.story.ending import damage_in
 from raftlab.session.experiment import Experiment, Replay, act_within_limits
-from raftlab.session.parts import sequel_of
 from raftlab.session.questions import Choice, Field, Option
 from raftlab.view.modified import modified_label
 from raftlab.web.acting import Acting, dialog
-from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
+from raftlab.web.elements import Child, Element, button, header, marked, menu, step_list, tag
 from raftlab.web.legend import legend
+from raftlab.web.next_steps import links_after
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
 from raftlab.web.stage import Stage, caption, time_to_read_ms, with_new_roles
@@ -98,6 +98,9 @@ class ScenarioPage(Page):
             action()
 
         return close_and_act
+
+    def _go(self, beat: int) -> None:
+        self._closing(partial(self._player.go, beat))()
 
     def _next(self) -> None:
         player, scene = self._player, self._player.scene()
@@ -181,8 +184,8 @@ class ScenarioPage(Page):
         # On a phone, the buttons are below the card. So scroll back to the picture after each action.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
         top = tag("div.way-back", player.has_acted and not self._is_embedded and leave)
-        parts = (top, label, caption(scene), picture, self._options(scene), self._outcome(), self._controls(scene))
-        return tag("div.card", parts, data_reveal=run, data_opens_in_place=True)
+        below = (self._stage.labels, self._options(scene), self._outcome(), self._controls(scene))
+        return tag("div.card", top, label, caption(scene), picture, below, data_reveal=run, data_opens_in_place=True)
 
     def _outcome(self) -> Element:
         """At the end of a run, say what the caption doesn't say, and what the reader can do next."""
@@ -191,9 +194,8 @@ class ScenarioPage(Page):
 
     def _next_step(self) -> Child:
         if not self._player.has_acted:
-            sequels = [] if self._run.setup() or self._is_embedded else sequel_of(self._name)
-            text = tr('Next, watch "{title}".')
-            return [tag("a", text.format(title=it.title), href=f"#/watch/{it.name}") for it in sequels]
+            is_usual_run = self._run.seed == self._run.scenario.seed
+            return is_usual_run and not self._is_embedded and links_after(self._name)
         cluster = self._player.state()
         leader = cluster.leader()
         if leader and not any(it.role is CANDIDATE and it.status is UP for it in cluster.nodes.values()):
@@ -233,10 +235,10 @@ class ScenarioPage(Page):
         return tag("div.guesses", tag("p.unseen", verdict, role="status"), found, data_reveal=asks)
 
     def _controls(self, scene: Scene) -> Element:
-        player, closing = self._player, self._closing
+        player, closing, count = self._player, self._closing, len(scene.progress_terms)
         marks = (
             tag(
-                "button", on_click=closing(partial(player.go, place)), style=f"--term:{term_colour(term)}", tabindex=-1,
+                "button", on_click=partial(self._go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
                 aria_label=tr("Step {number} of {count}", number=place + 1, count=len(scene.terms)),
                 aria_current=place == scene.beat and "step",
             )
@@ -254,7 +256,7 @@ class ScenarioPage(Page):
             ),
             button(tr("Stop") if player.playing else tr("Play"), closing(self._play), id="play", data_keys="space s"),
             self._is_embedded and self._undo(),
-            tag("div.beat-marks", marks),
+            tag("div.beat-marks", marks, step_list(count, scene.beat, self._go, count)),
             whole if self._is_embedded else tag("code.muted", f"{scene.at_us / 1e6:.3f} s"),
         )  # fmt: skip
 

@@ -42,7 +42,7 @@ function setAttributes(node, attributes) {
     else node.setAttribute(name, value);
     // Don't overwrite a field while the reader types, because Python's answer can lack the newest letters.
     // But Python can empty a field after Enter, if the reader has typed nothing since then.
-    const isTyping = node === document.activeElement && attributes["on-input"] && (value || node.value !== node.entered);
+    const isTyping = node.localName === "input" && node === document.activeElement && attributes["on-input"] && (value || node.value !== node.entered);
     if (name === "value" && !isTyping) node.value = value;
     if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => (node.focus({ preventScroll }), node.select?.()))); // This runs after all scrolling.
     if (name === "data-centre") queueMicrotask(() => centre(node));

@@ -1,0 +1,59 @@
+"""A phone shows the same facts as a laptop."""
+
+import pytest
+
+from tests.web.reader import Reader
+from tests.web.test_learn import at
+
+
+def labels(reader):
+    return [line.text for it in reader.view.walk() if it.attributes.get("class") == "labels" for line in it.children]
+
+
+@pytest.mark.parametrize(
+    ("address", "words"),
+    [
+        ("figure-8?step=19", "term 3 (s5) > term 2 (s2 and s3)"),
+        ("figure-8-safe?step=7", "term 3 (s5) < term 4 (s2 and s3)"),
+        ("figure-8-safe?step=7", "s2 and s3: “no: my log is newer”"),
+        ("figure-8?step=20", "s2 and s3 deleted entry 2."),
+        ("figure-7?step=14", "f deleted entries 4–11."),
+        ("exactly-once?step=9", "Alice at n2: waits"),
+        ("star-partition?step=4", "links that work: n1–n3, n2–n3, n3–n4, n3–n5"),
+    ],
+)
+def test_a_label_without_room_is_below_the_picture(address, words):
+    assert words in labels(Reader(f"#/watch/{address}", width=390, height=844))
+    assert labels(Reader(f"#/watch/{address}", width=1366)) == []
+
+
+def test_a_label_in_the_picture_is_not_repeated():
+    assert labels(Reader("#/watch/exactly-once?step=2", width=390, height=844)) == []
+
+
+def test_a_lesson_names_the_late_votes():
+    learner, seen = at("elections", "first-election", width=390, height=844), set()
+    learner.use("watch")
+
+    for _ in range(200):
+        learner.send({"tick": 300})
+        seen.update(labels(learner))
+
+    assert any("yes (late)" in it for it in seen)
+
+
+def test_the_list_of_a_lessons_steps_offers_only_the_open_steps():
+    learner = at("why-logs", "two-people", width=390, height=844)
+    assert ["disabled" in it.attributes for it in learner.view.walk() if it.tag == "option"][3:5] == [False, True]
+
+    learner.use("Go to a step", "input", "1")
+
+    assert learner.play.index == 1
+
+
+@pytest.mark.parametrize("width", [390, 1366])
+def test_a_deleted_entry_is_at_the_left_of_its_node_on_each_screen(width):
+    reader = Reader("#/watch/old-leader-returns?step=10", width=width, height=844)
+    xs = {key: x for _, key, _, x, *_ in reader.now["draw The cluster still"]}
+
+    assert xs["n1 deleted 1"] < xs["n1 disc"]
