@@ -121,7 +121,7 @@ def _remembers(table: Table, timeline: Timeline, position: int) -> Iterator[tupl
             yield (Box(_DOWN if node else _NONE, "muted"),)
             continue
         term, vote = (node.disk.term, node.disk.vote) if node.disk else (node.current_term, node.voted_for)
-        saved = tr("entries: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)
+        saved = tr("saved entries: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)
         yield (
             Box(tr("term {term}", term=term), "strong"),
             Box(tr("voted for {node}", node=vote) if vote else tr("no vote"), "strong"),

@@ -56,11 +56,12 @@ class Columns(Modal[Result], Generic[Result, Draft]):
         return found
 
     def on_key(self, event: events.Key) -> None:
-        if event.character is not None and event.character in "123456789":
+        numbers = {name: at for at, name in enumerate(self.places)}  # A node can have one letter as its name.
+        numbers |= {digit: at for at, digit in enumerate("123456789")}
+        if event.character in numbers:
             event.stop()
-            number = int(event.character) - 1
-            if number < len(self.places):
-                self._current = number
+            if numbers[event.character] < len(self.places):
+                self._current = numbers[event.character]
                 self.action_move_over()
 
     def action_move(self, way: int) -> None:

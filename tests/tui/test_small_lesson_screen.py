@@ -359,6 +359,13 @@ async def test_a_cut_with_an_empty_side_says_what_is_wrong(moved: str) -> None:
         assert "Each side needs a node." not in words_on(app)
 
 
+async def test_a_letter_moves_the_node_with_this_name() -> None:
+    async with showing(lambda: screen_at("figure-7", 4), SMALL) as (app, pilot):
+        await pilot.press("slash", "f")
+
+        assert "cuts all messages between the two sides" in words_on(app)
+
+
 async def test_a_node_that_the_leader_only_reaches_has_no_tick() -> None:
     screen = screen_at("partition-recovery", 4)
     async with showing(lambda: screen, SMALL) as (app, pilot):
