@@ -326,6 +326,12 @@ class ClusterHistory:
         leads = (self.last("leads", node, end_us=at_us) for node in self.files if self.voters(node, at_us) == [node])
         return [it for it in leads if it and not self.first("down", it.node, it.at_us, at_us)]
 
+    def outside_of(self, node: str) -> set[str]:
+        """Return the nodes with log files that this node's last list doesn't have as a voter or as a learner."""
+        last = self.last("voters", node)
+        inside = {original_name(it) for it in (node, *(last.members if last else ()))}
+        return {self.newest_name(it) for it in self.files if original_name(it) not in inside}
+
     def restored_alone(self, at_us: int = EVER) -> list[Sign]:
         """Return those of the `lone_leaders` whose last start was from a restored snapshot."""
         starts = {original_name(it.node): it for it in self.all("started", end_us=at_us)}  # A start can change the ID.

@@ -23,6 +23,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "added-again-then-alone", "restored-then-others-killed", "alone-removed-restarted",
 "alone-then-adds-a-voter", "alone-with-full-database", "restored-then-old-leader-stops", "two-behind-a-proxy",
 "restored-beside-silent-nodes", "second-node-starts-as-new", "certificates-swapped-slowly",
+"restored-with-a-learner", "retired-node-and-added-voter", "each-restored-then-one-stops",
+"restored-then-learner-joins", "retired-nodes-and-full-database",
 "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 """
 
@@ -164,12 +166,12 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("restored-then-others-killed", "Check whether both clusters still run", "each with its own leader"),
         ("alone-removed-restarted", "formed its own cluster", "removes n3 (new ID)"),
         ("alone-then-adds-a-voter", "n3 started without its data, and formed its own cluster", "nobody can write"),
-        ("alone-with-full-database", "n1 seems to be the leader, with a majority", "NOSPACE"),
+        ("alone-with-full-database", "database of the separate cluster is full", "An alarm seems to be on"),
         ("restored-then-old-leader-stops", "is now the only voter of its cluster", "probably paused"),
         ("restored-then-old-leader-stops", "At the end of these files, n1 and n2 are down", "end with a shutdown"),
         (
             "restored-then-others-stop",
-            "If you start the old nodes, both clusters can accept writes",
+            "you start the old nodes, both clusters can accept writes",
             "nobody can write",
         ),
         ("restored-then-others-killed", "the old cluster could not accept writes", "nobody can write"),
@@ -178,6 +180,11 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("restored-in-turn", "n1 and n2 started from a restored snapshot", "both clusters"),
         ("certificates-swapped-slowly", "didn't allow the usage `clientAuth`", "could not load its certificate"),
         ("certificates-swapped-slowly", "n1 seems to be the leader", "can't serve clients"),
+        ("restored-with-a-learner", "started from a restored snapshot", "both clusters"),
+        ("restored-then-learner-joins", "started from a restored snapshot", "both clusters"),
+        ("retired-node-and-added-voter", "start the voter that somebody has added", "seems to be the leader"),
+        ("each-restored-then-one-stops", "n1, n2 and n3 were restored as separate clusters", "end with a shutdown"),
+        ("retired-nodes-and-full-database", "The database was full (NOSPACE)", "end with a shutdown"),
         ("inodes", "df -i", "could not write or read"),
         ("inodes", "seems to be over", "start n2 with its old data"),
         ("learner-added", "Only 2 voters remain", "needs no repair"),

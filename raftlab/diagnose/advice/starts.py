@@ -132,12 +132,12 @@ def with_split_warning(known: Evidence, finding: Finding) -> Finding:
     if not (leads := next(iter(known.history.restored_alone()), None)):
         return finding
     warning = tr(
-        "Risk: {node} seems to run a separate cluster with restored data. "
-        "If you start the old nodes, both clusters can accept writes. "
-        "So first decide which cluster you need. If you need the restored one, skip this step.",
+        "Risk: {node} has started a separate cluster with restored data. "
+        "If it still runs and you start the old nodes, both clusters can accept writes. "
+        "In that case, first decide which cluster you need. If you need the restored one, skip this step.",
         node=leads.node,
     )
-    old = {*known.ending.down}
+    old = known.history.outside_of(leads.node).intersection(known.ending.down)
     actions = (replace(it, risk=sentences(warning, it.risk)) if old & {*it.starts} else it for it in finding.do_first)
     return replace(finding, do_first=tuple(actions))
 

@@ -15,7 +15,7 @@ from operator import attrgetter
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.inference.elections import new_leaders, searches
 from raftlab.diagnose.inference.node_names import with_lasting_names
-from raftlab.diagnose.inference.own_clusters import is_in_own_cluster, own_clusters
+from raftlab.diagnose.inference.own_clusters import is_beside_the_old_cluster, is_in_own_cluster, own_clusters
 from raftlab.diagnose.inference.planned_ends import final_shutdown, without_effects_of_removals
 from raftlab.diagnose.inference.stops import downs, peer_is_down
 from raftlab.diagnose.inference.wipes import wipes, wipes_with_new_id
@@ -32,14 +32,14 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
     for sign in history.before_the_shutdown():
         own[sign.node].append(sign)
     history.add(own_clusters(history))
-    for name in ("voters", "lost-majority", "no-space", "unreachable"):
-        history.hide(name, lambda it: is_in_own_cluster(history, it))
+    history.hide("voters", lambda it: is_in_own_cluster(history, it))
     history.add(new_leaders(history))
     # A simulated node can crash before it has done anything else.
     early = sorted({it.node for it in history.all("ended")}.difference(history.files)) if simulated else []
     history.add([it for node in (*history.files, *early) for it in downs(history, node, own[node])])
     history.add([it for node in history.files for it in searches(own[node])])
-    history.hide("search", lambda it: is_in_own_cluster(history, it))
+    for name in ("lost-majority", "no-space", "search", "unreachable"):  # The finding about the own cluster names them.
+        history.hide(name, lambda it: is_beside_the_old_cluster(history, it))
     # If the node then returns with its old ID, nobody needs to start the process of the other cluster again.
     history.hide("down", lambda it: is_in_own_cluster(history, it) and history.newest_name(it.node) != it.node)
     for name in ("unreachable", "connection-broke"):

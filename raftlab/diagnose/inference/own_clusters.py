@@ -34,6 +34,11 @@ def is_in_own_cluster(history: ClusterHistory, sign: Sign) -> bool:
     return any(_includes(it, sign) for it in history.all("own-cluster"))
 
 
+def is_beside_the_old_cluster(history: ClusterHistory, sign: Sign) -> bool:
+    """Return whether the node logs this sign in its own cluster, and a node of the old cluster runs until the end."""
+    return is_in_own_cluster(history, sign) and not all(map(history.final_stop, history.outside_of(sign.node)))
+
+
 def _includes(period: Sign, sign: Sign) -> bool:
     return period.node == sign.node and period.at_us <= sign.at_us <= period.end_us
 

@@ -825,6 +825,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
     - *restore
   own-cluster:
+    - text: "{?step_down}If you want the separate cluster, start the voter that somebody has added there. Then skip the next steps."
     - text: "If you don't want a second cluster, stop {node}. Keep its data directory."
       risk: "Risk: clients that use only {node} will get errors."
       reason: If you do want a second cluster, skip the next steps.

@@ -359,7 +359,7 @@ own-cluster:
   traits: [data-can-differ, shows-its-setting]
   until: works-again
   unless: [each-alone]
-  add: [add_removal]
+  add: [add_removal, add_trouble_of_the_own_cluster]
   headline:
     - "{?removed.is_earliest}After its removal, {node} started without its data, and formed its own cluster."
     - "{node} started without its data, and formed its own cluster."
@@ -367,6 +367,8 @@ own-cluster:
   steps:
     first: "{node} starts without its data."
     elected: "{elected} is the only voter in its cluster, and elects itself."
+    error: "The database of the separate cluster is full (NOSPACE). So {node} refuses writes."
+    step_down: "{node} steps down: too few voters of the separate cluster answer. Somebody has added a voter there."
     removed: "Somebody removes {removed} from the cluster."
 restored-differently:
   traits: [data-can-differ]

@@ -90,8 +90,8 @@ class DataFacts:
     def can_be_split(self) -> bool:
         """Separate clusters can run at the end of the files. A healthy leader can be silent for a long time."""
         history, ending = self._history, self._known.ending
-        running = {history.newest_name(it) for it in history.files}.difference(ending.down, history.gone())
-        return ending.is_split or any(running - {it.node} for it in history.restored_alone() if not ending.shutdown)
+        others = (history.outside_of(it.node) for it in history.restored_alone() if not ending.shutdown)
+        return ending.is_split or any(it.difference(ending.down, history.gone()) for it in others)
 
     @property
     def two_versions(self) -> bool:
