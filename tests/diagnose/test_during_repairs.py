@@ -180,7 +180,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("restored-in-turn", "n1 and n2 started from a restored snapshot", "both clusters"),
         ("certificates-swapped-slowly", "didn't allow the usage `clientAuth`", "could not load its certificate"),
         ("certificates-swapped-slowly", "n1 seems to be the leader", "can't serve clients"),
-        ("restored-with-a-learner", "started from a restored snapshot", "both clusters"),
+        ("restored-with-a-learner", "started from a restored snapshot", "both clusters can accept writes"),
         ("restored-then-learner-joins", "started from a restored snapshot", "both clusters"),
         ("retired-node-and-added-voter", "start the voter that somebody has added", "seems to be the leader"),
         ("each-restored-then-one-stops", "n1, n2 and n3 were restored as separate clusters", "end with a shutdown"),

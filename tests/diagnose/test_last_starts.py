@@ -23,7 +23,8 @@ END_AS_TWO_CLUSTERS = (
     "quiet-old-cluster", "alone-then-removed", "alone-then-restored", "removed-alone-then-crash", "restored-in-turn",
     "removed-leader-alone", "removed-twice-alone", "restored-then-others-killed", "restored-then-others-stop",
     "learner-restored-alone", "alone-then-adds-a-voter", "alone-with-full-database", "restored-beside-silent-nodes",
-    "restored-then-old-leader-stops",
+    "restored-then-old-leader-stops", "each-restored-then-one-stops", "restored-then-learner-joins",
+    "restored-with-a-learner", "retired-node-and-added-voter", "retired-nodes-and-full-database",
 )  # fmt: skip
 """Only the earlier lines show that the nodes of these outages belong together."""
 

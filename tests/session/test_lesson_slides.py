@@ -518,7 +518,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
         ("vote-rule", "before-term-3", "Part 2 of 4", "In part 1, n2 already had"),
         ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
         ("etcd-from-zero", "why-alone", "At first", "`shop-2`"),
-        ("etcd-from-zero", "member-add", "Why could n1", "before this list is committed"),
+        ("etcd-from-zero", "member-add", "Why could n1", "only after the commit"),
     ],
 )
 def test_a_slide_is_clear_without_the_slide_before_it(lesson: str, step: str, sentence: str, words: str) -> None:
