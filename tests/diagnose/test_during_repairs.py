@@ -24,8 +24,10 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "alone-then-adds-a-voter", "alone-with-full-database", "restored-then-old-leader-stops", "two-behind-a-proxy",
 "restored-beside-silent-nodes", "second-node-starts-as-new", "certificates-swapped-slowly",
 "restored-with-a-learner", "retired-node-and-added-voter", "each-restored-then-one-stops",
-"restored-then-learner-joins", "retired-nodes-and-full-database",
-"crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
+"restored-then-learner-joins", "retired-nodes-and-full-database", "old-cluster-recovers",
+"each-restored-then-one-joins", "restored-at-a-new-address", "restored-then-both-stop", "added-voter-starts-late",
+"alone-with-removed-alarm", "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and
+"snapshot-never-arrives" have other paths.
 """
 
 from __future__ import annotations
@@ -171,7 +173,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("restored-then-old-leader-stops", "At the end of these files, n1 and n2 are down", "end with a shutdown"),
         (
             "restored-then-others-stop",
-            "you start the old nodes, both clusters can accept writes",
+            "both clusters can accept writes after this step",
             "nobody can write",
         ),
         ("restored-then-others-killed", "the old cluster could not accept writes", "nobody can write"),
@@ -180,6 +182,17 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("restored-in-turn", "n1 and n2 started from a restored snapshot", "both clusters"),
         ("certificates-swapped-slowly", "didn't allow the usage `clientAuth`", "could not load its certificate"),
         ("certificates-swapped-slowly", "n1 seems to be the leader", "can't serve clients"),
+        ("old-cluster-recovers", "could not accept writes for at least 8.4 s", "nobody could write"),
+        (
+            "each-restored-then-one-joins",
+            "n1, n2 and n3 were restored as separate clusters",
+            "restore of n2 and",
+        ),
+        ("restored-at-a-new-address", "first: Check whether both clusters still run", "n3 is down"),
+        ("restored-then-both-stop", "Leader n1 lost its majority", "continued with leader n3"),
+        ("added-voter-starts-late", "n1 seems to be the leader", "start the voter"),
+        ("alone-with-removed-alarm", "Somebody removes the alarm", "alarm disarm"),
+        ("alone-with-full-database", "etcdctl alarm disarm --endpoints=CLIENT_URL", "removes the alarm"),
         ("restored-with-a-learner", "started from a restored snapshot", "both clusters can accept writes"),
         ("restored-then-learner-joins", "started from a restored snapshot", "both clusters"),
         ("retired-node-and-added-voter", "start the voter that somebody has added", "seems to be the leader"),
@@ -339,3 +352,40 @@ def test_a_node_is_not_down_while_its_shutdown_still_holds_the_port(tmp_path: Pa
 
     assert "n1 is down" not in text
     assert "no leader" not in text
+
+
+def partial(folder: str, first_lines: dict[str, int], target: Path) -> Path:
+    """Write the log files of these nodes into `target`, each from its line with this index on."""
+    for node, first in first_lines.items():
+        lines = gzip.decompress((OUTAGES.parent / "during-repairs" / folder / f"{node}.log.gz").read_bytes())
+        (target / f"{node}.log").write_bytes(b"".join(lines.splitlines(keepends=True)[first:]))
+    return target
+
+
+@pytest.mark.parametrize(
+    ("folder", "first_lines", "right"),
+    [
+        ("learner-alone", {"n3": 0}, "n3 started without its data, and formed its own cluster"),
+        ("learner-alone", {"n2": 0, "n3": 0}, "n3 started without its data, and formed its own cluster"),
+        ("alone-then-adds-a-voter", {"n2": 0, "n3": 0}, "n3 started without its data, and formed its own cluster"),
+        ("alone-then-adds-a-voter", {"n1": 0, "n2": 0, "n3": 60}, "n3 started without its data, and formed its own"),
+        ("alone-then-adds-a-voter", {"n1": 0, "n2": 0, "n3": 135}, "These files are from 2 different clusters"),
+        ("removed-leader-alone", {"n1": 135, "n2": 0, "n3": 0}, "These files are from 2 different clusters"),
+    ],
+)
+def test_a_second_cluster_is_found_without_some_lines(
+    folder: str, first_lines: dict[str, int], right: str, tmp_path: Path
+) -> None:
+    result = CliRunner().invoke(main, ["diagnose", str(partial(folder, first_lines, tmp_path))])
+
+    assert result.stdout.startswith(right)
+
+
+def test_a_rotated_file_of_etcd_3_4_shows_its_cluster(tmp_path: Path) -> None:
+    for node, cluster in ("n1", "c1"), ("n2", "c2"):
+        (tmp_path / f"{node}.log").write_text(
+            f"raft2027/01/05 10:00:00 INFO: a{node[1]} became leader at term 2\n"
+            f"2027-01-05 10:00:01.000000 I | etcdserver: published {{Name:{node} ClientURLs:[]}} to cluster {cluster}\n"
+        )
+
+    assert "The cluster IDs are c1 and c2" in CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stdout

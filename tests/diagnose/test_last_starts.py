@@ -25,6 +25,7 @@ END_AS_TWO_CLUSTERS = (
     "learner-restored-alone", "alone-then-adds-a-voter", "alone-with-full-database", "restored-beside-silent-nodes",
     "restored-then-old-leader-stops", "each-restored-then-one-stops", "restored-then-learner-joins",
     "restored-with-a-learner", "retired-node-and-added-voter", "retired-nodes-and-full-database",
+    "added-voter-starts-late", "alone-with-removed-alarm", "each-restored-then-one-joins", "restored-at-a-new-address",
 )  # fmt: skip
 """Only the earlier lines show that the nodes of these outages belong together."""
 

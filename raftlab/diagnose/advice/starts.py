@@ -133,8 +133,8 @@ def with_split_warning(known: Evidence, finding: Finding) -> Finding:
         return finding
     warning = tr(
         "Risk: {node} has started a separate cluster with restored data. "
-        "If it still runs and you start the old nodes, both clusters can accept writes. "
-        "In that case, first decide which cluster you need. If you need the restored one, skip this step.",
+        "If {node} still runs, both clusters can accept writes after this step. "
+        "So first decide which cluster you need. If you need the restored one, skip this step.",
         node=leads.node,
     )
     old = known.history.outside_of(leads.node).intersection(known.ending.down)

@@ -18,23 +18,26 @@ def find_lone_leaders(case: Case) -> bool:
     """Find at least two leaders, each in a cluster in which it is the only voter."""
     history = case.history
     # If one restored node still runs, the stopped ones matter too: each of them can have its own keys.
-    stops = filter(None, map(history.final_stop, history.files) if history.restored_alone() else ())
+    stops = history.all("down") if history.restored_alone() else ()
     most = max([history.lone_leaders(), *(history.restored_alone(it.at_us - 1) for it in stops)], key=len)
     leads = sorted(most, key=lambda it: it.position)
     if len(leads) < 2 or leads[0] not in case.signs:
         return False
     case.nodes, case.start_us, case.end_us = sorted(it.node for it in leads), leads[1].at_us, case.history.end_us
     case.marks = {"first": leads[0], "other": leads[1]}
-    starts = (case.history.last("started", it.node) for it in leads)
+    starts = (history.last("started", it.node, end_us=it.at_us) for it in leads)
     case.lost_data.restored = all(it and it.restored for it in starts)
     return True
 
 
 def add_trouble_of_the_own_cluster(case: Case) -> None:
-    """Add a full database and a lost majority in the node's own cluster."""
-    period = case.first
-    case.mark("error", case.history.first("no-space", case.node, period.at_us, period.end_us))
-    case.mark("step_down", case.history.first("lost-majority", case.node, period.at_us, period.end_us))
+    """Add a full database and a lasting loss of the majority in the node's own cluster."""
+    history, node, period = case.history, case.node, case.first
+    case.mark("error", history.first("no-space", node, period.at_us, period.end_us))
+    if full := history.last("no-space", node, period.at_us, period.end_us):
+        case.mark("disarmed", history.first("alarm-removed", node, full.at_us, period.end_us))
+    won = history.last("leads", node, period.at_us, period.end_us) or period
+    case.mark("step_down", history.first("lost-majority", node, won.at_us, period.end_us))
 
 
 def add_removal(case: Case) -> None:

@@ -42,8 +42,8 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
         history.hide(name, lambda it: is_beside_the_old_cluster(history, it))
     # If the node then returns with its old ID, nobody needs to start the process of the other cluster again.
     history.hide("down", lambda it: is_in_own_cluster(history, it) and history.newest_name(it.node) != it.node)
-    for name in ("unreachable", "connection-broke"):
-        history.hide(name, lambda it: peer_is_down(history, it))
+    for failure in ("unreachable", "connection-broke"):
+        history.hide(failure, lambda it: peer_is_down(history, it))
     return history
 
 

@@ -23,9 +23,12 @@ def own_clusters(history: ClusterHistory) -> list[Sign]:
         leads = history.first("leads", node, start.at_us, end_us)
         is_refused = any(history.first(it, start_us=start.at_us) for it in ("other-cluster", "stranger"))
         is_restored = any(it.restored for it in history.all("started", start_us=start.at_us))
-        has_followers = history.about("follows", node, start.at_us, end_us + SLACK)
-        if leads and not (is_refused or is_restored or has_followers) and _old_cluster_goes_on(history, start, leads):
-            found.append(replace(start, name="own-cluster", end_us=end_us, marks={"elected": leads}))
+        followers = {it.node for it in history.about("follows", node, start.at_us, end_us + SLACK)}
+        # If an old node follows this node, somebody rebuilds the cluster.
+        is_rebuilt = any(history.last_with_leader(original_name(it), start.at_us) for it in followers)
+        if leads and not (is_refused or is_restored or is_rebuilt) and _old_cluster_goes_on(history, start, leads):
+            members = sorted({node, *followers})
+            found.append(replace(start, name="own-cluster", end_us=end_us, voters=members, marks={"elected": leads}))
     return found
 
 
@@ -40,7 +43,7 @@ def is_beside_the_old_cluster(history: ClusterHistory, sign: Sign) -> bool:
 
 
 def _includes(period: Sign, sign: Sign) -> bool:
-    return period.node == sign.node and period.at_us <= sign.at_us <= period.end_us
+    return sign.node in period.voters and period.at_us <= sign.at_us <= period.end_us
 
 
 def _end_of_own_cluster(history: ClusterHistory, start: Sign) -> int:
@@ -58,10 +61,20 @@ def _end_of_own_cluster(history: ClusterHistory, start: Sign) -> int:
 
 
 def _old_cluster_goes_on(history: ClusterHistory, start: Sign, leads: Sign) -> bool:
-    """Return whether the node has worked with other nodes, and these have removed it or still log after its win."""
+    """Return whether the node has worked with other nodes, and these have removed it or can still run after its win."""
     names = {start.node, original_name(start.node)}  # A start without data can change the ID.
     roles = (history.last_with_leader(it, start.at_us - 1) for it in names)
     before = max(filter(None, roles), key=lambda it: it.at_us, default=None)
-    others = set(history.voters(before.node, before.at_us) if before else ()).intersection(history.files) - names
-    is_removed = before and history.first("removed", before.node, before.at_us, start.at_us)
-    return any(is_removed or history.first("line", it, leads.at_us) for it in others)
+    if not before or not (voters := set(history.voters(before.node, before.at_us)) - names):
+        return False
+    others = voters.intersection(history.files)
+    if not others or history.first("removed", before.node, before.at_us, start.at_us):
+        return True
+    stop = history.last("signal", before.node, before.at_us, start.at_us)
+    return any(history.line_times_us(it, leads.at_us) or (stop and _outlives(history, it, stop)) for it in others)
+
+
+def _outlives(history: ClusterHistory, node: str, stop: Sign) -> bool:
+    """Return whether the node still logs after the stop of another node, and doesn't log an end of its own."""
+    has_ended = any(history.first(it, node, stop.at_us - SLACK) for it in ("signal", "ended", "fatal"))
+    return not has_ended and bool(history.line_times_us(node, stop.at_us))

@@ -164,6 +164,8 @@ def _end_after_the_file(history: ClusterHistory, node: str, started_us: int) -> 
     last_us, seen = history.last_us[node], _broken_connection(history, node, started_us, EVER)
     if seen and last_us - MOMENT <= seen.at_us < history.end_us - LAST_MOMENT:
         return _down(history, node, seen, "sudden")
+    if any(it.node == node for it in history.restored_alone()):
+        return None  # The old nodes can try an address that the restored node no longer uses.
     # If all nodes lose power together, no node logs a broken connection. But a node that restarts finds a closed port.
     for start in history.all("restarted", start_us=last_us + MOMENT):
         for sign in history.all("unreachable", start.node, start.at_us, start.at_us + REPORT_DELAY):

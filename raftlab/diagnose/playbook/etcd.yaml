@@ -826,6 +826,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *restore
   own-cluster:
     - text: "{?step_down}If you want the separate cluster, start the voter that somebody has added there. Then skip the next steps."
+      reason: "Start it with `--initial-cluster-state=existing`. In {node}'s log file, the last line with `added member` shows its URL."
+    - text: "{?error}{?!disarmed}If you want the separate cluster, restart {node} with a higher `--quota-backend-bytes`. Then remove the alarm there, and skip the next steps."
+      stops: [node]
+      command: etcdctl alarm disarm --endpoints=CLIENT_URL
     - text: "If you don't want a second cluster, stop {node}. Keep its data directory."
       risk: "Risk: clients that use only {node} will get errors."
       reason: If you do want a second cluster, skip the next steps.

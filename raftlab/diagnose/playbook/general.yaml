@@ -108,7 +108,7 @@ advice:
     - &why-paused
       text: "Find out what {all_paused} share, such as a host or its storage. Look there for a pause at {time} or earlier."
       command: journalctl -k
-      reason: Common causes are memory swapping, the signal STOP, and a migration or snapshot of the virtual machine. If several nodes pause, check what they share, such as a host or a very low CPU limit.
+      reason: Common causes are memory swapping, a very low CPU limit, and the signal STOP. A migration or snapshot of the virtual machine also pauses each node on it.
     - {<<: *why-paused, text: "{?!all_paused}Check whether something paused {node}'s process or machine at {time} or earlier."}
   silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "The column `STAT` shows the state of each process. `T` means that the process is paused. To continue it, run `kill -CONT` with its process ID. `D` usually means that the process is waiting for a disk."}]
   paused-leader: *paused
@@ -167,7 +167,7 @@ advice:
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
     - text: "{?by_proxy}Look for `HTTP_PROXY` or `HTTPS_PROXY` in the environment of {others}."
-      reason: If a node has such a variable, add the addresses of all nodes to its `NO_PROXY`, and restart it. Restart only one node at a time. If no node has one, look for a proxy or a load balancer between the nodes.
+      reason: If a node has such a variable, add the addresses of all nodes to its `NO_PROXY`, and restart it. Restart only one node at a time. If no node has one, look for a proxy or a load balancer between the nodes. Such a proxy can also answer with an error because {node} is down.
     - text: "{?has_recovered}Read {node}'s log file at {earliest} and shortly before. Look for a stop, a restart or a pause."
       reason: "At {back.time}, {back} was connected to {node} again."
     - text: "{?!has_recovered}Check that {node} is running, and read the end of its log file."

@@ -368,7 +368,8 @@ own-cluster:
     first: "{node} starts without its data."
     elected: "{elected} is the only voter in its cluster, and elects itself."
     error: "The database of the separate cluster is full (NOSPACE). So {node} refuses writes."
-    step_down: "{node} steps down: too few voters of the separate cluster answer. Somebody has added a voter there."
+    disarmed: *disarmed
+    step_down: "Somebody has added a voter to the separate cluster. Too few voters answer there, so {node} steps down."
     removed: "Somebody removes {removed} from the cluster."
 restored-differently:
   traits: [data-can-differ]
@@ -1029,6 +1030,7 @@ majority-lost:
     - "{down_first} <down_first:was|were> down, so the cluster of {size} nodes lost its majority. Later, {down_later} stopped too."
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
+    - "{?back}{?!stays_without_leader}From about {time} on, the old cluster could not accept writes for at least {length}. But {rival} had started from a restored snapshot, and had its own cluster."
     - "From about {time} on, the old cluster could not accept writes. But {rival} had started from a restored snapshot, and had its own cluster."
     - "{?is_untimed}This began at {time} or later. Nobody could write until at least {back.time}."
     - "{?is_untimed}This began at {time} or later."
@@ -1208,7 +1210,7 @@ killed:
     - "{node} probably crashed or was killed."
   effect:
     - "{?ignoring}After the last heartbeat, a follower ignores vote requests for one election timeout."
-    - &replaced "{?added_again}Later, somebody removed {node} and added it again. It started as a new node at {back.time}."
+    - &replaced "{?added_again}Somebody removed {node} and added it again. It started as a new node at {back.time}."
     - "{?unseen}{?back}{?!observer}{node} ended between {alive.time} and its next start at {time}."
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
