@@ -72,11 +72,9 @@ class Repair(Board, frozen=True):
             *([(Box(tr("× = deleted"), "muted"),)] if has_lost else []),
         )
         if self.sent == 0:
-            sentence = tr("Your heartbeat had no entry. It checked entry {index}.", index=index)
+            sentence = tr("Your heartbeat only checked your last entry, {index}.", index=index)
             if index > 1:
-                reason = tr(
-                    "A message that carries entry {index} checks entry {before}.", index=index, before=index - 1
-                )
+                reason = tr("If you send entry {index} next, you check entry {before}.", index=index, before=index - 1)
         elif self.sent == 1:
             sentence = tr("You send entry 1. It needs no check.")
         else:

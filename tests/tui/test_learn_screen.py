@@ -318,10 +318,12 @@ async def test_a_damaged_progress_file_gets_one_whole_message(
     assert not app.unsaved
 
 
-async def test_a_small_terminal_names_the_cluster_that_it_hides() -> None:
+async def test_a_small_terminal_shows_two_small_clusters_side_by_side() -> None:
     course, words = open_lesson("odd-node-sizing")
     async with showing(lambda: LearnScreen(LessonPlay(course, words, Progress())), SMALL) as (app, _):
-        assert "Three nodes (press tab to see: Four nodes)" in str(app.screen.query_one("#cluster0").border_title)
+        views = [app.screen.query_one(f"#cluster{it}") for it in range(2)]
+
+        assert [str(it.border_title) for it in views if it.display] == ["Three nodes", "Four nodes"]
 
 
 async def test_a_screen_draws_nothing_after_a_quit_has_left_it_half_built() -> None:
