@@ -102,8 +102,8 @@ def result_sheet(lesson: Lesson, record: LessonRecord) -> Sheet:
     for title, own in by_lesson(asked).items():
         boxes = [Box(f"{it.number:>2}", "filled" if it.mark == "right" else "dashed", 1) for it in own]
         look: Look = "muted" if all(it.mark == "right" for it in own) else "strong"
-        rows.append((Box(title, look), Box(score(own), look), Box(tr_as("score", "questions"), "muted"), *boxes))
-    advice = sentences(_judgement(asked), tr("If a box is dashed, repeat that lesson."))
+        rows.append((Box(title, look), Box(score(own), look), Box(tr_as("score", "right"), "muted"), *boxes))
+    advice = sentences(_judgement(asked), tr("Each box is a question. If it is dashed, repeat that lesson."))
     return Sheet(
         tr("You got {score} questions right at the first try, without a hint.", score=score(asked)), advice, tuple(rows)
     )

@@ -734,3 +734,12 @@ def test_a_write_before_the_new_token_fails_before_the_late_request_arrives() ->
 
     assert play.verdict is not None
     assert play.verdict.name == "unprotected"
+
+
+async def test_a_broken_link_does_not_cross_a_third_node() -> None:
+    async with showing(lambda: screen_at("partial-partitions", 2), (140, 45)) as (app, pilot):
+        for key in ("m", "2", "enter", "enter", "enter"):
+            await pilot.press(key)
+            await pilot.pause(0.3)
+
+        assert "▎ n2   5 ▎" in picture_on(app)

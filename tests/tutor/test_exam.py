@@ -152,7 +152,7 @@ def test_only_a_right_first_try_fills_its_box(answer: str, look: str) -> None:
     record = it.progress.lesson("small")
 
     [(title, _, label, first, second)] = result_sheet(it.lesson, record).rows
-    assert label.text == "questions"
+    assert label.text == "right"
     assert (title.look, first.look, second.look) == ("strong", look, "dashed")
 
     it.progress.note_try("small", "crash-one", FirstTry("goes-on", True))
@@ -192,7 +192,7 @@ def test_a_question_that_the_teacher_has_added_is_not_solved_for_the_learner() -
         ("vote-code", "Its term > mine? Become a follower. Copy its term. Save my term."),
         ("store-code", "Its term > mine? Copy its term. Clear my vote. Save both."),
         ("store-code", "Its term < mine? Say no, stop. Otherwise follow it and restart my timer."),
-        ("store-code", "Save my log, then say: yes, up to the last entry that the message names."),
+        ("store-code", "Save my log. Say: yes, up to the last entry that I just checked or got."),
     ],
 )
 async def test_the_code_saves_before_it_answers_and_fits_a_small_screen(step: str, line: str) -> None:
@@ -211,7 +211,7 @@ async def test_a_finished_exam_shows_its_score_and_one_key_opens_its_result() ->
         assert "You got 0 of 22" in words_on(app)
 
         await pilot.press("N")
-        assert "If a box is dashed" in words_on(app)
+        assert "If it is dashed" in words_on(app)
 
 
 @pytest.mark.parametrize("saved_at", [0, -1])
@@ -291,7 +291,7 @@ def test_the_exam_asks_when_a_lease_ends() -> None:
 @pytest.mark.parametrize(
     ("right", "answered", "start"),
     [(18, 22, "That is very good."), (17, 22, "That is good."), (14, 22, "That is good."),
-     (13, 22, "A good result is 14 or more."), (13, 21, "If a box")],
+     (13, 22, "A good result is 14 or more."), (13, 21, "Each box")],
 )  # fmt: skip
 def test_a_finished_exam_says_how_good_the_result_is(right: int, answered: int, start: str) -> None:
     lesson, _ = open_lesson("final-exam")

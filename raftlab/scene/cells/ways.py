@@ -168,7 +168,8 @@ def paint_links(painting: Painting) -> bool:
     for place, (one, other) in enumerate(links):
         turn = max(first + 1, last - (2 if picture.working else 6) - 2 * place)
         top, bottom = sorted((ends[one][1], ends[other][1]))
-        joins_distant_leaders = ends[one][0] == ends[other][0] == first and bottom - top > 7
+        is_blocked = any(x == first and top < y < bottom for x, y in ends.values())
+        joins_distant_leaders = ends[one][0] == ends[other][0] == first and bottom - top > 7 and not is_blocked
         if joins_distant_leaders and not (picture.working or picture.one_way):  # A straight line fits between them.
             turn = painting.places.leader_x + painting.places.leader_width // 2
             _add_trail(lines, [(turn, y) for y in range(top + 3, bottom - 2)])

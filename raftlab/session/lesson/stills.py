@@ -98,7 +98,7 @@ def _caption(play: LessonPlay, lane: Lane, reason: str, waiting: MessageSent | N
         if isinstance(waiting.message, AppendEntriesReply) and waiting.message.success:
             say = tr("{sender}'s confirmation is on its way to {node}.", sender=waiting.node, node=waiting.to)
     elif not play.lesson.has_simple_commits and _has_only_given_logs(lane):
-        why = tr("This picture doesn't show earlier commits. So perhaps some dashed entries are already committed.")
+        why = tr("The picture doesn't tell you which entries are committed. So all boxes are dashed.")
     if play.step.goal is None and (beats := play.beats_of(lane)):  # Nothing moves, so the first beat is the caption.
         say, why = beats[0].say or say, beats[0].why
     return StoryLine(at_us=timeline.time_of(max(0, lane.position)) - timeline.time_of(0), say=say, why=reason or why)
