@@ -105,9 +105,14 @@ class Player:
         return (first.sentence, first.reason) != (last.sentence, last.reason)
 
     @property
+    def shows_result(self) -> bool:
+        """Return whether the current beat has reached its result. After a key, this happens sooner."""
+        return self.at_ms >= self._result_ms()
+
+    @property
     def at_end(self) -> bool:
         """Return whether the last beat shows its result."""
-        return self._has_no_next_beat and self.at_ms >= self._result_ms()
+        return self._has_no_next_beat and self.shows_result
 
     @property
     def action_follows(self) -> bool:
@@ -244,7 +249,7 @@ class Player:
                 self.playing = self._moves = False
             else:
                 self._begin_next(by_key=False)
-        elif self.at_ms >= self._result_ms():
+        elif self.shows_result:
             self.at_ms, self._moves = float(self._result_ms()), False
 
     def next(self) -> bool:

@@ -1534,3 +1534,17 @@ def test_a_new_cut_replaces_the_old_one_in_the_solution_of_a_task_too() -> None:
     it = after_keys("elections", "two-leaders", "end / 3 enter")
 
     assert sorted(map(len, sides(it.player.state()))) == [1, 4]
+
+
+def test_each_picture_of_a_what_if_shows_the_timers_of_its_own_moment() -> None:
+    it = step_of("elections", "leader-crashes")
+    it.player.go(3)
+    for key in ("w", "pagedown", "1", "r", "pagedown"):
+        it.press(key)
+        while it.moving:
+            it.tick(100)
+
+        cluster = it.player.state()
+        timers = [node.timers["election"] for node in cluster.nodes.values() if "election" in node.timers]
+        shown = re.findall(r"timer: (\d+) ms", words_on(it.view()))
+        assert shown == [str(round((timer.due_us - cluster.now_us) / 1000)) for timer in timers]

@@ -22,7 +22,7 @@ def position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
     shows_new_end = picture_changes and player.scene().nearer == act.end
     # An author's beat shows its result at once, and so does the picture of an answer to a read.
     has_result = beat.kind in ("custom", "read.answer") or shows_new_end
-    if (is_new_picture and has_result) or player.at_ms >= show.result_ms(number):
+    if (is_new_picture and has_result) or player.shows_result:
         return result_position(show, number)
     before = result_position(show, number - 1) if number else first
     if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
