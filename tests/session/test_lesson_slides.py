@@ -1548,3 +1548,32 @@ def test_each_picture_of_a_what_if_shows_the_timers_of_its_own_moment() -> None:
         timers = [node.timers["election"] for node in cluster.nodes.values() if "election" in node.timers]
         shown = re.findall(r"timer: (\d+) ms", words_on(it.view()))
         assert shown == [str(round((timer.due_us - cluster.now_us) / 1000)) for timer in timers]
+
+
+def test_neither_of_the_two_leaders_of_one_term_adds_an_entry() -> None:
+    slides = slides_of("joint-consensus", "two-candidates")
+
+    assert {tuple(len(row.log) for row in it.sheet.act.end.rows) for it in slides} == {(2, 2, 2, 3, 3)}
+    assert not any("removed" in row.group for it in slides for row in it.sheet.act.end.rows)
+
+
+@pytest.mark.parametrize(
+    ("step", "words"),
+    [
+        ("swap", "n1 and n2 are removed now. But n3 doesn't tell them"),
+        ("one-two-four", "election timers are long"),
+        ("one-majority", "during the change. Which side can commit?"),
+        ("two-candidates", "n4 and n5 are cut off"),
+    ],
+)
+def test_the_slides_about_joint_consensus_explain_their_pictures(step: str, words: str) -> None:
+    assert any(words in f"{it.sheet.sentence} {it.sheet.reason}" for it in slides_of("joint-consensus", step))
+
+
+@pytest.mark.parametrize(("keys", "has_crashed_n1"), [("5 r", False), ("1 c 5 r", True), ("1 c end 5 r", True)])
+def test_a_teacher_who_has_crashed_n1_gets_no_advice_to_crash_it(keys: str, has_crashed_n1: bool) -> None:
+    it = after_keys("figure-8", "erase", keys)
+
+    advice = " ".join(f"{it.sentence} {it.reason}" for it in it.part.task.reasons[it.offers.verdict().failure])
+    assert ("crash n1" not in advice) == has_crashed_n1
+    assert "start an election on n5" in advice
