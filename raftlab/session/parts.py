@@ -139,6 +139,7 @@ def lesson_parts(name: str) -> list[Part]:
     from raftlab.session.lesson.play import LessonPlay
     from raftlab.session.lesson.slide_texts import paragraphs, plain
     from raftlab.session.lesson.slides import add_slide_details, solve_on_slides, whole_answer
+    from raftlab.tutor.course import lesson_after
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress
 
@@ -157,7 +158,11 @@ def lesson_parts(name: str) -> list[Part]:
         if not any(isinstance(it, Result) for it in play.boards):
             found.append(Part(play.step.id, title, partial(Player, lane, show), notes=notes, task=task))
         if not play.next():
-            return found
+            break
+    if found and (following := lesson_after(play.lesson.name)):
+        outlook = tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)
+        found[-1].notes = f"{found[-1].notes}\n\n{outlook}".strip()
+    return found
 
 
 def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:

@@ -151,6 +151,8 @@ def label_of(screen: LearnScreen, action: str) -> str | None:
         return None
     if screen.has_unread_text:
         return tr("read on")
+    if screen.controls.enter_words == tr("retry"):
+        return None  # `t` does the same, and the lessons' texts name this key.
     # If the answer needs another number, the step accepts a space after the typed text.
     needs_another = screen.controls.asks and play.step.type_key(screen.controls.typed, " ").endswith(" ")
     return tr("next number") if needs_another else screen.controls.enter_words

@@ -1577,3 +1577,23 @@ def test_a_teacher_who_has_crashed_n1_gets_no_advice_to_crash_it(keys: str, has_
     advice = " ".join(f"{it.sentence} {it.reason}" for it in it.part.task.reasons[it.offers.verdict().failure])
     assert ("crash n1" not in advice) == has_crashed_n1
     assert "start an election on n5" in advice
+
+
+def test_the_line_of_a_heartbeat_passes_the_boxes_of_other_heartbeats_at_a_distance() -> None:
+    it = step_of("elections", "heartbeats")
+    it.player.go_to_end()
+
+    shapes = LectureDrawing(DARK).frame(it.view()).moving
+    boxes = [s for s in shapes if isinstance(s, Box) and s.height > 50]
+    ways = [s.points for s in shapes if isinstance(s, Path) and s.key.endswith(" way")]
+    assert len(boxes) == len(ways) == 4
+    for way in ways:
+        points = list(zip(way[::2], way[1::2], strict=True))
+        passed = (b for b in boxes if b.y + b.height < way[-1])
+        assert all(x < b.x - 24 for b in passed for x, y in points if b.y <= y <= b.y + b.height)
+
+
+def test_the_notes_of_the_last_scene_name_the_next_lesson() -> None:
+    assert [it.notes for it in parts_of("elections") if "Next comes" in it.notes] == [parts_of("elections")[-1].notes]
+    assert parts_of("elections")[-1].notes.startswith("Next comes lesson 5: ")
+    assert "Next comes" not in parts_of("final-exam")[-1].notes

@@ -504,7 +504,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("split-votes", 4, "2 enter n", ["No node leads yet.", "1 of 3 votes", "has a leader.", "3 of 3 votes"]),
         ("split-votes", 4, "2 enter n n b", ["Last picture: No node leads yet.", "only its own vote."]),
         ("log-replication", 12, "7 6 5 4 n", ["had already accepted a later entry"]),
-        ("log-replication", 12, "1 n", ["enter retry", "t retry"]),
+        ("log-replication", 12, "1 n", ["t retry"]),
         ("cost", 12, "", ["┃ at 30 ms"]),
         ("log-replication", 6, "2 enter", ["The right move is to check entry 3."]),
         ("log-replication", 12, "", ["A message that carries entry 7 checks entry 6."]),

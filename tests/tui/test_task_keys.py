@@ -315,3 +315,10 @@ async def test_the_first_clock_speed_is_slow_but_does_not_solve_the_task() -> No
         await pilot.press("m", "1", "enter", "n")
 
         assert screen.play.verdict.name == "too-little"
+
+
+async def test_after_a_failed_try_the_last_line_offers_a_new_try_only_once() -> None:
+    async with showing(lambda: screen_at("log-replication", 12), SMALL) as (app, pilot):
+        await pilot.press("1", "n")
+
+        assert words_in(app, "KeyLine").count("retry") == 1

@@ -816,3 +816,12 @@ def test_the_partition_says_what_a_term_is():
     reader.wait()
 
     assert "Elections have numbers, called terms." in reader.view.text
+
+
+def test_the_teachers_window_names_the_scene_of_a_lesson_and_its_title_has_no_backticks():
+    hall = Reader("#/present/lesson/figure-8?scene=4")
+    hall.use("Teacher's window")
+    teacher = next(it for it in hall.view.walk() if it.attributes.get("id") == "teacher")
+    assert "Scene 4, step 1." in teacher.text
+    assert "`" not in teacher.text + hall.now["title"]
+    assert "Planned" not in teacher.text

@@ -54,8 +54,9 @@ def way_of(layout: Layout, flight: Flight) -> Curve | None:
         x, lines = way.end_x - 40, [layout.cut_y(it) for it in layout.picture.cuts]
         y = min(lines, key=lambda it: abs(it - way.start_y), default=(way.start_y + way.end_y) / 2)
         return Curve(way.start_x, way.start_y, x, way.start_y, x, way.start_y, x, y)
-    if _waits_at_follower(flight, way):  # The arrows bend early, so that they pass left of the other boxes.
-        return way._replace(out_x=way.start_x, in_x=way.start_x - 40)
+    if _waits_at_follower(flight, way):  # The arrows share one stem, which passes left of the boxes.
+        x = way.start_x - 0.7 * layout.places.message_gap
+        return way._replace(start_x=x, out_x=x, out_y=way.end_y, in_x=x)
     if not flight.is_paired:
         return way
     side, down = copysign(1, way.out_x - way.start_x), copysign(1, way.end_y - way.start_y)

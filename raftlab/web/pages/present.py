@@ -78,7 +78,7 @@ class Lecture(Page):
             self._presenter.show_rules()
         self._replay = Replay(self._presenter.player, address.options)
         self._is_embedded = "embed" in address.options
-        self.title = self._presenter.part.title
+        self.title = self._presenter.part.title.replace("`", "")
         self._clicks = 0  # When this number grows, the picture gets the focus.
         self._note = ""  # This text replaces the keys in the picture until the next key.
         self._has_teacher = False  # The teacher has opened the second window.
@@ -114,7 +114,7 @@ class Lecture(Page):
             self._replay.advance()
         presenter, self._note = self._presenter, ""
         presenter.press(key.lower())
-        self.title = presenter.part.title
+        self.title = presenter.part.title.replace("`", "")
 
     def _click(self, key: str = "") -> None:
         """Press `key`, and give the focus back to the picture. Otherwise the space bar would press the button again."""
@@ -152,15 +152,15 @@ class Lecture(Page):
         presenter = self._presenter
         part = next((it for it in self._parts if it.without is presenter.part), presenter.part)
         plan = ""
-        if part.minutes and not part.is_extra:
-            start = sum(it.minutes for it in self._parts[: self._parts.index(part)])
+        if part in self._parts:
             place = tr("Scene {scene}, step {step}.")
             if presenter.player.has_acted:
                 place = tr("Scene {scene}, step {step} after your last action.")
-            plan = sentences(
-                place.format(scene=self._parts.index(part) + 1, step=presenter.player.beat + 1),
-                tr("Planned: from minute {start:.0f} to minute {end:.0f}", start=start, end=start + part.minutes),
-            )
+            plan = place.format(scene=self._parts.index(part) + 1, step=presenter.player.beat + 1)
+        if part.minutes and not part.is_extra:
+            start = sum(it.minutes for it in self._parts[: self._parts.index(part)])
+            minutes = tr("Planned: from minute {start:.0f} to minute {end:.0f}", start=start, end=start + part.minutes)
+            plan = sentences(plan, minutes)
         now = (view.scene.sentence, view.scene.reason) if view.scene and not view.rules else view.slide or ("", "")
         now = (tr("The screen is black. Any key brings the picture back."), "") if view.black else now
         steps = {tr_as("step", "Now"): now, tr_as("step", "Next"): presenter.upcoming()}
@@ -171,7 +171,7 @@ class Lecture(Page):
             letter = tr("The right answer is {letter}.", letter=LETTERS[question.right])
             answer = tag("p", marked(sentences(letter, question.options[question.right])))
         return tag(
-            "aside", tag("div", tag("h1", presenter.part.title), tag("small", plan)),
+            "aside", tag("div", tag("h1", marked(presenter.part.title)), tag("small", plan)),
             tag("div.clock", tag("button.button", tr("Restart the clock")), tag("time")),
             (
                 tag("section", tag("h2", name), tag("b", marked(sentence)), tag("p", marked(reason)))
