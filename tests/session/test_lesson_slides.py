@@ -1096,7 +1096,7 @@ def test_no_lesson_names_a_step_by_its_number() -> None:
 def test_a_hall_hears_about_a_surprise_before_the_teachers_try(lesson: str, step: str, words: str) -> None:
     it = step_of(lesson, step)
 
-    assert any(words in f"{it.sentence} {it.reason}" for it in it.player.show.sheets[: it.part.task.last_slide])
+    assert any(words in f"{it.sentence} {it.reason}" for it in it.player.show.sheets[: it.part.task.last_slide + 1])
 
 
 @pytest.mark.parametrize(("step", "rule"), [("one-majority", "any 3 of 5"), ("two-candidates", "any 3 of 5")])
@@ -1227,7 +1227,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("joint-consensus", "two-candidates", "both win term 3?", "n1 and n4 both start"),
         ("joint-consensus", "old-list", "a leader waits", "After the commit of"),
         ("joint-consensus", "one-majority", "Which side", "no connection"),
-        ("joint-consensus", "one-majority", "Which side", "With the wrong rule"),
+        ("joint-consensus", "one-majority", "Which side", "Wrong rule: "),
         ("joint-consensus", "two-candidates", "both win term 3?", "The new list is n3, n4, n5"),
         ("joint-consensus", "two-candidates", "With the real rule", "only n3 voted for n1"),
         ("joint-consensus", "empty-node", "n3 is down", "n4 hasn't joined"),
@@ -1597,3 +1597,23 @@ def test_the_notes_of_the_last_scene_name_the_next_lesson() -> None:
     assert [it.notes for it in parts_of("elections") if "Next comes" in it.notes] == [parts_of("elections")[-1].notes]
     assert parts_of("elections")[-1].notes.startswith("Next comes lesson 5: ")
     assert "Next comes" not in parts_of("final-exam")[-1].notes
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "sentence", "reason"),
+    [
+        ("quorum-math", "stop-it", "No side has 3 running nodes", "One cut alone isn't enough."),
+        ("elections", "two-leaders", "Goal: Two nodes are leaders", "Which nodes do you want to cut off?"),
+    ],
+)
+def test_two_short_captions_share_a_click(lesson: str, step: str, sentence: str, reason: str) -> None:
+    (sheet,) = (it.sheet for it in slides_of(lesson, step) if reason in it.sheet.sentence + it.sheet.reason)
+
+    assert sheet.sentence.startswith(sentence)
+
+
+def test_a_task_shows_the_node_that_must_join() -> None:
+    it = after_keys("joint-consensus", "empty-node", "pagedown 4 c ?")
+
+    assert "n4" in [text.text for text in texts(it.view())]
+    assert "hasn't joined" in [text.text for text in texts(it.view())]

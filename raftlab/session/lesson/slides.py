@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import Propose
+from raftlab.core.commands import ChangeMembers, Propose
 from raftlab.core.widths import words_to_read
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
@@ -20,7 +20,7 @@ from raftlab.scene.details.checks import with_check_answer
 from raftlab.scene.lecture.details import without_covered_groups
 from raftlab.scene.lecture.slides import Slide, has_needless_bars, with_tables
 from raftlab.scene.measure import fits_one_line
-from raftlab.scene.picture import COLUMNS, Picture
+from raftlab.scene.picture import COLUMNS, Picture, Row
 from raftlab.scene.scene import LETTERS, STAYS_AT, Flying
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.story import status
@@ -60,7 +60,7 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
     # A summary leaves no room for a picture.
     is_only_text = step is play.lesson.steps[-1] and step.kind == "read" and not play.goal_text
-    page, title = Slide(Sheet()) if is_only_text else _page(show), plain(words.goal)
+    page, title = Slide(Sheet()) if is_only_text else _with_new_nodes(_page(show), step), plain(words.goal)
     slides = _text_slides(page, words.text, title=play.words.title) or [_with_caption(page, play.words.title)]
     if is_only_text and show.board and step.board not in (it.board for it in play.lesson.steps[:-1]):
         slides.insert(0, replace(_page(show), title=play.label))  # The summary has a table of its own.
@@ -70,9 +70,13 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if any(" then " in it for it in step.offer):  # not translated
         short = tr("If we send a command with `if`, the log will show only the part after `then`.")
         slides.append(_with_caption(page, short, tr("This part has a `?` until the entry is committed.")))
-    task = _task(play, len(slides), title) if step.allow else None
-    if task:
-        slides += _task_slides(page, tr("Goal: {text}", text=title), step)
+    task = None
+    if step.allow:
+        goal, *rest = _task_slides(page, tr("Goal: {text}", text=title), step)
+        if len(slides) > 1 and not (slides[-1].earlier or show.board) and _has_room_for(goal, slides[-1]):
+            goal = _with_caption(goal, goal.sheet.sentence, _whole_caption(slides.pop()))
+        task = _task(play, len(slides), title)
+        slides += [goal, *rest]
     question = _question(play) if step.answer else None
     if question:
         if step.options and not slides[-1].text:
@@ -93,8 +97,25 @@ def solve_on_slides(play: LessonPlay) -> tuple[list[Slide], Task | None]:
     if question:
         if run:  # After a run, the options would push the nodes aside.
             question = replace(question, options=(), because=whole_answer(question))
-        return slides + _answer(play, page, question), task
-    return slides + _text_slides(page, words.right, title=title), task
+        return slides + _joined(_answer(play, page, question)), task
+    return slides + _joined(_text_slides(page, words.right, title=title)), task
+
+
+def _joined(slides: list[Slide]) -> list[Slide]:
+    """Save clicks above one picture: a lone sentence moves into the empty line before it. A rule stays alone."""
+    found = slides[:1]
+    for slide in slides[1:]:
+        if _has_room_for(found[-1], slide) and not (slide.sheet.reason or found[-1].is_bold or slide.is_bold):
+            found[-1] = _with_caption(found[-1], found[-1].sheet.sentence, slide.sheet.sentence)
+        else:
+            found.append(slide)
+    return found
+
+
+def _has_room_for(slide: Slide, other: Slide) -> bool:
+    """Return whether a slide's second line is empty, and the whole caption of the `other` slide fits there."""
+    is_empty = not (slide.sheet.reason or slide.text or other.text)
+    return is_empty and fits_one_line(slide.sheet.sentence, _whole_caption(other))
 
 
 def _task_slides(page: Slide, goal: str, step: LessonStep) -> list[Slide]:
@@ -313,6 +334,17 @@ def _page(show: LessonShow) -> Slide:
         waiting = tuple(Flying(it, STAYS_AT) for it in act.flights)  # The explanation is about these messages.
     act = act and Act(act.end, act.end)
     return replace(slide, sheet=replace(slide.sheet, act=act), waiting=waiting, is_still=True, lead_in="")
+
+
+def _with_new_nodes(page: Slide, step: LessonStep) -> Slide:
+    """Return the slide with a row for each node that a task's solution will add to the cluster."""
+    if not page.sheet.act or step.offer:  # If a task offers commands, a teacher can act, but only on real nodes.
+        return page
+    picture, given = page.sheet.act.end, (it.command for it in step.solution if isinstance(it, Give))
+    names = {name for it in given if isinstance(it, ChangeMembers) for name in (*it.voters, *it.learners)}
+    new = (Row(it, is_learner=True, group=tr("hasn't joined")) for it in sorted(names) if not picture.row(it))
+    picture = replace(picture, rows=(*picture.rows, *new))
+    return replace(page, sheet=replace(page.sheet, act=Act(picture, picture)))
 
 
 def _repeats_nodes(table: Sheet, act: Act | None) -> bool:
