@@ -179,12 +179,13 @@ def watched(lesson: str, step: str) -> LessonShow:
     [
         ("reads", "old-answer", "entry.commit", "Alice x=2 → n2 no answer yet"),
         ("reads", "old-answer", "read.ask", "Bob read x → n1 no answer yet"),
-        ("joint-consensus", "swap", "conf.joint", "uses old (n1 n2 n3) + new (n3 n4 n5)"),
-        ("joint-consensus", "swap", "conf.new", "uses old (n1 n2 n3) + new (n3 n4 n5)"),
+        ("joint-consensus", "remove-leader", "conf.joint", "n1 uses old (n1 n2 n3 n4) + new (n2 n3 n4)"),
+        ("joint-consensus", "remove-leader", "conf.new", "n1 uses old (n1 n2 n3 n4) + new (n2 n3 n4)"),
     ],
 )
 def test_a_table_shows_the_first_picture_of_a_beat(lesson: str, step: str, kind: str, expected: str) -> None:
-    show = watched(lesson, step)
+    show = LessonShow(LessonPlay(*open_lesson(lesson), Progress(), step))
+    show.solve()
     player = show.players[0]
     while player.show.beats[player.beat].kind != kind:
         show.skip()
