@@ -1096,7 +1096,7 @@ def test_no_lesson_names_a_step_by_its_number() -> None:
 def test_a_hall_hears_about_a_surprise_before_the_teachers_try(lesson: str, step: str, words: str) -> None:
     it = step_of(lesson, step)
 
-    assert any(words in f"{it.sentence} {it.reason}" for it in it.player.show.sheets[: it.part.task.last_slide])
+    assert any(words in f"{it.sentence} {it.reason}" for it in it.player.show.sheets[: it.part.task.last_slide + 1])
 
 
 @pytest.mark.parametrize(("step", "rule"), [("one-majority", "any 3 of 5"), ("two-candidates", "any 3 of 5")])
@@ -1227,7 +1227,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("joint-consensus", "two-candidates", "both win term 3?", "n1 and n4 both start"),
         ("joint-consensus", "old-list", "a leader waits", "After the commit of"),
         ("joint-consensus", "one-majority", "Which side", "no connection"),
-        ("joint-consensus", "one-majority", "Which side", "With the wrong rule"),
+        ("joint-consensus", "one-majority", "Which side", "Wrong rule: "),
         ("joint-consensus", "two-candidates", "both win term 3?", "The new list is n3, n4, n5"),
         ("joint-consensus", "two-candidates", "With the real rule", "only n3 voted for n1"),
         ("joint-consensus", "empty-node", "n3 is down", "n4 hasn't joined"),
@@ -1534,3 +1534,86 @@ def test_a_new_cut_replaces_the_old_one_in_the_solution_of_a_task_too() -> None:
     it = after_keys("elections", "two-leaders", "end / 3 enter")
 
     assert sorted(map(len, sides(it.player.state()))) == [1, 4]
+
+
+def test_each_picture_of_a_what_if_shows_the_timers_of_its_own_moment() -> None:
+    it = step_of("elections", "leader-crashes")
+    it.player.go(3)
+    for key in ("w", "pagedown", "1", "r", "pagedown"):
+        it.press(key)
+        while it.moving:
+            it.tick(100)
+
+        cluster = it.player.state()
+        timers = [node.timers["election"] for node in cluster.nodes.values() if "election" in node.timers]
+        shown = re.findall(r"timer: (\d+) ms", words_on(it.view()))
+        assert shown == [str(round((timer.due_us - cluster.now_us) / 1000)) for timer in timers]
+
+
+def test_neither_of_the_two_leaders_of_one_term_adds_an_entry() -> None:
+    slides = slides_of("joint-consensus", "two-candidates")
+
+    assert {tuple(len(row.log) for row in it.sheet.act.end.rows) for it in slides} == {(2, 2, 2, 3, 3)}
+    assert not any("removed" in row.group for it in slides for row in it.sheet.act.end.rows)
+
+
+@pytest.mark.parametrize(
+    ("step", "words"),
+    [
+        ("swap", "n1 and n2 are removed now. But n3 doesn't tell them"),
+        ("one-two-four", "election timers are long"),
+        ("one-majority", "during the change. Which side can commit?"),
+        ("two-candidates", "n4 and n5 are cut off"),
+    ],
+)
+def test_the_slides_about_joint_consensus_explain_their_pictures(step: str, words: str) -> None:
+    assert any(words in f"{it.sheet.sentence} {it.sheet.reason}" for it in slides_of("joint-consensus", step))
+
+
+@pytest.mark.parametrize(("keys", "has_crashed_n1"), [("5 r", False), ("1 c 5 r", True), ("1 c end 5 r", True)])
+def test_a_teacher_who_has_crashed_n1_gets_no_advice_to_crash_it(keys: str, has_crashed_n1: bool) -> None:
+    it = after_keys("figure-8", "erase", keys)
+
+    advice = " ".join(f"{it.sentence} {it.reason}" for it in it.part.task.reasons[it.offers.verdict().failure])
+    assert ("crash n1" not in advice) == has_crashed_n1
+    assert "start an election on n5" in advice
+
+
+def test_the_line_of_a_heartbeat_passes_the_boxes_of_other_heartbeats_at_a_distance() -> None:
+    it = step_of("elections", "heartbeats")
+    it.player.go_to_end()
+
+    shapes = LectureDrawing(DARK).frame(it.view()).moving
+    boxes = [s for s in shapes if isinstance(s, Box) and s.height > 50]
+    ways = [s.points for s in shapes if isinstance(s, Path) and s.key.endswith(" way")]
+    assert len(boxes) == len(ways) == 4
+    for way in ways:
+        points = list(zip(way[::2], way[1::2], strict=True))
+        passed = (b for b in boxes if b.y + b.height < way[-1])
+        assert all(x < b.x - 24 for b in passed for x, y in points if b.y <= y <= b.y + b.height)
+
+
+def test_the_notes_of_the_last_scene_name_the_next_lesson() -> None:
+    assert [it.notes for it in parts_of("elections") if "Next comes" in it.notes] == [parts_of("elections")[-1].notes]
+    assert parts_of("elections")[-1].notes.startswith("Next comes lesson 5: ")
+    assert "Next comes" not in parts_of("final-exam")[-1].notes
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "sentence", "reason"),
+    [
+        ("quorum-math", "stop-it", "No side has 3 running nodes", "One cut alone isn't enough."),
+        ("elections", "two-leaders", "Goal: Two nodes are leaders", "Which nodes do you want to cut off?"),
+    ],
+)
+def test_two_short_captions_share_a_click(lesson: str, step: str, sentence: str, reason: str) -> None:
+    (sheet,) = (it.sheet for it in slides_of(lesson, step) if reason in it.sheet.sentence + it.sheet.reason)
+
+    assert sheet.sentence.startswith(sentence)
+
+
+def test_a_task_shows_the_node_that_must_join() -> None:
+    it = after_keys("joint-consensus", "empty-node", "pagedown 4 c ?")
+
+    assert "n4" in [text.text for text in texts(it.view())]
+    assert "hasn't joined" in [text.text for text in texts(it.view())]
