@@ -89,9 +89,9 @@ def _mention_unread(opened: Opened) -> None:
     from raftlab.importers.text_log import NO_TIME, UNKNOWN_FORM
 
     for file in opened.files:
-        from raftlab.importers.reading import STILL_PACKED  # A raftlab trace opens faster without the importers.
+        from raftlab.importers.reading import NOT_STARTED, STILL_PACKED  # A trace opens faster without the importers.
 
-        for reason in sorted(file.skipped.keys() & STILL_PACKED):
+        for reason in sorted(it for it in file.skipped if it.startswith((NOT_STARTED, *STILL_PACKED))):
             say(tr("note: raftlab skips {file} ({reason})", file=file.file, reason=shown(reason)), err=True)
         if unread := [skipped_lines(it, file.skipped[it]) for it in (UNKNOWN_FORM, NO_TIME) if it in file.skipped]:
             say(

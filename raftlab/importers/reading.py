@@ -34,6 +34,8 @@ _ARCHIVE: Final = stored("a tar or zip file: unpack it first")
 _OTHER_COMPRESSION: Final = stored("an xz or bzip2 file: unpack it first")
 STILL_PACKED: Final = (_ARCHIVE, _OTHER_COMPRESSION)
 """The reasons for skipping a file that can contain log files."""
+NOT_STARTED: Final = "the node didn't start"  # not translated
+"""The reason for skipping a file begins like this if the file has only an error about an unknown flag."""
 _MOST_LISTED_FILES: Final = 5
 
 
@@ -81,7 +83,7 @@ def _choose_kinds(sources: Sequence[Source], given_kind: str | None) -> tuple[di
         kind = None if is_archive(source.head) else given_kind or kind_of(source.head)
         if kind:
             kinds[source] = kind
-        elif source.is_in_folder:
+        elif source.is_in_folder or (len(sources) > 1 and _why_no_log(source).startswith(NOT_STARTED)):
             reason = _ARCHIVE if is_archive(source.head) else _why_no_log(source)
             unknown.append(Unread(source.name, reason or stored("raftlab doesn't know its format")))
         else:
@@ -145,7 +147,7 @@ def _why_no_log(source: Source) -> str:
         return _OTHER_COMPRESSION
     if is_ours(str(source.path)):
         return stored("this is a raftlab trace. Name only this file. If it is in an archive, unpack it first")
-    if found := re.match(rb"flag provided but not defined: -([\w-]{1,80})", source.head):
+    if found := re.match(rb"(?:\S+ stderr F )?flag provided but not defined: -([\w-]{1,80})", source.head):
         return stored(
             "the node didn't start, because its version of the program doesn't know the flag `--{flag}`",
             flag=found[1].decode(),

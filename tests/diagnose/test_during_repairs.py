@@ -26,8 +26,9 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "restored-with-a-learner", "retired-node-and-added-voter", "each-restored-then-one-stops",
 "restored-then-learner-joins", "retired-nodes-and-full-database", "old-cluster-recovers",
 "each-restored-then-one-joins", "restored-at-a-new-address", "restored-then-both-stop", "added-voter-starts-late",
-"alone-with-removed-alarm", "crashes-during-restarts", "certificates-renewed", "read-only-after-kill" and
-"snapshot-never-arrives" have other paths.
+"alone-with-removed-alarm", "last-containers-after-kills", "last-container-at-new-address", "crashes-during-restarts",
+"certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
+The two folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
 from __future__ import annotations
@@ -193,6 +194,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("added-voter-starts-late", "n1 seems to be the leader", "start the voter"),
         ("alone-with-removed-alarm", "Somebody removes the alarm", "alarm disarm"),
         ("alone-with-full-database", "etcdctl alarm disarm --endpoints=CLIENT_URL", "removes the alarm"),
+        ("last-containers-after-kills", "nobody could write for at least 6 s", "52.3 s"),
+        ("last-containers-after-kills", "n2 seems to be running", "n2 restarts."),
+        ("last-container-at-new-address", "n3 started with the address 127.0.0.3", "isn't running"),
         ("restored-with-a-learner", "started from a restored snapshot", "both clusters can accept writes"),
         ("restored-then-learner-joins", "started from a restored snapshot", "both clusters"),
         ("retired-node-and-added-voter", "start the voter that somebody has added", "seems to be the leader"),
@@ -389,3 +393,14 @@ def test_a_rotated_file_of_etcd_3_4_shows_its_cluster(tmp_path: Path) -> None:
         )
 
     assert "The cluster IDs are c1 and c2" in CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stdout
+
+
+@pytest.mark.parametrize("prefix", ["", "2027-01-05T21:33:43.424726Z stderr F "])
+def test_a_file_with_only_an_unknown_flag_does_not_stop_the_diagnosis(prefix: str, tmp_path: Path) -> None:
+    (tmp_path / "n3.log").write_text(f"{prefix}flag provided but not defined: -new\n{prefix}Usage:\n")
+    files = sorted(map(str, partial("last-container-at-new-address", {"n1": 0, "n2": 0}, tmp_path).iterdir()))
+
+    result = CliRunner().invoke(main, ["diagnose", *files])
+
+    assert "know the flag `--new`" in result.stderr
+    assert "could not reach n3" in result.stdout

@@ -44,7 +44,7 @@ def test_two_memory_faults_get_one_repair(tmp_path: Path) -> None:
     text = as_text(found(tmp_path, "healthy; 10 bc stops; 15 bc starts 2; 15.1 bc fails fatal error: fault"), 900)
 
     assert text.count("snapshot restore") == 1
-    assert text.index("b tries to restart") < text.index("original is complete") < text.index("snapshot restore")
+    assert text.index("b tries to start") < text.index("original is complete") < text.index("snapshot restore")
 
 
 def test_one_removed_voter_is_replaced_only_once(tmp_path: Path) -> None:

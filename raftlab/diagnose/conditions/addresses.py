@@ -125,6 +125,11 @@ def find_unused_port(case: Case) -> bool:
 
 def find_other_address_in_flags(case: Case) -> bool:
     """Find a start of the node with another IP address or port than the one that the failed connection has tried."""
+    start = case.history.first("flags", case.node)
+    if start and start is case.history.first("line", case.node) and case.marks["first"].at_us < start.at_us:
+        # The node's file begins during the errors. Only the later errors can be about the new address.
+        later = (it for it in case.signs if it.at_us > start.at_us + _PORT_OPENS)
+        case.mark("first", next((it for it in later if it.logged.error == case.logged.error), None))
     starts = case.history.all("flags", case.node, end_us=case.marks["first"].at_us)
     own = re.fullmatch(IP_URL, starts[-1].logged.url) if starts else None
     tried = case.logged.tried_address

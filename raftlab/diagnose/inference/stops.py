@@ -38,6 +38,7 @@ def downs(history: ClusterHistory, node: str, own: list[Sign]) -> list[Sign]:
             down, started_us = None, sign.at_us
     if node not in history.last_us:
         return found
+    found[:1] = _with_earlier_runs(history, found[0]) if found else ()
     contact = _contact_after_the_file(history, node)
     if down and (work := _work_after(history, down, ended_us)):
         down.end_us, down.marks["back"], down.marks["work"] = work.at_us, work, work
@@ -46,6 +47,19 @@ def downs(history: ClusterHistory, node: str, own: list[Sign]) -> list[Sign]:
     elif not (down or contact) and (last := _end_after_the_file(history, node, started_us)):
         found.append(last)
     return found
+
+
+def _with_earlier_runs(history: ClusterHistory, down: Sign) -> list[Sign]:
+    """Split a period that lies before the node's log file. In Kubernetes, each process has its own file."""
+    node = down.node
+    if not down.observer or history.first("line", node, end_us=down.at_us):
+        return [down]
+    contact = history.first_about("connected", node, down.at_us + MOMENT, down.end_us - SECOND)
+    if not (contact and (seen := history.first_about("connection-broke", node, contact.at_us + 1, down.end_us))):
+        return [down]
+    later = replace(_down(history, node, seen, "sudden"), end_us=down.end_us, marks=down.marks)
+    earlier = replace(down, end_us=contact.at_us, marks={"back": replace(contact, node=node)})
+    return [earlier, *_with_earlier_runs(history, later)]
 
 
 def peer_is_down(history: ClusterHistory, sign: Sign) -> bool:

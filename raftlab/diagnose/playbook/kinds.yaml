@@ -193,7 +193,7 @@ empty-disk:
     - "{node} fails to start at {as_new.time}, and again at {first.time}. At {back.time}, it starts without these errors."
     - "{node} fails to start at {as_new.time}, and again at {first.time}."
     - &untimed-and-back "{?is_untimed}{node} logs an error at {first.time} or later. At {back.time}, it starts without this error."
-    - &untimed "{?is_untimed}{node} logs an error at {first.time} or later: etcd writes this line without a time."
+    - &untimed "{?is_untimed}{node} logs an error at {first.time} or later. The exact time is unknown, because this line has no timestamp."
     - "{node} logs an error at {first.time}. At {back.time}, it starts without this error."
     - "{node} logs an error at {first.time}."
   steps:
@@ -257,9 +257,9 @@ damaged-files:
   steps:
     <<: &fatal-steps
       first:
-        - "{?attempt}{?stop}{node} tries to restart, and stops with this error: `{error}`."
+        - "{?attempt}{?stop}{node} tries to start, and stops with this error: `{error}`."
         - "{node} stops with this error: `{error}`."
-        - "{?attempt}{?stop}{node} tries to restart, and stops with this error: `{text}`."
+        - "{?attempt}{?stop}{node} tries to start, and stops with this error: `{text}`."
         - "{node} stops with this error: `{text}`."
       stop: *stops
       last: "{node} logs this error again."
@@ -380,7 +380,7 @@ restored-differently:
   when: [find_different_restores]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
   effect: "From {time} on, they could not form one cluster. The restores probably used different values for `--initial-cluster` or `--initial-cluster-token`."
-  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The files show this problem at least {times}."}
+  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "Up to this time, the files show this problem at least {times}."}
 restore-mistake:
   traits: [data-can-differ, majority-can-repair]
   includes: restored
@@ -490,7 +490,7 @@ certificate-expired:
     earlier: "At first, {earlier} refuses {earlier.peer}'s certificate for this reason: `{earlier.error}`."
     start: *restarts
     stop: *stops
-    last: "The files show this problem at least {times}."
+    last: "Up to this time, the files show this problem at least {times}."
 certificate-early:
   only_restart: start
   traits: [refused-tls, refused-node, still-answers, bad-certificate]
@@ -516,7 +516,7 @@ tls-internal:
   unless: [certificate-reload]
   headline: "{node} could not accept TLS connections. Perhaps its own log file shows the reason."
   effect: *refuse
-  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The files show this problem at least {times}."}
+  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "Up to this time, the files show this problem at least {times}."}
 plain-http:
   only_restart: start
   traits: [explained, still-answers, refused-by-all]
@@ -563,13 +563,13 @@ key-usage:
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
     owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
-    last: "The files show this problem at least {times}."
+    last: "Up to this time, the files show this problem at least {times}."
 certificate-revoked:
   traits: [refused-tls]
   headline: "{node} refused a revoked certificate."
   together: "{nodes} refused revoked certificates."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: "The files show this problem at least {times}."}
+  steps: {first: "{first} refuses the certificate with the serial number `{serial}`.", last: "Up to this time, the files show this problem at least {times}."}
 name-not-allowed:
   traits: [refused-tls]
   add: [add_certificate_owner, add_all_owners]
@@ -578,7 +578,7 @@ name-not-allowed:
   effect: *refuse
   steps:
     first: "{first} refuses a certificate, because the names in the certificate are not allowed."
-    last: "The files show this problem at least {times}."
+    last: "Up to this time, the files show this problem at least {times}."
     stop: *stops
 no-shared-cipher:
   includes: rolling-restart
@@ -1064,7 +1064,7 @@ needed-voter-removed:
     first: "{node} is no longer a voter. Now too few voters are running."
     stop: [*begins, *lost, *crashes, "{stop} stops."]
     lost_majority: "{lost_majority} can't reach a majority, and steps down."
-    back: "{back} restarts."
+    back: [*seems-to-run, "{back} restarts."]
 slow-disk:
   merges_into: slow-disks
   includes: overloaded
@@ -1226,7 +1226,7 @@ killed:
     new_leader: *leads
     election: "{election} hears nothing from a leader, and starts an election."
     # Without an observer, the first step already shows the start.
-    back: [&as-new-node "{?added_again}{node} starts as a new node.", "{?observer}{node} restarts."]
+    back: [&as-new-node "{?added_again}{node} starts as a new node.", *seems-to-run, "{?observer}{node} restarts."]
 leaders-killed:  # Other kinds become this kind: see their `merges_into`.
   traits: [spares-the-node, series]
   headline: "At least {count} times in a row, the leader crashed or was killed."
@@ -1288,7 +1288,7 @@ rolling-restart:  # Other kinds become this kind: see their `merges_into`.
     first: "{first} gets a signal. It shuts down, and then restarts."
     second: "{second} gets a signal. It shuts down, and then restarts."
     last: "{last} gets a signal and begins to shut down."
-    back: "{back} restarts."
+    back: [*seems-to-run, "{back} restarts."]
 
 # -- the network and elections -----------------------------------------------------------------------------------
 broken-link:
@@ -1772,7 +1772,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "The files show this problem at least {times}."}
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "Up to this time, the files show this problem at least {times}."}
 connection-rejected:
   merges_into: connections-rejected
   symptom: true

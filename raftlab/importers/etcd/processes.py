@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core import notes
 from raftlab.core.etcd_flags import ON_COMMAND_LINE
-from raftlab.core.model import FOLLOWER, UNKNOWN, UP
+from raftlab.core.model import FOLLOWER, UNKNOWN, UP, original_name
 from raftlab.importers.etcd.cluster import REPEATS, LoggedEnd
 from raftlab.importers.etcd.line_values import RaftStart
 from raftlab.language import stored
@@ -47,7 +47,9 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str:
     if not _is_beside_old_process(builder, member, fact):
         builder.crash(member, earlier=True)
     member.booting = True
-    if member.introduced and start_note:
+    # A file can begin with a start at an address that the cluster doesn't know.
+    has_moved = member.name == original_name(member.name) and builder.names.urls(member.id) not in start_note
+    if start_note and (member.introduced or has_moved):
         member.emit(e.SourceNoted, text=start_note)
     _note_settings(builder, member, values, start_note)
     return _ONLY_SETTINGS
