@@ -218,7 +218,7 @@ class Show:
         rest = max(LEAST_REST_MS, WORD_MS * words)
         question = beat.question
         if question is not None:
-            rest += ANSWER_MS + WORD_MS * words_to_read(" ".join((*question.options, question.because)))
+            rest += ANSWER_MS + WORD_MS * words_to_read(" ".join((question.hint, *question.options, question.because)))
         return self.result_ms(number, by_key=by_key) + rest
 
     # -- scenes ---------------------------------------------------------------------------------------------------
@@ -271,8 +271,8 @@ class Show:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS and not beat.question.is_answered_later
             if is_revealed and beat.look.marked:
                 before, after = replace(before, marked=beat.look.marked), replace(after, marked=beat.look.marked)
-            hands_up = "" if lit is None else tr("Hands up for {letter}!", letter=LETTERS[lit])
-            reason = beat.question.because if is_revealed else hands_up
+            prompt = beat.question.hint if lit is None else tr("Hands up for {letter}!", letter=LETTERS[lit])
+            reason = beat.question.because if is_revealed else prompt
         stopped = [beat.look.waiting_flight] if beat.look.waiting_flight else self._acts.slow_messages(number)
         keeps_arrows = beat.is_about("entry.send", "entry.copy", "entry.yes")
         return Scene(

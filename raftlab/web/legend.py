@@ -130,9 +130,10 @@ def _rare_symbols() -> _Symbols:
         tr("An empty **dashed circle** without a crown is a node that isn't a voter."): (
             Row("n2", term=1, is_learner=True),
         ),
-        tr("In some clusters, a new leader first adds an **empty entry** without a command. It has the sign **–**."): (
-            replace(_FIRST, text="–"),
-        ),
+        tr(
+            "A **–** marks an **empty entry**. "
+            "A new leader can add one to commit older entries without waiting for a client."
+        ): (replace(_FIRST, text="–"),),
     }
 
 

@@ -830,20 +830,11 @@ def test_a_caption_names_a_second_candidate_before_the_lesson_about_elections() 
     assert any("for votes, too." in it.reason for it in show.beats)
 
 
-def test_figure_8_answers_its_last_question_only_in_the_next_step() -> None:
-    question, answer = show("figure-8").beats[-2:]
-
-    assert question.sentence == "What would have saved `x=2`?"
-    assert "entry" not in question.reason
-    assert "an entry of term 4" in answer.sentence
-
-
 def test_figure_8_says_why_its_first_election_starts_and_why_an_entry_of_the_own_term_is_safe() -> None:
-    first, election, *_, answer = show("figure-8").beats
+    first, election, *_ = show("figure-8").beats
 
     assert "Watch the next entry" in first.reason
     assert election.sentence.startswith("The story needs s1 as the leader.")
-    assert "wouldn't vote for s5" in answer.reason
     assert any("No node without it can win" in it.reason for it in show("figure-8-safe").beats)
 
 

@@ -647,7 +647,7 @@ def test_the_lesson_about_sessions_explains_a_crashed_nodes_filled_entry():
 @pytest.mark.parametrize(
     ("name", "step", "words"),
     [
-        ("why-logs", "more-than-half", "So far, only n1 knows this"),
+        ("why-logs", "more-than-half", "So far, only n1 knows of the commit"),
         ("elections", "two-clients", "n1's log begins with x=7"),
         ("elections", "cable-repaired", "had another term, so n1 replaced it (see lesson 6)"),
     ],

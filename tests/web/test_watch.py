@@ -76,11 +76,29 @@ def test_a_harmless_run_with_a_broken_rule_gets_a_verdict_at_its_end():
     assert "can delay commits" in Reader("#/watch/flapping-link?off=no-pre-vote&step=999").view.text
 
 
-def test_figure_8_states_the_vote_rule_just_before_its_question():
-    beats = experiment.Experiment("figure-8", {}).player.show.beats
-    asked = next(at for at, it in enumerate(beats) if it.question)
+def test_figure_8_shows_the_vote_rule_until_its_question_is_answered():
+    reader, rule = Reader("#/watch/figure-8?step=17"), "can vote for a candidate whose last entry has a higher term"
+    assert rule in reader.view.text
 
-    assert beats[asked - 1].reason.startswith("A node says no if its last entry has a higher term")
+    reader.use("Next")
+    reader.wait()
+    assert "Can it win" in reader.view.text
+    assert rule in reader.view.text
+
+    reader.use("Yes,")
+    assert rule not in reader.view.text
+
+
+def test_the_experiment_that_the_end_of_figure_8_suggests_saves_the_entry():
+    assert "before s1's second crash, and write a value" in Reader("#/watch/figure-8?step=99").view.text
+    assert "s1 crashes." in Reader("#/watch/figure-8?step=15").view.text
+    reader = Reader("#/watch/figure-8?step=14")
+
+    reader.use("Write a value")
+    reader.use("Send")
+    reader.send({"key": "end"})
+
+    assert reader.host.page._player.state().nodes["s1"].commit_index == 3
 
 
 @pytest.mark.parametrize(("options", "has_link"), [("step=99", True), ("step=3", False), ("seed=9&step=99", False)])
@@ -173,11 +191,11 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader("#/watch/figure-8?step=99")
-    assert "would have saved x=2" in reader.view.text
+    assert "could have saved x=2" in reader.view.text
     reader.use("Change the random times")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
-    assert "would have saved x=2" not in reader.view.text
+    assert "could have saved x=2" not in reader.view.text
     reader.use("Break a rule")
     reader.use("Commit old entries only with a new one")
     assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
@@ -797,9 +815,10 @@ def test_a_run_that_ends_with_a_waiting_old_entry_says_how_to_commit_it(step, ac
         (1, "Watch the next entry, x=2."),
         (1, "Is an entry always safe when a majority has it?"),
         (13, "still shows term 2, because s1 created it then."),
-        (19, "before s4's yes arrives."),
-        (20, "that client would now lose data"),
-        (14, "s1 can commit it only together with an entry of its own term 4."),
+        (19, "s5 wins term 5 without x=2."),
+        (20, "That is why s1 didn't commit it."),
+        (14, "s1 can commit it only together with a new entry from term 4."),
+        (1, "A new leader can add one to commit older entries"),
         (1, "The bar counts nodes, for example the nodes that have voted, or that have an entry."),
         (1, "A dotted line leads from a node to its log. A thin line is a network connection."),
     ],

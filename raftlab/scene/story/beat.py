@@ -37,6 +37,7 @@ class Question(Struct, frozen=True):
     because: str = ""
     is_below: bool = False  # The options go below the picture, because they could cover a message.
     is_answered_later: bool = False  # A later slide shows the answer, so this beat doesn't reveal it.
+    hint: str = ""  # This text is below the question until the answer appears.
 
     @property
     def presses(self) -> int:

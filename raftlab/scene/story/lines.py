@@ -114,7 +114,8 @@ def _still(timeline: Timeline, position: int, look: Look) -> Beat:
 def _with_words(beat: Beat, line: StoryLine) -> Beat:
     """Put the line's words into the beat, and return it. For a question, return a new beat with the same picture."""
     if line.ask:
-        question = Question(tuple(map(tr, line.options)), line.right - 1, tr(line.because), is_below=line.on_its_way)
+        options = tuple(map(tr, line.options))
+        question = Question(options, line.right - 1, tr(line.because), is_below=line.on_its_way, hint=tr(line.why))
         return Beat("ask", beat.position, beat.at_us, tr(line.ask), question=question, look=Look(picture_of=beat))
     if line.say:
         beat.sentence = tr(line.say)
