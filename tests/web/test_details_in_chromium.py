@@ -13,6 +13,7 @@ import pytest
 
 from raftlab.content import data_path
 from raftlab.tutor.progress import LessonRecord, write_records
+from tests.web.learner import Learner
 
 pytestmark = pytest.mark.soak
 
@@ -742,3 +743,27 @@ def test_no_dialog_covers_the_card_of_a_scenario_on_a_laptop(visit, label, selec
 
     box = page.locator(selector).bounding_box()
     assert box["x"] + box["width"] <= page.locator(".card").bounding_box()["x"]
+
+
+def test_after_an_answer_a_phone_shows_two_clusters_with_their_captions(visit):
+    page = at_step(visit, "odd-node-sizing", "one-more-answer")
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.get_by_text("step 5 of").wait_for()
+
+    for key in ("1", "Enter", "n"):
+        page.keyboard.press(key)
+        page.wait_for_selector("body:not([data-state=busy])")
+    page.wait_for_selector(".verdict")
+
+    for words in ("this leader commits", "this leader still waits"):
+        assert page.get_by_text(words).is_visible()
+        assert is_between(page, f".sentence:has-text('{words}')", 0, 844)
+
+
+def test_on_a_phone_the_buttons_of_a_finished_lesson_need_only_one_row(visit):
+    learner = Learner("odd-node-sizing")
+    learner.finish_lesson()
+    storage = {f"raftlab {key}": text for key, text in learner.host.browser.storage.items()}
+    page = visit("#/learn/odd-node-sizing", 390, 844, reduced_motion="reduce", storage=storage)
+
+    assert page.locator("#last").bounding_box()["y"] == page.locator("#enter").bounding_box()["y"]

@@ -57,3 +57,12 @@ def test_a_deleted_entry_is_at_the_left_of_its_node_on_each_screen(width):
     xs = {key: x for _, key, _, x, *_ in reader.now["draw The cluster still"]}
 
     assert xs["n1 deleted 1"] < xs["n1 disc"]
+
+
+def test_a_bar_above_the_other_side_of_a_partition_names_its_node():
+    def texts(step):
+        reader = Reader(f"#/watch/symmetric-partition?step={step}", width=390, height=844)
+        return [values[2] for _, key, _, *values in reader.now["draw The cluster still"] if key.endswith(" owner")]
+
+    assert texts(7) == ["n4 counts:"]
+    assert texts(5) == []

@@ -47,6 +47,12 @@ def _bars_on_top(layout: Layout) -> list[Shape]:
         title = "" if place and bar.title == bars[0].title else bar.title  # It would touch the upper label.
         y = 130 + place * (200 if title else 176)  # The lower label must stay clear of the indices.
         found += _bar(layout, replace(bar, label=label), place, y, 84, title)
+    if len(bars) == 1 and layout.picture.sides().get(bars[0].node):
+        # The bar is above the other side of a partition. Without a heading, it seems to belong to a node there.
+        owner = tr("{node} counts:", node=bars[0].node)
+        size = size_to_fit(owner, 40, layout.places.bar_width * 0.38, bold=True)
+        key = f"bar {bars[0].node} owner"  # not translated
+        found.append(Text(key, 1, layout.places.margin, 66, owner, size, layout.theme.ink, bold=True))
     return found
 
 
