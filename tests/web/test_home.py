@@ -320,3 +320,18 @@ def test_the_caption_says_that_a_crashed_node_confirmed_before_its_crash():
 
     assert "n4 commits x=4" in sentences(reader, 10)
     assert "n3 confirmed it before crashing." in reader.view.text
+
+
+@pytest.mark.parametrize(("at_ms", "is_dashed"), [(3000, True), (9000, False)])
+def test_the_caption_says_why_an_entry_stays_dashed_under_a_new_leader(at_ms, is_dashed):
+    reader, texts = Reader(""), []
+    reader.send({"tick": at_ms})
+    reader.use("Crash n4")
+
+    for _ in range(50):
+        reader.send({"tick": 1000})
+        texts.append(reader.view.text)
+
+    told = [it for it in texts if "is from before the election" in it]
+    assert bool(told) == is_dashed
+    assert all("n2 stores x=5" in it and "x=4 is from before" in it for it in told)

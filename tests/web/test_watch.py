@@ -835,3 +835,10 @@ def test_the_partition_says_what_a_term_is():
     reader.wait()
 
     assert "Elections have numbers, called terms." in reader.view.text
+
+
+@pytest.mark.parametrize(
+    ("step", "words"), [(1, "called terms. n4 wins term 1."), (1, "The pale nodes run too"), (4, "of the pale nodes")]
+)
+def test_the_crash_of_the_leader_explains_terms_and_pale_nodes(step, words):
+    assert words in Reader(f"#/watch/leader-crash?step={step}").view.text

@@ -18,7 +18,7 @@ from raftlab.scene.picture import COLUMNS, Picture, Row
 from raftlab.scene.scene import Scene
 from raftlab.scene.show import AFTER_A_KEY_MS, Show
 from raftlab.scene.story import tell
-from raftlab.scene.words import RING
+from raftlab.scene.words import RING, entry_name
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.web.elements import Element, button, header, lecture_links, menu, tag
@@ -78,7 +78,7 @@ class Home(Page):
         if scene.reason == RING:  # The names of the candidates explain their rings in fewer words.
             return replace(scene, reason=with_new_roles(replace(scene, sentence="", reason=""), earlier).reason)
         if beat.kind == "entry.send":  # The next two beats say what the leader waits for.
-            scene = replace(scene, reason="")
+            scene = replace(scene, reason=self._about_old_entry())
         elif beat.kind == "entry.yes":  # These words must fit each number in the bar.
             text = tr("{node} can't see what the others have stored.")
             sentence = tr("{node} counts the confirmations.", node=beat.node)
@@ -91,6 +91,18 @@ class Home(Page):
                 text = tr("A majority has confirmed the entry. {nodes} confirmed it before crashing.")
             scene = replace(scene, reason=text.format(node=beat.node, nodes=listed(crashed)))
         return with_new_roles(scene, earlier)
+
+    def _about_old_entry(self) -> str:
+        """Say why an entry of an older term is still dashed when the leader sends a new entry, or return ""."""
+        player, beat = self._player, self._player.current_beat
+        leader = player.lane.timeline.state(beat.position).nodes[beat.node]
+        row = player.show.act(player.beat).end.row(beat.node)
+        for cell in reversed(row.log if row else ()):
+            entry = leader.log.entry(cell.index)
+            if cell.state == "waiting" and entry and entry.term < leader.current_term:
+                text = tr("{what} is from before the election. {node} can commit it only with a new entry.")
+                return text.format(what=entry_name(entry), node=beat.node)
+        return ""
 
     def view(self) -> Element:
         scene = self._with_words(self._player.scene())
