@@ -35,17 +35,23 @@ SCENARIOS_BY_LESSON: Final = {  # not translated
 
 
 def links_after(name: str) -> list[Element]:
-    """Return a link to the lesson that explains a scenario, and a link to the next scenario in the list."""
-    return [tag("a", marked(words), href=address, data_next=True) for words, address in _next_steps(name)]
+    """Return a link to the lesson that explains a scenario, and a button for the next scenario in the list."""
+    return [tag(look, marked(words), href=address, data_next=True) for look, words, address in _next_steps(name)]
+
+
+def has_next_scenario(name: str) -> bool:
+    """Return whether another scenario follows this one in the list."""
+    return name != shipped_scenarios()[-1].name
 
 
 @cache
-def _next_steps(name: str) -> list[tuple[str, str]]:
+def _next_steps(name: str) -> list[tuple[str, str, str]]:
     found, scenarios = [], shipped_scenarios()
     for lesson in (lesson_entry(it) for it, names in SCENARIOS_BY_LESSON.items() if name in names.split()):
         if lesson:
             words = tr("Lesson {number} explains more: {title}", number=lesson.number, title=lesson.title)
-            found.append((words, f"#/learn/{lesson.name}"))
+            found.append(("a", words, f"#/learn/{lesson.name}"))
     for following in scenarios[[it.name for it in scenarios].index(name) + 1 :][:1]:
-        found.append((tr('Next, watch "{title}".', title=following.title), f"#/watch/{following.name}"))
+        words = tr('Next, watch "{title}".', title=following.title)
+        found.append(("a.button.main", words, f"#/watch/{following.name}"))
     return found

@@ -29,3 +29,13 @@ def test_each_scenario_has_a_next_step_and_the_table_has_only_real_names():
     assert set(SCENARIOS_BY_LESSON) <= set(lesson_names())
     assert set(" ".join(SCENARIOS_BY_LESSON.values()).split()) <= set(scenario_names())
     assert all(map(links_after, scenario_names()))
+
+
+@pytest.mark.parametrize(
+    ("address", "label"),
+    [("figure-8?step=99", 'Next, watch "Figure 8: with a safe ending".'), ("stale-tail?step=99", "Let time pass")],
+)
+def test_the_main_button_at_the_end_opens_the_next_scenario_if_there_is_one(address, label):
+    view = Reader(f"#/watch/{address}").view
+
+    assert [it.text for it in view.walk() if it.attributes.get("class") == "button main"] == [label]

@@ -22,7 +22,7 @@ from raftlab.view.modified import modified_label
 from raftlab.web.acting import Acting, dialog
 from raftlab.web.elements import Child, Element, button, header, marked, menu, step_list, tag
 from raftlab.web.legend import legend
-from raftlab.web.next_steps import links_after
+from raftlab.web.next_steps import has_next_scenario, links_after
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
 from raftlab.web.stage import Stage, caption, time_to_read_ms, with_new_roles
@@ -192,10 +192,15 @@ class ScenarioPage(Page):
         parts = [tag("p", it) for it in (self._verdict(), self._next_step()) if it] if self._player.at_end else []
         return tag("div.outcome", parts, role="status", data_reveal=bool(parts) and not self._is_embedded)
 
+    @property
+    def _offers_links(self) -> bool:
+        """Whether the page offers a lesson and the next scenario now."""
+        is_usual_run = self._run.seed == self._run.scenario.seed and not self._player.has_acted
+        return is_usual_run and self._player.at_end and not self._is_embedded
+
     def _next_step(self) -> Child:
         if not self._player.has_acted:
-            is_usual_run = self._run.seed == self._run.scenario.seed
-            return is_usual_run and not self._is_embedded and links_after(self._name)
+            return self._offers_links and links_after(self._name)
         cluster = self._player.state()
         leader = cluster.leader()
         if leader and not any(it.role is CANDIDATE and it.status is UP for it in cluster.nodes.values()):
@@ -246,12 +251,13 @@ class ScenarioPage(Page):
         )  # fmt: skip
         is_asked = scene.question and not scene.is_revealed
         label = tr("Show the answer") if is_asked else tr("Let time pass") if player.at_end else tr("Next →")
+        is_main = not (self._offers_links and has_next_scenario(self._name))
         whole = tag("a.muted", tr("Open in raftlab"), href=self._browser.site + self._link(), target="_blank")
         return tag(
             "div.transport",
             button("←", closing(player.back), data_keys="left pageup", aria_label=tr("Back")),
             button(
-                label, closing(self._next), main=True, id="next", data_keys="right pagedown enter",
+                label, closing(self._next), main=is_main, id="next", data_keys="right pagedown enter",
                 data_focus=not self._is_embedded, data_opens_in_place=True,
             ),
             button(tr("Stop") if player.playing else tr("Play"), closing(self._play), id="play", data_keys="space s"),
