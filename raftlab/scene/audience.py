@@ -110,7 +110,9 @@ def before_commit(beat: Commit, timeline: Timeline, shown: Picture, *, is_lectur
     node, index = beat.node, beat.index
     leader = timeline.state(beat.position).nodes[node]
     entry = leader.log.entry(index)
-    if entry and entry.term != leader.current_term and not hides_terms:
+    last = leader.log.entry(leader.commit_index) if leader.commit_index >= index else None
+    counts_copies = last and last.term != leader.current_term  # Only a wrong rule commits an old entry alone.
+    if entry and entry.term != leader.current_term and not (hides_terms or counts_copies):
         if beat.wording.is_simple:
             return tr("{node} waits until a majority has a new entry.", node=node)
         return tr("{node} waits until a majority has an entry of its own term.", node=node)

@@ -1225,7 +1225,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("figure-8", "empty-entry", "no-op", "calls the empty entry"),
         ("figure-8", "empty-entry", "n1 sends an empty entry", "a dash"),
         ("joint-consensus", "two-candidates", "both win term 3?", "n1 and n4 both start"),
-        ("joint-consensus", "old-list", "a leader waits", "After the commit of"),
+        ("joint-consensus", "old-list", "a leader waits", "only the old list"),
         ("joint-consensus", "one-majority", "Which side", "no connection"),
         ("joint-consensus", "one-majority", "Which side", "Wrong rule: "),
         ("joint-consensus", "two-candidates", "both win term 3?", "The new list is n3, n4, n5"),
@@ -1498,7 +1498,7 @@ def test_a_refused_heartbeat_covers_no_label_of_a_voter() -> None:
     ("lesson", "step", "keys", "last"),
     [
         ("elections", "two-leaders", "/ 4 5 enter", "Put fewer nodes on the side of n1."),
-        ("figure-8", "erase", "5 r", "before another node wins."),
+        ("figure-8", "erase", "5 r", "at once start an election on n5."),
         ("figure-8", "save", "5 r", "restart n5 only after the commit."),
         ("exactly-once", "safe-command", "vote pagedown w end w", "Try a command with a condition"),
     ],

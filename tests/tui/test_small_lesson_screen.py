@@ -743,3 +743,10 @@ async def test_a_broken_link_does_not_cross_a_third_node() -> None:
             await pilot.pause(0.3)
 
         assert "▎ n2   5 ▎" in picture_on(app)
+
+
+async def test_a_leader_with_the_wrong_rule_does_not_wait_for_its_own_term() -> None:
+    async with showing(lambda: screen_at("figure-8", 5), (140, 45)) as (app, pilot):
+        await pilot.press("enter")
+
+        assert "n1 waits until a majority has confirmed entry 2." in words_on(app)

@@ -574,7 +574,7 @@ def test_w_sends_a_new_buyer_in_the_lecture(visit):
     page.locator("#screen", has_text="Kim is a new buyer.").wait_for()
 
 
-@pytest.mark.parametrize(("name", "step"), [("joint-consensus", "three-enough"), ("reads", "summary")])
+@pytest.mark.parametrize(("name", "step"), [("joint-consensus", "write-new"), ("reads", "summary")])
 def test_a_phone_does_not_squeeze_a_column_of_a_table(visit, name, step):
     progress = {f"raftlab progress {name}": write_records({name: LessonRecord(at=step)}).decode()}
     page = visit(f"#/learn/{name}", 390, 844, storage=progress)
