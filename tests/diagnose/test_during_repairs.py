@@ -27,6 +27,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "restored-then-learner-joins", "retired-nodes-and-full-database", "old-cluster-recovers",
 "each-restored-then-one-joins", "restored-at-a-new-address", "restored-then-both-stop", "added-voter-starts-late",
 "alone-with-removed-alarm", "last-containers-after-kills", "last-container-at-new-address", "crashes-during-restarts",
+"alone-after-the-others-died", "restored-then-power-loss", "alone-full-and-added-voter", "rebuilt-from-one-node",
 "certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
 The two folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
@@ -134,7 +135,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("learner-alone", "Look for n3's old data and settings", "After its removal"),
         ("learner-restored-alone", "first: Check whether both clusters still run", "is now the only voter"),
         ("removed-alone-then-crash", "n3 still seems to lead a separate cluster", "works again now"),
-        ("removed-twice-alone", "first: If you don't want a second cluster", "Also found: After its removal"),
+        ("removed-twice-alone", "2. If you don't want a second cluster", "Also found: After its removal"),
         ("link-goes-up-and-down", "some of n1's own messages arrived late", "messages reached"),
         ("slow-uplink", "n2 was probably cut off from the majority", "Find out why n1 and n3"),
         ("three-clusters-repaired", "n1, n2 and n3 each led a separate cluster", "no sign that this trouble has ended"),
@@ -151,7 +152,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("alone-before-the-cluster", "first: Start n1 and n2", "Raft can't merge"),
         ("alone-then-old-data", "formed its own cluster", "two leaders"),
         ("alone-then-removed", "formed its own cluster", "Look for n3's old data"),
-        ("alone-after-a-restart", "first: If you don't want a second cluster", "works with other nodes again"),
+        ("alone-after-a-restart", "2. If you don't want a second cluster", "works with other nodes again"),
         ("one-node-defragments-twice", "n3 was busy", "at the same time"),
         ("alone-then-repaired", "List the writes that clients have sent", "is still down"),
         ("proxy-forbids", "look for `HTTP_PROXY`", "whether writes succeed"),
@@ -197,6 +198,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-containers-after-kills", "nobody could write for at least 6 s", "52.3 s"),
         ("last-containers-after-kills", "n2 seems to be running", "n2 restarts."),
         ("last-container-at-new-address", "n3 started with the address 127.0.0.3", "isn't running"),
+        ("alone-after-the-others-died", "If it has none, keep n1 running", "first: If you don't want"),
+        ("alone-after-the-others-died", "leader of the old cluster is n3", "The last known leader is"),
+        ("restored-then-power-loss", "n3 is down", "could not reach n3"),
+        ("alone-full-and-added-voter", "n3 knows no leader", "files, nobody can write"),
         ("restored-with-a-learner", "started from a restored snapshot", "both clusters can accept writes"),
         ("restored-then-learner-joins", "started from a restored snapshot", "both clusters"),
         ("retired-node-and-added-voter", "start the voter that somebody has added", "seems to be the leader"),
@@ -371,8 +376,10 @@ def partial(folder: str, first_lines: dict[str, int], target: Path) -> Path:
     [
         ("learner-alone", {"n3": 0}, "n3 started without its data, and formed its own cluster"),
         ("learner-alone", {"n2": 0, "n3": 0}, "n3 started without its data, and formed its own cluster"),
+        ("rebuilt-from-one-node", {"n1": 0}, "n1 restarted without its data"),
+        ("each-restored-then-one-stops", {"n1": 31, "n2": 31, "n3": 31}, "These files are from 3 different clusters"),
         ("alone-then-adds-a-voter", {"n2": 0, "n3": 0}, "n3 started without its data, and formed its own cluster"),
-        ("alone-then-adds-a-voter", {"n1": 0, "n2": 0, "n3": 60}, "n3 started without its data, and formed its own"),
+        ("alone-then-adds-a-voter", {"n1": 0, "n2": 0, "n3": 60}, "These files are from 2 different clusters"),
         ("alone-then-adds-a-voter", {"n1": 0, "n2": 0, "n3": 135}, "These files are from 2 different clusters"),
         ("removed-leader-alone", {"n1": 135, "n2": 0, "n3": 0}, "These files are from 2 different clusters"),
     ],

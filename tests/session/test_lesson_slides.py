@@ -1225,7 +1225,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("figure-8", "empty-entry", "no-op", "calls the empty entry"),
         ("figure-8", "empty-entry", "n1 sends an empty entry", "a dash"),
         ("joint-consensus", "two-candidates", "both win term 3?", "n1 and n4 both start"),
-        ("joint-consensus", "old-list", "a leader waits", "only the old list"),
+        ("joint-consensus", "old-list", "only the old list loses", "a leader waits"),
         ("joint-consensus", "one-majority", "Which side", "no connection"),
         ("joint-consensus", "one-majority", "Which side", "Wrong rule: "),
         ("joint-consensus", "two-candidates", "both win term 3?", "The new list is n3, n4, n5"),

@@ -67,6 +67,7 @@ STARTING: Final = tr(
 )
 LAST_LEADER: Final = (
     tr("{?enough}{?changes}Before the shutdown, the last known leader is {leader}."),
+    tr("{?enough}{?apart}The last known leader of the old cluster is {leader}."),
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
     tr("{?enough}The last known leader is {leader}."),
 )

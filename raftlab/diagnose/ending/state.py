@@ -155,10 +155,21 @@ def _last_win(history: ClusterHistory) -> Sign | None:
     win = history.last("new-leader")
     if win and no_longer_leads(history, win) and (alone := history.restored_alone()):
         return history.last("new-leader", alone[0].node)  # The old cluster has stopped, but the restored one runs.
+    if win and (old := _leader_beside(history, win)):
+        return old
     follows = win and history.last("follows", win.node, win.at_us)
     if not (win and follows and history.first("other-cluster", ANY_NODE, win.at_us, follows.at_us)):
         return win
     return next((it for it in history.all("new-leader", follows.peer) if it.term == follows.term), win)
+
+
+def _leader_beside(history: ClusterHistory, win: Sign) -> Sign | None:
+    """Return the win of another cluster's leader, if the winner began alone, and only that leader still leads."""
+    step_down = history.first("lost-majority", win.node, win.at_us)
+    if not step_down or history.voters(win.node, win.at_us) != [win.node]:
+        return None
+    old = next((it for it in reversed(history.all("new-leader")) if it.node not in history.voters(win.node)), None)
+    return old if old and history.first("line", old.node, step_down.at_us) and _still_leads(history, old) else None
 
 
 class _MixUp(Struct, frozen=True):

@@ -68,8 +68,10 @@ def _old_cluster_goes_on(history: ClusterHistory, start: Sign, leads: Sign) -> b
     if not before or not (voters := set(history.voters(before.node, before.at_us)) - names):
         return False
     others = voters.intersection(history.files)
-    if not others or history.first("removed", before.node, before.at_us, start.at_us):
+    if history.first("removed", before.node, before.at_us, start.at_us):
         return True
+    if not others:  # If somebody adds nodes, these can be the old ones.
+        return all(it.members == {start.node} for it in history.all("voters", start.node, leads.at_us))
     stop = history.last("signal", before.node, before.at_us, start.at_us)
     return any(history.line_times_us(it, leads.at_us) or (stop and _outlives(history, it, stop)) for it in others)
 

@@ -59,7 +59,8 @@ def _with_earlier_runs(history: ClusterHistory, down: Sign) -> list[Sign]:
         return [down]
     later = replace(_down(history, node, seen, "sudden"), end_us=down.end_us, marks=down.marks)
     earlier = replace(down, end_us=contact.at_us, marks={"back": replace(contact, node=node)})
-    return [earlier, *_with_earlier_runs(history, later)]
+    has_ended = contact.at_us > down.at_us + SECOND  # If only a proxy closes the connection, it returns at once.
+    return [*([earlier] if has_ended else []), *_with_earlier_runs(history, later)]
 
 
 def peer_is_down(history: ClusterHistory, sign: Sign) -> bool:
@@ -178,8 +179,9 @@ def _end_after_the_file(history: ClusterHistory, node: str, started_us: int) -> 
     last_us, seen = history.last_us[node], _broken_connection(history, node, started_us, EVER)
     if seen and last_us - MOMENT <= seen.at_us < history.end_us - LAST_MOMENT:
         return _down(history, node, seen, "sudden")
-    if any(it.node == node for it in history.restored_alone()):
-        return None  # The old nodes can try an address that the restored node no longer uses.
+    alone = next((it for it in history.restored_alone() if it.node == node), None)
+    if alone and not history.first("other-cluster", ANY_NODE, alone.at_us):
+        return None  # The old nodes have never reached the restored node. It can have another address.
     # If all nodes lose power together, no node logs a broken connection. But a node that restarts finds a closed port.
     for start in history.all("restarted", start_us=last_us + MOMENT):
         for sign in history.all("unreachable", start.node, start.at_us, start.at_us + REPORT_DELAY):

@@ -825,9 +825,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
     - *restore
   own-cluster:
-    - text: "{?step_down}If you want the separate cluster, start the voter that somebody has added there. Then skip the next steps."
-      reason: "Start it with `--initial-cluster-state=existing`. In {node}'s log file, the last line with `added member` shows its URL."
-    - text: "{?error}{?!disarmed}If you want the separate cluster, restart {node} with a higher `--quota-backend-bytes`. Then remove the alarm there, and skip the next steps."
+    - text: "Check whether the old cluster still has a leader. If it has none, keep {node} running until you have repaired the old cluster."
+      command: etcdctl endpoint status -w table
+      reason: "Ask a node of the old cluster, not {node}. Without a leader, the column `ERRORS` shows `no leader`, or the command fails."
+    - text: "{?step_down}If you want the separate cluster, start the voter that somebody has added there."
+      reason: "Start it with `--initial-cluster-state=existing`. In {node}'s log file, the lines with `added member` show the URLs."
+    - text: "{?error}{?!disarmed}If you want the separate cluster, restart {node} with a higher `--quota-backend-bytes`. Then remove the alarm on {node}."
       stops: [node]
       command: etcdctl alarm disarm --endpoints=CLIENT_URL
     - text: "If you don't want a second cluster, stop {node}. Keep its data directory."

@@ -363,7 +363,7 @@ own-cluster:
   headline:
     - "{?removed.is_earliest}After its removal, {node} started without its data, and formed its own cluster."
     - "{node} started without its data, and formed its own cluster."
-  effect: "From {elected.time} on, {node} could accept writes, but these writes didn't reach the other nodes. Probably its `--initial-cluster` was missing, or listed no other node."
+  effect: "From {elected.time} on, {node} could accept writes that the old cluster didn't get. Probably its `--initial-cluster` was missing, or listed no other node."
   steps:
     first: "{node} starts without its data."
     elected: "{elected} is the only voter in its cluster, and elects itself."

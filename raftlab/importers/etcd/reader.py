@@ -65,6 +65,9 @@ def _check_one_cluster(names: Names) -> None:
 
     Two cluster ids count as one cluster if a file has both. This can happen after a node is reinstalled.
     """
+    for file, cluster in names.last_cluster.items():  # A rotated file can lack the lines of a start.
+        if not any(file in files for files in names.clusters.values()):
+            names.set_cluster(file, cluster)
     clusters: dict[str, list[str]] = {}
     for cluster, files in names.clusters.items():
         linked = [it for it in clusters if set(clusters[it]).intersection(files)]

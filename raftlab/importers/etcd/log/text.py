@@ -134,10 +134,10 @@ def _server(facts: FileFacts, number: int, message: str, stamp: str, wrapping: W
             return NAMES_ONLY
         case "lives_at":
             facts.names.set_urls(args[0], tuple(args[1].split(" ")))
-            facts.names.set_cluster(facts.report.file, args[2])
+            facts.names.mention_cluster(facts.report.file, args[2])
             return NAMES_ONLY
         case "named":
-            facts.names.set_cluster(facts.report.file, args[1])
+            facts.names.mention_cluster(facts.report.file, args[1])
             return facts.add(number, wrapping, stamp, form, args[:1])
         case "local":
             facts.names.set_cluster(facts.report.file, args[1])

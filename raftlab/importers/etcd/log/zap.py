@@ -26,15 +26,8 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.log.file_facts import FileFacts
 
 _LEFT: Final = "permanently removed from the cluster"
-_WITH_CLUSTER: Final = frozenset(
-    {
-        "starting local member",
-        "restarting local member",
-        "published local member to cluster through raft",
-        "added member",
-    }
-)
-"""These lines show the cluster's ID. A rotated file can lack the first two."""
+_WITH_CLUSTER: Final = ("published local member to cluster through raft", "added member")
+"""These lines show the cluster's ID, even if a rotated file lacks the start."""
 _FLAG: Final = re.compile(r"'--?([\w-]+)(=|', '(?!-))?([^']*)")
 """Finds each flag, separator and value in a printed list, such as `['--name=n1', '--data-dir', 'd', '--debug']`."""
 _LARGE_READ: Final = re.compile(r'key:"([^"]+)".*range_response_count:\d+ size:(\d{7,})')
@@ -56,7 +49,7 @@ def take(facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> s
     if form and (form != "unknown" or fields.get("level") not in ("warn", "error")):
         return line.add(form, args, node)
     if text in _WITH_CLUSTER and line.owner():
-        facts.names.set_cluster(facts.report.file, line.text("cluster-id"))
+        facts.names.mention_cluster(facts.report.file, line.text("cluster-id"))
     return _server(line, text)
 
 
@@ -131,6 +124,7 @@ def _server(line: _ZapLine, text: str) -> str | None:
             given = {key: it if separator else "true" for key, separator, it in _FLAG.findall(line.text("args"))}
             return line.add("settings", tuple(settings({key: given.get(key, "") for key in ON_COMMAND_LINE})))
         case "starting local member" | "restarting local member":
+            names.set_cluster(line.facts.report.file, line.text("cluster-id"))
             return line.add("local", ())
         case "published local member to cluster through raft":
             found = re.match(r"\{Name:(.*?) ClientURLs:", line.text("local-member-attributes"))
@@ -150,6 +144,7 @@ def _server(line: _ZapLine, text: str) -> str | None:
         case "removed member":
             return line.add("removed", (line.text("removed-remote-peer-id"),))
         case "lost TCP streaming connection with remote peer" if line.owner():
+            names.set_cluster(line.facts.report.file, line.text("cluster-id"))
             return line.add("local", ())  # In a short file, this can be the only line with the node's id.
         case "closed etcd server":
             name = line.text("name")
