@@ -57,9 +57,7 @@ def time_without_majority(known: Evidence, findings: Sequence[Finding]) -> str:
         return ""
     text = tr("From about {time} on, nobody could write for at least {length}, because too few nodes were running.")
     if known.history.restored_alone(loss.from_us):  # The restored node can have accepted writes.
-        text = tr(
-            "From about {time} on, the cluster from before the restore had too few running nodes, for at least {length}."
-        )
+        text = tr("From about {time} on, the cluster from before the restore had no majority for at least {length}.")
     return fill(text, {"time": known.time(loss.from_us), "length": known.span(loss.to_us - loss.from_us)})
 
 
