@@ -83,6 +83,7 @@ class SeparateClusters(Struct):
     old_nodes: list[str] = []  # The other nodes of the old cluster, as far as the files show them.
     refusals: list[Sign] = []  # In these events, a node of the old cluster restarts and must stop again.
     no_later_start: bool = False  # The node hasn't restarted after the forced start.
+    apart: list[str] = []  # The node and all nodes that have joined its own cluster.
     ahead: str = ""  # This node of the old cluster has committed entries that the node lacks.
 
 

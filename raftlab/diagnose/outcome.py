@@ -258,10 +258,12 @@ def comeback(history: ClusterHistory, node: str, after_us: int) -> Sign | None:
     if any(it.logged.fatal or it.name in ("removed-still-running", "entries-missing") for it in lines):
         return None
     signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
+    signs = (it for it in signs if not is_in_own_cluster(history, it))
     # A single voter also wins in a new cluster. So its win counts only if it has its data, and was alone before.
     is_same_cluster = history.has_led_alone(node, after_us) and not (start.has_no_data or start.restored)
     is_same_cluster = is_same_cluster and not is_in_own_cluster(history, start)
-    leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 or is_same_cluster else None
+    has_others = len(history.voters(node)) > 1 and not is_in_own_cluster(history, start)
+    leads = history.first("leads", node, start.at_us) if has_others or is_same_cluster else None
     return next((it for it in signs if node in (it.node, it.peer)), leads)
 
 

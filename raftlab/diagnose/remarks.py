@@ -80,7 +80,7 @@ def _ended_split_warning(known: Evidence) -> str:
         # A killed node logs nothing. So only a later signal proves that a node still ran at this time.
         alone = [it.node for it in history.lone_leaders(win.at_us)]
         running = [it for it in alone if (end := history.first("down", it, win.at_us)) and end.is_signal]
-        nodes.update(running if len(running) > 1 else ())
+        nodes.update(alone if len(running) > 1 else ())
     text = tr("For a while, {nodes} each led a separate cluster. Their old data directories can have different keys.")
     return fill(text, {"nodes": sorted(nodes)})
 
@@ -170,7 +170,12 @@ def file_remarks(known: Evidence) -> str:
     """Return the sentences about missing files and corrected clocks."""
     nodes = tr_as("list", " or ").join(map(node_words, known.surely_missing()))
     missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": nodes})
-    return sentences(missing, _missing_start(known), _missing_voters(known), *clock_sentences(known.timeline.header))
+    header = known.timeline.header
+    text = tr("{file} has only one error: etcd didn't start, because it doesn't know the flag `--{flag}`.")
+    flags = (fill(text, {"file": file, "flag": flag}) for file, flag in header.unknown_flags.items())
+    return sentences(
+        sentences(*flags) or missing, _missing_start(known), _missing_voters(known), *clock_sentences(header)
+    )
 
 
 def _missing_start(known: Evidence) -> str:

@@ -73,11 +73,17 @@ def _separate_copies(sources: Sequence[Source]) -> tuple[list[Source], list[Unre
     repeated: list[Unread] = []
     for source in sources:
         original = next((it.name for it in originals if _same_bytes(source, it)), None)
-        if original is None:
+        if original is None or unknown_flag(source):  # Each node prints this error in the same way.
             originals.append(source)
         else:
             repeated.append(Unread(source.name, stored("the same bytes as {file}", file=original), original))
     return originals, repeated
+
+
+def unknown_flag(source: Source) -> str:
+    """Return the flag if the file begins with an error about an unknown flag. Otherwise return ""."""
+    found = re.match(rb"(?:\S+ stderr F )?flag provided but not defined: -([\w-]{1,80})", source.head)
+    return found[1].decode() if found else ""
 
 
 def _same_bytes(one: Source, other: Source) -> bool:

@@ -101,6 +101,7 @@ class Imported(Struct):
     plain_clients: bool = False
     etcd_versions: tuple[str, ...] = ()
     cluster_tokens: dict[str, str] = {}
+    unknown_flags: dict[str, str] = {}
     hints: tuple[PossibleBug, ...] = ()
     doubt: Doubt | None = None
 

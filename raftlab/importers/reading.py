@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.errors import TraceError, UnknownFormatError
 from raftlab.importers.archives import is_archive
 from raftlab.importers.etcd import reader as etcd
-from raftlab.importers.folders import Unread, gather_sources
+from raftlab.importers.folders import Unread, gather_sources, unknown_flag
 from raftlab.importers.imported import FileReport, Imported, without_collector
 from raftlab.importers.patterns.format_file import read_format
 from raftlab.importers.patterns.reader import check_samples, read_with
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from pathlib import Path
 
-    from raftlab.importers.folders import Copies
+    from raftlab.importers.folders import Copies, unknown_flag
     from raftlab.importers.source import Progress, Source
 
 _KNOWN: Final = tr(
@@ -67,10 +67,12 @@ def read(
             text = sentences(tr("raftlab doesn't know the format {kind!r}.", kind=kind), _KNOWN)
             raise TraceError(text, file=str(paths[0]))
         kinds, unknown = _choose_kinds(sources, kind and ALIASES.get(kind, kind))
+        flags = {it.path.name: flag for it in sources if it not in kinds and (flag := unknown_flag(it))}
         sources, unread = list(kinds), unread + unknown
         if not sources:
             raise TraceError(_nothing_in(unread), file=str(paths[0]))
         imported = _read_known(kinds, progress)
+        imported.unknown_flags = flags
     _report_unread(imported, sources, unread)
     return imported
 
@@ -83,7 +85,7 @@ def _choose_kinds(sources: Sequence[Source], given_kind: str | None) -> tuple[di
         kind = None if is_archive(source.head) else given_kind or kind_of(source.head)
         if kind:
             kinds[source] = kind
-        elif source.is_in_folder or (len(sources) > 1 and _why_no_log(source).startswith(NOT_STARTED)):
+        elif source.is_in_folder or (len(sources) > 1 and unknown_flag(source)):
             reason = _ARCHIVE if is_archive(source.head) else _why_no_log(source)
             unknown.append(Unread(source.name, reason or stored("raftlab doesn't know its format")))
         else:
@@ -147,10 +149,10 @@ def _why_no_log(source: Source) -> str:
         return _OTHER_COMPRESSION
     if is_ours(str(source.path)):
         return stored("this is a raftlab trace. Name only this file. If it is in an archive, unpack it first")
-    if found := re.match(rb"(?:\S+ stderr F )?flag provided but not defined: -([\w-]{1,80})", source.head):
+    if flag := unknown_flag(source):
         return stored(
             "the node didn't start, because its version of the program doesn't know the flag `--{flag}`",
-            flag=found[1].decode(),
+            flag=flag,
         )
     return ""
 

@@ -138,6 +138,7 @@ def _import_logs(
         line_times_us=imported.line_times_us,
         peer_urls=imported.peer_urls,
         client_urls=imported.client_urls,
+        unknown_flags=imported.unknown_flags,
         plain_clients=imported.plain_clients,
         etcd_versions=imported.etcd_versions,
         cluster_tokens=imported.cluster_tokens,

@@ -28,8 +28,10 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "each-restored-then-one-joins", "restored-at-a-new-address", "restored-then-both-stop", "added-voter-starts-late",
 "alone-with-removed-alarm", "last-containers-after-kills", "last-container-at-new-address", "crashes-during-restarts",
 "alone-after-the-others-died", "restored-then-power-loss", "alone-full-and-added-voter", "rebuilt-from-one-node",
-"certificates-renewed", "read-only-after-kill" and "snapshot-never-arrives" have other paths.
-The two folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
+"restored-then-old-follower-waits", "own-cluster-of-three-fails", "own-cluster-of-three",
+"last-container-after-a-signal", "certificates-renewed", "read-only-after-kill" and
+"snapshot-never-arrives" have other paths.
+The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
 from __future__ import annotations
@@ -202,6 +204,13 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("alone-after-the-others-died", "leader of the old cluster is n3", "The last known leader is"),
         ("restored-then-power-loss", "n3 is down", "could not reach n3"),
         ("alone-full-and-added-voter", "n3 knows no leader", "files, nobody can write"),
+        ("restored-then-old-follower-waits", "first: If n2 is still down", "1a. Do this first"),
+        ("own-cluster-of-three", "stop n3, n4 and n5", "works with other nodes again"),
+        ("own-cluster-of-three", "n4 still seems to lead a separate cluster", "harmless test"),
+        ("own-cluster-of-three-fails", "n1 seems to be the leader", "nobody can write"),
+        ("last-container-after-a-signal", "went down for 3.1 s", "11.6 s"),
+        ("each-restored-then-one-stops", "The files end right after that", "If n3 is still down"),
+        ("each-restored-then-one-joins", "For a while, n1, n2 and n3 each led", "If n2 is still down"),
         ("restored-with-a-learner", "started from a restored snapshot", "both clusters can accept writes"),
         ("restored-then-learner-joins", "started from a restored snapshot", "both clusters"),
         ("retired-node-and-added-voter", "start the voter that somebody has added", "seems to be the leader"),
@@ -411,3 +420,14 @@ def test_a_file_with_only_an_unknown_flag_does_not_stop_the_diagnosis(prefix: st
 
     assert "know the flag `--new`" in result.stderr
     assert "could not reach n3" in result.stdout
+    assert "n3.log has only one error" in result.stdout
+    assert "first: Remove or correct the flag `--new`" in result.stdout
+
+
+def test_two_files_with_the_same_unknown_flag_are_no_copies(tmp_path: Path) -> None:
+    for node in "n2", "n3":
+        (tmp_path / f"{node}.log").write_text("flag provided but not defined: -new\n")
+
+    result = CliRunner().invoke(main, ["diagnose", str(partial("last-container-at-new-address", {"n1": 0}, tmp_path))])
+
+    assert "copy" not in result.stderr

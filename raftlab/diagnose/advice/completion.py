@@ -17,6 +17,7 @@ from raftlab.diagnose.advice.membership import (
     without_second_repair,
 )
 from raftlab.diagnose.advice.starts import (
+    with_flag_repairs,
     with_safe_stops,
     with_split_warning,
     with_start_after_the_end,
@@ -37,6 +38,7 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     main = with_third_voter(known, findings[0])
     findings = with_starts_for_a_majority(known, (main, *findings[1:]))
     main = with_start_after_the_end(known, findings)
+    main = with_flag_repairs(known, main)
     main = with_removals(known, main)
     others = [without_second_repair(it, main) for it in findings[1:]]
     main = _with_earlier_error(known, main, others)

@@ -13,7 +13,7 @@ from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.outcome import DATA_IS_DAMAGED, DATA_IS_GONE, not_back_after
-from raftlab.diagnose.playbook import Action, Advice, kinds_with
+from raftlab.diagnose.playbook import Action, Advice, kinds, kinds_with
 from raftlab.diagnose.signs import Sign
 from raftlab.language import sentences, tr
 
@@ -32,9 +32,13 @@ _EARLY_ACTIONS: Final = 2
 
 def with_starts_for_a_majority(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
     """If the cluster has no majority at the end, advise to start the voters that only need a start."""
+    main, *rest = findings
+    if known.history.restored_alone() and known.ending.searching and not known.ending.cannot_commit:
+        # The restored node can commit, but the old cluster waits for its stopped nodes.
+        old = sorted(known.history.outside_of(known.ending.leader).intersection(known.down_without_trouble(findings)))
+        return (main.with_action(0, _start_of(old)), *rest) if old else findings
     if not known.ending.cannot_commit or known.history.shutdown:
         return findings
-    main, *rest = findings
     quick = _quick_repair(known, findings)
     if quick:
         others = (it for it in main.do_first if not (it.starts and {*it.starts} <= {*quick.starts}))
@@ -106,6 +110,14 @@ def with_start_after_the_end(known: Evidence, findings: tuple[Finding, ...]) -> 
     return replace(main, do_first=(_start_of(down), *without_data, *main.do_first))
 
 
+def with_flag_repairs(known: Evidence, main: Finding) -> Finding:
+    """If a node is missing, and a log file has only an error about an unknown flag, first advise to repair that."""
+    text = tr("Remove or correct the flag `--{flag}` on the node that wrote {file}. Then start this node.")
+    flags = known.timeline.header.unknown_flags if known.missing and kinds()[main.kind].symptom else {}
+    repairs = (filled(Advice(text), {"file": file, "flag": flag}) for file, flag in flags.items())
+    return replace(main, do_first=(*repairs, *main.do_first))
+
+
 def with_safe_stops(known: Evidence, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
     """If the majority needs every working voter, warn before each action that stops one.
 
@@ -138,7 +150,10 @@ def with_split_warning(known: Evidence, finding: Finding) -> Finding:
         node=leads.node,
     )
     old = known.history.outside_of(leads.node).intersection(known.ending.down)
-    actions = (replace(it, risk=sentences(warning, it.risk)) if old & {*it.starts} else it for it in finding.do_first)
+    # If a stopped node was restored alone too, its start would only bring back one more cluster.
+    apart = {it.node for down in _last_stops(known.history, old) for it in known.history.restored_alone(down.at_us - 1)}
+    kept = (it for it in finding.do_first if not (it.starts and {*it.starts} <= old & apart))
+    actions = (replace(it, risk=sentences(warning, it.risk)) if old & {*it.starts} else it for it in kept)
     return replace(finding, do_first=tuple(actions))
 
 

@@ -31,8 +31,9 @@ def find_lone_leaders(case: Case) -> bool:
 
 
 def add_trouble_of_the_own_cluster(case: Case) -> None:
-    """Add a full database and a lasting loss of the majority in the node's own cluster."""
+    """Add the nodes of the node's own cluster, a full database there, and a lasting loss of its majority."""
     history, node, period = case.history, case.node, case.first
+    case.clusters.apart = list(period.voters)
     case.mark("error", history.first("no-space", node, period.at_us, period.end_us))
     if full := history.last("no-space", node, period.at_us, period.end_us):
         case.mark("disarmed", history.first("alarm-removed", node, full.at_us, period.end_us))

@@ -48,6 +48,7 @@ SENTENCES: Final = (
     tr("{?voters_lost}{?!shutdown}At the end of these files, the cluster has no leader, so nobody can write."),
     tr("{?no_leader}{?!shutdown}At the end of these files, neither {one_lost} nor {other_lost} knows a leader."),
     tr("{?no_leader}{?!shutdown}At the end of these files, none of the nodes {all_lost} knows a leader."),
+    tr("At the end of these files, {searching} <searching:knows|know> no leader. {down} <down:is|are> down."),
     tr("At the end of these files, {searching} <searching:knows|know> no leader."),
     tr("At the end of these files, nobody can write: leader {unreplaced} is down, and no node has replaced it."),
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),

@@ -11,7 +11,7 @@ from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending.splits import has_rival, no_longer_leads
 from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
-from raftlab.diagnose.inference.own_clusters import is_in_own_cluster
+from raftlab.diagnose.inference.own_clusters import leaders_apart
 from raftlab.diagnose.outcome import comeback, reconnections
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import ELECTION_TIME, REPORT_DELAY, SECOND, SLACK
@@ -118,7 +118,7 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         doubtful_leader=doubtful_leader,
         unreplaced=unreplaced_leader(history),
         is_split=is_split,
-        apart=sorted(it.node for it in history.lone_leaders() if is_in_own_cluster(history, it)),
+        apart=leaders_apart(history),
         shutdown=bool(history.shutdown),
         size=len(voters),
         down=down,

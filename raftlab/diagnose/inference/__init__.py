@@ -42,6 +42,8 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
         history.hide(name, lambda it: is_beside_the_old_cluster(history, it))
     # If the node then returns with its old ID, nobody needs to start the process of the other cluster again.
     history.hide("down", lambda it: is_in_own_cluster(history, it) and history.newest_name(it.node) != it.node)
+    joined = {node for it in history.all("own-cluster") for node in it.voters if node != it.node}
+    history.hide("down", lambda it: it.node in joined and is_beside_the_old_cluster(history, it))
     for failure in ("unreachable", "connection-broke"):
         history.hide(failure, lambda it: peer_is_down(history, it))
     return history

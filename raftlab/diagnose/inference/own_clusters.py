@@ -42,6 +42,16 @@ def is_beside_the_old_cluster(history: ClusterHistory, sign: Sign) -> bool:
     return is_in_own_cluster(history, sign) and not all(map(history.final_stop, history.outside_of(sign.node)))
 
 
+def leaders_apart(history: ClusterHistory) -> list[str]:
+    """Return the nodes that still seem to lead an own cluster at the end of the files."""
+    found = []
+    for period in history.all("own-cluster"):
+        win = next(it for it in reversed(history.all("leads", start_us=period.at_us)) if it.node in period.voters)
+        has_ended = any(history.first(it, win.node, win.at_us) for it in ("down", "lost-majority", "search"))
+        found += [win.node] if _includes(period, win) and not has_ended else []
+    return sorted(found)
+
+
 def _includes(period: Sign, sign: Sign) -> bool:
     return sign.node in period.voters and period.at_us <= sign.at_us <= period.end_us
 
@@ -55,7 +65,10 @@ def _end_of_own_cluster(history: ClusterHistory, start: Sign) -> int:
         until_us = following.at_us - 1 if following else EVER
         leads = history.first("leads", later.node, later.at_us, until_us)  # After this, somebody can add nodes.
         lists = history.all("voters", later.node, later.at_us, leads.at_us if leads else until_us)
-        if later.node != start.node or any(it.members != {start.node} for it in lists):
+        known = {start.node}.union(
+            *(it.members for it in history.all("voters", start.node, start.at_us, later.at_us - SLACK))
+        )
+        if later.node != start.node or not all(it.members <= known for it in lists):
             return later.at_us - 1
     return history.end_us
 

@@ -55,7 +55,9 @@ def _with_earlier_runs(history: ClusterHistory, down: Sign) -> list[Sign]:
     if not down.observer or history.first("line", node, end_us=down.at_us):
         return [down]
     contact = history.first_about("connected", node, down.at_us + MOMENT, down.end_us - SECOND)
-    if not (contact and (seen := history.first_about("connection-broke", node, contact.at_us + 1, down.end_us))):
+    names: Final = ("connection-broke", "disconnected")  # After a signal, the connection closes without an error.
+    ends = (history.first_about(it, node, contact.at_us + 1, down.end_us) for it in names) if contact else ()
+    if not (contact and (seen := min(filter(None, ends), key=lambda it: it.at_us, default=None))):
         return [down]
     later = replace(_down(history, node, seen, "sudden"), end_us=down.end_us, marks=down.marks)
     earlier = replace(down, end_us=contact.at_us, marks={"back": replace(contact, node=node)})

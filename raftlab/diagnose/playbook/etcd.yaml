@@ -357,7 +357,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-cluster ALL --initial-cluster-token NEW \
             --initial-advertise-peer-urls PEER_URL
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. Keep the copies."
-        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped. For Kubernetes, add `--bump-revision 1000000000 --mark-compacted`, if your `etcdutl` has these flags."
+        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped. For Kubernetes, add `--bump-revision 1000000000 --mark-compacted`, if your `etcdutl` has these flags. If you restore the same file again, use a higher number than last time."
       - text: "{?two_versions}Do you also need keys from another file, such as a snapshot that you have saved? Then restore that file as a separate cluster with one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
@@ -412,7 +412,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - &watchers
         purpose: restart-watchers
         text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
-        reason: After a restore without `--bump-revision`, the revision can be lower than before. Then these programs can miss changes.
+        reason: After a restore, the revision can be lower than before. Then these programs can miss changes.
   empty-majority:
     - &keep-stopped
       text: "{?other_voters_are_down}Keep {other_voters} stopped. Copy <other_voters:its|their> data <other_voters:directory|directories> to a safe place."
@@ -825,7 +825,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
     - *restore
   own-cluster:
-    - text: "Check whether the old cluster still has a leader. If it has none, keep {node} running until you have repaired the old cluster."
+    - text: "Check whether the old cluster still has a leader. If it has none, keep {node} running, because perhaps only {node} still serves clients. Then start the stopped nodes of the old cluster, if you need that cluster."
       command: etcdctl endpoint status -w table
       reason: "Ask a node of the old cluster, not {node}. Without a leader, the column `ERRORS` shows `no leader`, or the command fails."
     - text: "{?step_down}If you want the separate cluster, start the voter that somebody has added there."
@@ -833,8 +833,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?error}{?!disarmed}If you want the separate cluster, restart {node} with a higher `--quota-backend-bytes`. Then remove the alarm on {node}."
       stops: [node]
       command: etcdctl alarm disarm --endpoints=CLIENT_URL
-    - text: "If you don't want a second cluster, stop {node}. Keep its data directory."
-      risk: "Risk: clients that use only {node} will get errors."
+    - text: "If you don't want a second cluster, stop {apart}. Keep <apart:its|their> data <apart:directory|directories>."
+      risk: "Risk: clients that use only {apart} will get errors."
       reason: If you do want a second cluster, skip the next steps.
     - text: "List the writes that clients have sent to the separate cluster. Repeat those that you need in the old cluster."
       command: raftlab etcd writes DIR --last 100000

@@ -1267,6 +1267,7 @@ stopped:
     - "{?back.is_no_start}{node} got the signal at {time}. At {back.time}, it seems to be running, but the files show no start."
     - "{node} got the signal at {time}, and restarted {length} later.{?back}"
     - "{node} restarts at {back.time}."
+    - "{?is_at_the_end}{node} got the signal at {time}. The files end right after that."
     - "{node} got the signal at {time}. The files show no successful restart in the next {length}."
     - "The files show no successful restart of {node} after {time}."
   steps:

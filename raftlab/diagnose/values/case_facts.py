@@ -114,6 +114,11 @@ class CaseFacts:
         return self._case.end_us - self._case.start_us
 
     @property
+    def is_at_the_end(self) -> bool:
+        """The files end less than a second after the start of the case."""
+        return self._known.history.end_us < self._case.start_us + SECOND
+
+    @property
     def wait_us(self) -> int:
         """The shortest possible wait for the late answer. A time with whole seconds can be too early."""
         late, wait_us = self._case.marks.get("late"), self._case.election.wait_us
