@@ -171,11 +171,9 @@ def file_remarks(known: Evidence) -> str:
     nodes = tr_as("list", " or ").join(map(node_words, known.surely_missing()))
     missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": nodes})
     header = known.timeline.header
-    text = tr("{file} has only one error: etcd didn't start, because it doesn't know the flag `--{flag}`.")
+    text = tr("{file} shows a failed start: the program didn't know the flag `--{flag}`.")
     flags = (fill(text, {"file": file, "flag": flag}) for file, flag in header.unknown_flags.items())
-    return sentences(
-        sentences(*flags) or missing, _missing_start(known), _missing_voters(known), *clock_sentences(header)
-    )
+    return sentences(missing, *flags, _missing_start(known), _missing_voters(known), *clock_sentences(header))
 
 
 def _missing_start(known: Evidence) -> str:

@@ -81,9 +81,9 @@ def _separate_copies(sources: Sequence[Source]) -> tuple[list[Source], list[Unre
 
 
 def unknown_flag(source: Source) -> str:
-    """Return the flag if the file begins with an error about an unknown flag. Otherwise return ""."""
-    found = re.match(rb"(?:\S+ stderr F )?flag provided but not defined: -([\w-]{1,80})", source.head)
-    return found[1].decode() if found else ""
+    """If the file begins with errors about unknown flags, return the flag of the last error. Otherwise return ""."""
+    error = re.compile(rb"^(?:\S+ stderr F )?flag provided but not defined: -([\w-]{1,80})\s", re.MULTILINE)
+    return str(error.findall(source.head)[-1], "ascii") if error.match(source.head) else ""
 
 
 def _same_bytes(one: Source, other: Source) -> bool:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from pathlib import Path
 
-    from raftlab.importers.folders import Copies, unknown_flag
+    from raftlab.importers.folders import Copies
     from raftlab.importers.source import Progress, Source
 
 _KNOWN: Final = tr(
@@ -67,7 +67,7 @@ def read(
             text = sentences(tr("raftlab doesn't know the format {kind!r}.", kind=kind), _KNOWN)
             raise TraceError(text, file=str(paths[0]))
         kinds, unknown = _choose_kinds(sources, kind and ALIASES.get(kind, kind))
-        flags = {it.path.name: flag for it in sources if it not in kinds and (flag := unknown_flag(it))}
+        flags = {_short_name(it, sources): flag for it in sources if it not in kinds and (flag := unknown_flag(it))}
         sources, unread = list(kinds), unread + unknown
         if not sources:
             raise TraceError(_nothing_in(unread), file=str(paths[0]))
@@ -75,6 +75,11 @@ def read(
         imported.unknown_flags = flags
     _report_unread(imported, sources, unread)
     return imported
+
+
+def _short_name(source: Source, sources: Sequence[Source]) -> str:
+    """Return the file's name. If another file has the same name, return the whole path."""
+    return source.path.name if sum(it.path.name == source.path.name for it in sources) == 1 else source.name
 
 
 def _choose_kinds(sources: Sequence[Source], given_kind: str | None) -> tuple[dict[Source, str], list[Unread]]:

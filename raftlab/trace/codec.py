@@ -89,7 +89,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     cluster_tokens: dict[str, str] = {}
     """This field has the `--initial-cluster-token` with which a node of etcd started as part of a new cluster."""
     unknown_flags: dict[str, str] = {}
-    """This field has the name of each log file that has only an error about an unknown flag, and this flag."""
+    """This field has the name of each log file that begins with an error about an unknown flag, and the flag."""
     hints: tuple[PossibleBug, ...] | None = None
     """A recording of a user's own Raft shows these possible bugs. Older versions didn't save them."""
     doubt: Doubt | None = None

@@ -29,8 +29,9 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "alone-with-removed-alarm", "last-containers-after-kills", "last-container-at-new-address", "crashes-during-restarts",
 "alone-after-the-others-died", "restored-then-power-loss", "alone-full-and-added-voter", "rebuilt-from-one-node",
 "restored-then-old-follower-waits", "own-cluster-of-three-fails", "own-cluster-of-three",
-"last-container-after-a-signal", "certificates-renewed", "read-only-after-kill" and
-"snapshot-never-arrives" have other paths.
+"last-container-after-a-signal", "certificates-renewed", "read-only-after-kill", "restored-again-alone",
+"rotated-beside-own-cluster" (without the first 54 lines of each file), "last-container-after-a-kill",
+"restored-killed-old-stopped", "learner-changes-cluster" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
@@ -200,11 +201,16 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-containers-after-kills", "nobody could write for at least 6 s", "52.3 s"),
         ("last-containers-after-kills", "n2 seems to be running", "n2 restarts."),
         ("last-container-at-new-address", "n3 started with the address 127.0.0.3", "isn't running"),
-        ("alone-after-the-others-died", "If it has none, keep n1 running", "first: If you don't want"),
+        ("alone-after-the-others-died", "don't stop the separate cluster", "first: If you don't want"),
         ("alone-after-the-others-died", "leader of the old cluster is n3", "The last known leader is"),
         ("restored-then-power-loss", "n3 is down", "could not reach n3"),
         ("alone-full-and-added-voter", "n3 knows no leader", "files, nobody can write"),
         ("restored-then-old-follower-waits", "first: If n2 is still down", "1a. Do this first"),
+        ("rotated-beside-own-cluster", "the old cluster can't accept writes: n2 is down", "nobody can write"),
+        ("restored-again-alone", "started from a restored snapshot", "so rebuild the cluster"),
+        ("last-container-after-a-kill", "went down for 3.1 s", "at least 3 times"),
+        ("restored-killed-old-stopped", "first: Start n2", "If n2 is still down"),
+        ("learner-changes-cluster", "different cluster IDs", "stop them at once"),
         ("own-cluster-of-three", "stop n3, n4 and n5", "works with other nodes again"),
         ("own-cluster-of-three", "n4 still seems to lead a separate cluster", "harmless test"),
         ("own-cluster-of-three-fails", "n1 seems to be the leader", "nobody can write"),
@@ -420,8 +426,8 @@ def test_a_file_with_only_an_unknown_flag_does_not_stop_the_diagnosis(prefix: st
 
     assert "know the flag `--new`" in result.stderr
     assert "could not reach n3" in result.stdout
-    assert "n3.log has only one error" in result.stdout
-    assert "first: Remove or correct the flag `--new`" in result.stdout
+    assert "n3.log shows a failed start" in result.stdout
+    assert "first: If n3.log belongs to a node that is still down" in result.stdout
 
 
 def test_two_files_with_the_same_unknown_flag_are_no_copies(tmp_path: Path) -> None:
@@ -431,3 +437,15 @@ def test_two_files_with_the_same_unknown_flag_are_no_copies(tmp_path: Path) -> N
     result = CliRunner().invoke(main, ["diagnose", str(partial("last-container-at-new-address", {"n1": 0}, tmp_path))])
 
     assert "copy" not in result.stderr
+
+
+def test_files_with_the_same_name_each_show_their_last_unknown_flag(tmp_path: Path) -> None:
+    for node in "n2", "n3":
+        (tmp_path / node).mkdir()
+        errors = (f"flag provided but not defined: -{flag}\n" for flag in ("repaired", f"only-{node}"))
+        (tmp_path / node / "etcd.log").write_text("".join(errors))
+
+    result = CliRunner().invoke(main, ["diagnose", str(partial("last-container-at-new-address", {"n1": 0}, tmp_path))])
+
+    assert all(it in " ".join(result.stdout.split()) for it in ("`--only-n2`", "`--only-n3`", "found no log lines"))
+    assert "--repaired" not in result.stdout

@@ -36,7 +36,7 @@ def with_starts_for_a_majority(known: Evidence, findings: tuple[Finding, ...]) -
     if known.history.restored_alone() and known.ending.searching and not known.ending.cannot_commit:
         # The restored node can commit, but the old cluster waits for its stopped nodes.
         old = sorted(known.history.outside_of(known.ending.leader).intersection(known.down_without_trouble(findings)))
-        return (main.with_action(0, _start_of(old)), *rest) if old else findings
+        return (main.with_action(0, _start_of(old)), *rest) if old and main.kind != "majority-lost" else findings
     if not known.ending.cannot_commit or known.history.shutdown:
         return findings
     quick = _quick_repair(known, findings)
@@ -111,8 +111,8 @@ def with_start_after_the_end(known: Evidence, findings: tuple[Finding, ...]) -> 
 
 
 def with_flag_repairs(known: Evidence, main: Finding) -> Finding:
-    """If a node is missing, and a log file has only an error about an unknown flag, first advise to repair that."""
-    text = tr("Remove or correct the flag `--{flag}` on the node that wrote {file}. Then start this node.")
+    """If a node is missing, and a log file shows an error about an unknown flag, first advise to repair that."""
+    text = tr("If {file} belongs to a node that is still down, remove or correct its flag `--{flag}`. Then start it.")
     flags = known.timeline.header.unknown_flags if known.missing and kinds()[main.kind].symptom else {}
     repairs = (filled(Advice(text), {"file": file, "flag": flag}) for file, flag in flags.items())
     return replace(main, do_first=(*repairs, *main.do_first))

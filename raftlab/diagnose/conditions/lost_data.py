@@ -7,6 +7,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before, never_answered
 from raftlab.diagnose.counts import OFTEN
@@ -35,7 +36,16 @@ def find_empty_majority(case: Case) -> bool:
     case.lost_data.empty_nodes = sorted({it.node for it in case.signs})
     case.lost_data.without_file = _empty_without_a_file(case, new)
     case.nodes = sorted(case.lost_data.empty_nodes + case.lost_data.without_file)
+    if _joins_later(case, new):
+        return False
     return new.node in case.nodes and len(case.nodes) >= case.majority and case.mark("new_leader", new)
+
+
+def _joins_later(case: Case, new: Sign) -> bool:
+    """Return whether the winner is the only voter, and the other empty nodes were never voters of the old cluster."""
+    others = set(case.nodes) - {new.node}
+    is_alone = case.history.voters(new.node, new.at_us) == [new.node]
+    return is_alone and bool(others) and {*map(original_name, others)}.isdisjoint(map(original_name, case.voters))
 
 
 def _empty_without_a_file(case: Case, new: Sign) -> list[str]:

@@ -18,8 +18,9 @@ def find_lone_leaders(case: Case) -> bool:
     """Find at least two leaders, each in a cluster in which it is the only voter."""
     history = case.history
     # If one restored node still runs, the stopped ones matter too: each of them can have its own keys.
-    stops = history.all("down") if history.restored_alone() else ()
-    most = max([history.lone_leaders(), *(history.restored_alone(it.at_us - 1) for it in stops)], key=len)
+    running = history.restored_alone()
+    earlier = (history.restored_alone(it.at_us - 1) for it in history.all("down") if running)
+    most = max([history.lone_leaders(), *(it for it in earlier if running[0] in it)], key=len)
     leads = sorted(most, key=lambda it: it.position)
     if len(leads) < 2 or leads[0] not in case.signs:
         return False

@@ -25,6 +25,10 @@ SENTENCES: Final = (
         "{?too_many_down}{?all_blocked}At the end of these files, nobody can write: "
         "{down} <down:seems|seem> to wait for a file lock."
     ),
+    tr(
+        "{?too_many_down}{?apart}At the end of these files, the old cluster can't accept writes: "
+        "{down} <down:is|are> down."
+    ),
     tr("{?too_many_down}At the end of these files, nobody can write: {down} <down:is|are> down."),
     tr("{?too_many_down}{?starting}{?!shutdown}At the end of these files, nobody can write."),
     tr(

@@ -62,7 +62,9 @@ def _with_earlier_runs(history: ClusterHistory, down: Sign) -> list[Sign]:
     later = replace(_down(history, node, seen, "sudden"), end_us=down.end_us, marks=down.marks)
     earlier = replace(down, end_us=contact.at_us, marks={"back": replace(contact, node=node)})
     has_ended = contact.at_us > down.at_us + SECOND  # If only a proxy closes the connection, it returns at once.
-    return [*([earlier] if has_ended else []), *_with_earlier_runs(history, later)]
+    runs = _with_earlier_runs(history, later)
+    is_crash = history.first_about("connection-broke", node, runs[0].at_us - MOMENT, runs[0].end_us)
+    return [*([earlier] if has_ended else []), *(runs if is_crash else runs[1:])]
 
 
 def peer_is_down(history: ClusterHistory, sign: Sign) -> bool:

@@ -1030,8 +1030,8 @@ majority-lost:
     - "{down_first} <down_first:was|were> down, so the cluster of {size} nodes lost its majority. Later, {down_later} stopped too."
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect:
-    - "{?back}{?!stays_without_leader}From about {time} on, the old cluster could not accept writes for at least {length}. But {rival} had started from a restored snapshot, and had its own cluster."
-    - "From about {time} on, the old cluster could not accept writes. But {rival} had started from a restored snapshot, and had its own cluster."
+    - "{?back}{?!stays_without_leader}{rival} had formed a separate cluster. From about {time} on, the old cluster could not accept writes for at least {length}."
+    - "{rival} had formed a separate cluster. From about {time} on, the old cluster could not accept writes."
     - "{?is_untimed}This began at {time} or later. Nobody could write until at least {back.time}."
     - "{?is_untimed}This began at {time} or later."
     - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."

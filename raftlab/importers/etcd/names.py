@@ -34,7 +34,7 @@ class Names:
         self.client_urls: dict[str, set[str]] = {}  # by the `--name` of the process
         self.advertised: dict[int, set[str]] = {}  # the own peer URLs in the file with each number
         self.clusters: dict[str, list[str]] = {}  # the files of each cluster id
-        self.last_cluster: dict[str, str] = {}  # the last cluster id that each file mentions after a start
+        self.mentions: dict[str, list[str]] = {}  # the cluster ids that each file mentions after a start
 
     def set_cluster(self, file: str, cluster: str) -> None:
         """Record that a file belongs to the cluster with this id."""
@@ -44,7 +44,7 @@ class Names:
     def mention_cluster(self, file: str, cluster: str) -> None:
         """Record a cluster id that counts only if the file shows no start."""
         if cluster:
-            self.last_cluster[file] = cluster
+            self.mentions.setdefault(file, []).append(cluster)
 
     def set_name(self, identifier: str, name: str) -> None:
         """Record the name of an id. Replace an old name only if another id also has it, as after a disk swap."""

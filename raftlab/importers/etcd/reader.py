@@ -65,9 +65,11 @@ def _check_one_cluster(names: Names) -> None:
 
     Two cluster ids count as one cluster if a file has both. This can happen after a node is reinstalled.
     """
-    for file, cluster in names.last_cluster.items():  # A rotated file can lack the lines of a start.
-        if not any(file in files for files in names.clusters.values()):
-            names.set_cluster(file, cluster)
+    known = {file for files in names.clusters.values() for file in files}
+    left = {it for file in known for it in names.mentions.get(file, ())}.difference(names.clusters)
+    for file, (*_, last) in names.mentions.items():  # A rotated file can lack the lines of a start.
+        if file not in known and last not in left:  # If another file shows how its node left, we can diagnose both.
+            names.set_cluster(file, last)
     clusters: dict[str, list[str]] = {}
     for cluster, files in names.clusters.items():
         linked = [it for it in clusters if set(clusters[it]).intersection(files)]

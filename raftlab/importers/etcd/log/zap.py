@@ -26,7 +26,11 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.log.file_facts import FileFacts
 
 _LEFT: Final = "permanently removed from the cluster"
-_WITH_CLUSTER: Final = ("published local member to cluster through raft", "added member")
+_WITH_CLUSTER: Final = (
+    "published local member to cluster through raft",
+    "added member",
+    "failed to find remote peer in cluster",
+)
 """These lines show the cluster's ID, even if a rotated file lacks the start."""
 _FLAG: Final = re.compile(r"'--?([\w-]+)(=|', '(?!-))?([^']*)")
 """Finds each flag, separator and value in a printed list, such as `['--name=n1', '--data-dir', 'd', '--debug']`."""
