@@ -82,7 +82,7 @@ def _separate_copies(sources: Sequence[Source]) -> tuple[list[Source], list[Unre
 
 def unknown_flag(source: Source) -> str:
     """If the file begins with errors about unknown flags, return the flag of the last error. Otherwise return ""."""
-    error = re.compile(rb"^(?:\S+ stderr F )?flag provided but not defined: -([\w-]{1,80})\s", re.MULTILINE)
+    error = re.compile(rb"^(?:\S+ stderr F )?flag provided but not defined: -([\w.-]{1,80})", re.MULTILINE)
     return str(error.findall(source.head)[-1], "ascii") if error.match(source.head) else ""
 
 

@@ -131,7 +131,9 @@ class Chooser(Modal[str]):
             return tr("type a command · digit or enter: choose · esc: close")
         if not self._typed:
             return tr("type to search · digit or enter: choose · esc: close")
-        count, total = sum(it in self._all for it in self._options), len(self._all)
+        if self._check:
+            return tr("enter: send · backspace: delete a letter · esc: delete all")
+        count, total = len(self._options), len(self._all)
         found = tr("{typed!r} matches {count} of {total}", typed=self._typed, count=count, total=total)
         return join([found, tr("backspace: delete a letter · esc: delete all")])
 

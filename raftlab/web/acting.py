@@ -49,6 +49,7 @@ class Acting:
     animation while the reader chooses, and `refuse` shows why an action is not possible.
     In a lesson, `step` returns the current step, which limits the commands.
     If the picture is animated, `player` returns its player.
+    `check` raises a RaftlabError if a client can't send a command. The dialog then stays open.
     """
 
     def __init__(
@@ -59,9 +60,10 @@ class Acting:
         step: Callable[[], LessonStep] | None = None,
         refuse: Callable[[str], None] = _show_error,
         player: Callable[[], Player] | None = None,
+        check: Callable[[Propose], None] = lambda _: None,
     ) -> None:
         self.cluster, self._give, self._hold, self._step, self._refuse = cluster, give, hold, step, refuse
-        self._player = player
+        self._player, self._check = player, check
         self.question: Question | None = None
         self._typed = ""  # the text in the dialog's field
         self._asked = 0  # Each dialog gets a new number, so that the browser builds it again.
@@ -247,6 +249,8 @@ class Acting:
         def send(text: str) -> None:
             if not text.strip():
                 raise CommandError(tr("The field is empty. Type something first."))
+            if not isinstance(self.question, Field):
+                self._check(Propose(typed(text).strip()))
             then(typed(text).strip())
 
         field = tag(

@@ -31,7 +31,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "restored-then-old-follower-waits", "own-cluster-of-three-fails", "own-cluster-of-three",
 "last-container-after-a-signal", "certificates-renewed", "read-only-after-kill", "restored-again-alone",
 "rotated-beside-own-cluster" (without the first 54 lines of each file), "last-container-after-a-kill",
-"restored-killed-old-stopped", "learner-changes-cluster" and "snapshot-never-arrives" have other paths.
+"restored-killed-old-stopped", "learner-changes-cluster", "joiner-leads-the-old-cluster", "one-down-in-each-cluster"
+and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
@@ -211,6 +212,8 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-container-after-a-kill", "went down for 3.1 s", "at least 3 times"),
         ("restored-killed-old-stopped", "first: Start n2", "If n2 is still down"),
         ("learner-changes-cluster", "different cluster IDs", "stop them at once"),
+        ("joiner-leads-the-old-cluster", "n4 seems to be the leader", "stop n3 and n4"),
+        ("one-down-in-each-cluster", "the old cluster can't accept writes: n2 is down", "n2 and n4 are down"),
         ("own-cluster-of-three", "stop n3, n4 and n5", "works with other nodes again"),
         ("own-cluster-of-three", "n4 still seems to lead a separate cluster", "harmless test"),
         ("own-cluster-of-three-fails", "n1 seems to be the leader", "nobody can write"),
@@ -442,10 +445,10 @@ def test_two_files_with_the_same_unknown_flag_are_no_copies(tmp_path: Path) -> N
 def test_files_with_the_same_name_each_show_their_last_unknown_flag(tmp_path: Path) -> None:
     for node in "n2", "n3":
         (tmp_path / node).mkdir()
-        errors = (f"flag provided but not defined: -{flag}\n" for flag in ("repaired", f"only-{node}"))
+        errors = (f"flag provided but not defined: -{flag}\n" for flag in ("repaired", f"only.{node}"))
         (tmp_path / node / "etcd.log").write_text("".join(errors))
 
     result = CliRunner().invoke(main, ["diagnose", str(partial("last-container-at-new-address", {"n1": 0}, tmp_path))])
 
-    assert all(it in " ".join(result.stdout.split()) for it in ("`--only-n2`", "`--only-n3`", "found no log lines"))
+    assert all(it in " ".join(result.stdout.split()) for it in ("`--only.n2`", "`--only.n3`", "found no log lines"))
     assert "--repaired" not in result.stdout

@@ -1337,7 +1337,7 @@ def test_an_early_lesson_says_why_a_voter_has_no_arrow() -> None:
 
     (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
 
-    assert win.reason.endswith("n2's vote for n3 hasn't arrived.")
+    assert win.reason.endswith("n3 doesn't need n2's late vote.")
 
 
 def test_a_filled_entry_is_committed_in_lesson_1_too_and_a_label_says_who_does_not_know_it() -> None:

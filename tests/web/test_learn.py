@@ -57,6 +57,16 @@ def test_empty_fields_and_words_are_no_try():
     assert learner.play.tries == 0
 
 
+def test_the_dialog_stays_open_after_an_unknown_command():
+    learner = at("why-logs", "break-one")
+    learner.press("p")
+
+    learner.use("Your command", "enter", "hello world")
+
+    assert "don't know this command" in learner.now["error"]
+    assert any(it.attributes.get("role") == "dialog" for it in learner.view.walk())
+
+
 def test_a_lost_task_takes_no_commands_until_the_next_try():
     learner = at("quorum-math", "stop-it")
     learner.use("Crash n2")
@@ -649,7 +659,7 @@ def test_the_lesson_about_sessions_explains_a_crashed_nodes_filled_entry():
     [
         ("why-logs", "more-than-half", "So far, only n1 knows of the commit"),
         ("elections", "two-clients", "n1's log begins with x=7"),
-        ("elections", "cable-repaired", "had another term, so n1 replaced it (see lesson 6)"),
+        ("elections", "cable-repaired", "had different terms. So n1 replaced"),
     ],
 )
 def test_an_explanation_says_what_each_node_has_or_knows(name, step, words):

@@ -77,7 +77,7 @@ def test_a_harmless_run_with_a_broken_rule_gets_a_verdict_at_its_end():
 
 
 def test_figure_8_shows_the_vote_rule_until_its_question_is_answered():
-    reader, rule = Reader("#/watch/figure-8?step=17"), "can vote for a candidate whose last entry has a higher term"
+    reader, rule = Reader("#/watch/figure-8?step=17"), "compare s5's last entry with their own last entry"
     assert rule in reader.view.text
 
     reader.use("Next")
@@ -817,7 +817,7 @@ def test_a_run_that_ends_with_a_waiting_old_entry_says_how_to_commit_it(step, ac
         (13, "still shows term 2, because s1 created it then."),
         (19, "s5 wins term 5 without x=2."),
         (20, "That is why s1 didn't commit it."),
-        (14, "s1 can commit it only together with a new entry from term 4."),
+        (14, "For an entry from an older term, a majority isn't enough."),
         (1, "A new leader can add one to commit older entries"),
         (1, "The bar counts nodes, for example the nodes that have voted, or that have an entry."),
         (1, "A dotted line leads from a node to its log. A thin line is a network connection."),

@@ -112,7 +112,10 @@ def with_start_after_the_end(known: Evidence, findings: tuple[Finding, ...]) -> 
 
 def with_flag_repairs(known: Evidence, main: Finding) -> Finding:
     """If a node is missing, and a log file shows an error about an unknown flag, first advise to repair that."""
-    text = tr("If {file} belongs to a node that is still down, remove or correct its flag `--{flag}`. Then start it.")
+    text = tr(
+        "If {file} belongs to a node that is still down, correct its flag `--{flag}`, and start it. "
+        "Remove the flag only if the node doesn't need it."
+    )
     flags = known.timeline.header.unknown_flags if known.missing and kinds()[main.kind].symptom else {}
     repairs = (filled(Advice(text), {"file": file, "flag": flag}) for file, flag in flags.items())
     return replace(main, do_first=(*repairs, *main.do_first))

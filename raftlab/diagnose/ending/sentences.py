@@ -27,7 +27,7 @@ SENTENCES: Final = (
     ),
     tr(
         "{?too_many_down}{?apart}At the end of these files, the old cluster can't accept writes: "
-        "{down} <down:is|are> down."
+        "{voters_down} <voters_down:is|are> down."
     ),
     tr("{?too_many_down}At the end of these files, nobody can write: {down} <down:is|are> down."),
     tr("{?too_many_down}{?starting}{?!shutdown}At the end of these files, nobody can write."),

@@ -23,11 +23,12 @@ def own_clusters(history: ClusterHistory) -> list[Sign]:
         leads = history.first("leads", node, start.at_us, end_us)
         is_refused = any(history.first(it, start_us=start.at_us) for it in ("other-cluster", "stranger"))
         is_restored = any(it.restored for it in history.all("started", start_us=start.at_us))
-        followers = {it.node for it in history.about("follows", node, start.at_us, end_us + SLACK)}
+        joins = history.about("follows", node, start.at_us, end_us + SLACK)
+        followers = {it.node for it in joins}
         # If an old node follows this node, somebody rebuilds the cluster.
         is_rebuilt = any(history.last_with_leader(original_name(it), start.at_us) for it in followers)
         if leads and not (is_refused or is_restored or is_rebuilt) and _old_cluster_goes_on(history, start, leads):
-            members = sorted({node, *followers})
+            members = sorted({node, *(it.node for it in joins if not _is_wiped_after(history, it))})
             found.append(replace(start, name="own-cluster", end_us=end_us, voters=members, marks={"elected": leads}))
     return found
 
@@ -50,6 +51,11 @@ def leaders_apart(history: ClusterHistory) -> list[str]:
         has_ended = any(history.first(it, win.node, win.at_us) for it in ("down", "lost-majority", "search"))
         found += [win.node] if _includes(period, win) and not has_ended else []
     return sorted(found)
+
+
+def _is_wiped_after(history: ClusterHistory, join: Sign) -> bool:
+    """Return whether the node later starts without data. Then it can be in any cluster."""
+    return any(it.has_no_data for it in history.all("started", join.node, join.at_us + SLACK))
 
 
 def _includes(period: Sign, sign: Sign) -> bool:

@@ -45,7 +45,9 @@ def static(cluster: EtcdCluster) -> Generator[str]:
     _start(cluster, n2)
     Client(cluster).put("x", "1")
     yield tr(
-        "Yes. n2 starts, and {leader} becomes the leader. A client writes `x=1`.", leader=cluster.wait_for_leader().name
+        "Yes. n2 starts, and {leader} becomes the leader. A client writes `x=1`. "
+        "If the term is high, this etcd has no PreVote, like etcd 3.4. Then each lost election has raised the term.",
+        leader=cluster.wait_for_leader().name,
     )
     _start(cluster, n3)
     wait_for(lambda: n3.endpoint.get("x"))

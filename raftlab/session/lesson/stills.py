@@ -152,10 +152,12 @@ def why_outdated(play: LessonPlay, player: Player, now: Cluster) -> str:
     has_longer_log = any(end + unseen < now.nodes[name].log.last_index for name, end in ends.items())
     if not (has_higher_term or has_longer_log):
         return ""
-    if not any(it.role is CANDIDATE for it in now.nodes.values()):
+    if not (candidates := [name for name, it in now.nodes.items() if it.role is CANDIDATE]):
         return reason
     if play.lesson.has_simple_commits:  # Such a lesson is for beginners.
         return sentences(reason, tr("Each election starts a higher term. A node's small number is its term."))
+    if len(candidates) == 1:
+        return sentences(reason, tr("Each election of {node} starts a higher term.", node=candidates[0]))
     return sentences(reason, tr("Each election starts a higher term."))
 
 

@@ -56,6 +56,7 @@ class LessonPage(Page):
             lambda: replace(play.step, allow=(*controls.allowed,), menu=play.menu()),
             self._refuse,
             player=lambda: self._show.players[play.session.focus],
+            check=controls.check,
         )
         self._stages = defaultdict[str, Stage](lambda: Stage(browser, fits=True))
         lessons = [it for group in course() for it in group.lessons]

@@ -31,8 +31,8 @@ def explain_late_votes(timeline: Timeline, beats: list[Beat]) -> None:
         name = win.node
         if late := uncounted_voters(timeline.state(win.position), name):
             text = tr_count(
-                "{late}'s vote for {node} hasn't arrived.",
-                "The votes of {late} for {node} haven't arrived.",
+                "{node} doesn't need {late}'s late vote.",
+                "{node} doesn't need the late votes of {late}.",
                 len(late), late=listed(late), node=name,
             )  # fmt: skip
             win.reason = sentences(win.reason, as_sentence(text))
