@@ -193,7 +193,7 @@ class Recording(Board, frozen=True):
             Key("up", "up", button=tr_as("direction", "up")),
             Key("down", "down", tr_as("cursor", "line"), button=tr_as("direction", "down")),
             Key("left", "earlier", button=tr("earlier")),
-            Key("right", "later", tr("earlier/later"), button=tr("later")),
+            Key("right", "later", tr("jump by seconds"), button=tr("later")),
             *(
                 Key(f"{number}", "only " + node, button=tr("only {node}", node=node))
                 for number, node in enumerate(nodes, 1)

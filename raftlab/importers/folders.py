@@ -12,6 +12,7 @@ from raftlab.core.errors import TraceError
 from raftlab.files import is_notes
 from raftlab.files.walking import paths_below
 from raftlab.importers.archives import on_disk, unpack_archive_at
+from raftlab.importers.registry import kind_of
 from raftlab.importers.source import Source
 from raftlab.language import stored, tr
 
@@ -73,7 +74,8 @@ def _separate_copies(sources: Sequence[Source]) -> tuple[list[Source], list[Unre
     repeated: list[Unread] = []
     for source in sources:
         original = next((it.name for it in originals if _same_bytes(source, it)), None)
-        if original is None or unknown_flag(source):  # Each node prints this error in the same way.
+        # Each node prints the error about a flag in the same way.
+        if original is None or (unknown_flag(source) and not kind_of(source.head)):
             originals.append(source)
         else:
             repeated.append(Unread(source.name, stored("the same bytes as {file}", file=original), original))
@@ -81,7 +83,7 @@ def _separate_copies(sources: Sequence[Source]) -> tuple[list[Source], list[Unre
 
 
 def unknown_flag(source: Source) -> str:
-    """If the file begins with errors about unknown flags, return the flag of the last error. Otherwise return ""."""
+    """If the file begins with an error about an unknown flag, return the last such flag in `head`, or else ""."""
     error = re.compile(rb"^(?:\S+ stderr F )?flag provided but not defined: -([\w.-]{1,80})", re.MULTILINE)
     return str(error.findall(source.head)[-1], "ascii") if error.match(source.head) else ""
 

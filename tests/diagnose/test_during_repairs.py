@@ -31,15 +31,16 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "restored-then-old-follower-waits", "own-cluster-of-three-fails", "own-cluster-of-three",
 "last-container-after-a-signal", "certificates-renewed", "read-only-after-kill", "restored-again-alone",
 "rotated-beside-own-cluster" (without the first 54 lines of each file), "last-container-after-a-kill",
-"restored-killed-old-stopped", "learner-changes-cluster", "joiner-leads-the-old-cluster", "one-down-in-each-cluster"
-and "snapshot-never-arrives" have other paths.
+"restored-killed-old-stopped", "learner-changes-cluster", "joiner-leads-the-old-cluster", "one-down-in-each-cluster",
+"restored-then-old-nodes-return", "last-container-after-four-kills" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
 from __future__ import annotations
 
 import gzip
-from datetime import UTC, datetime
+import re
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -214,6 +215,10 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("learner-changes-cluster", "different cluster IDs", "stop them at once"),
         ("joiner-leads-the-old-cluster", "n4 seems to be the leader", "stop n3 and n4"),
         ("one-down-in-each-cluster", "the old cluster can't accept writes: n2 is down", "n2 and n4 are down"),
+        ("restored-then-old-nodes-return", "the other nodes lack these writes", "Risk: until n3"),
+        ("last-container-after-four-kills", "latest known case was at 06:37:28", "06:37:24"),
+        ("restored-then-others-stop", "don't start n1 and n2 with their old data", "first: The restored data"),
+        ("retired-nodes-and-full-database", "Only the separate cluster of n3 is full", "first: Save a snapshot"),
         ("own-cluster-of-three", "stop n3, n4 and n5", "works with other nodes again"),
         ("own-cluster-of-three", "n4 still seems to lead a separate cluster", "harmless test"),
         ("own-cluster-of-three-fails", "n1 seems to be the leader", "nobody can write"),
@@ -452,3 +457,29 @@ def test_files_with_the_same_name_each_show_their_last_unknown_flag(tmp_path: Pa
 
     assert all(it in " ".join(result.stdout.split()) for it in ("`--only.n2`", "`--only.n3`", "found no log lines"))
     assert "--repaired" not in result.stdout
+
+
+def test_the_leader_of_an_own_cluster_breaks_no_rule_in_rotated_files(tmp_path: Path) -> None:
+    folder = partial("alone-then-adds-a-voter", {"n1": 40, "n2": 40, "n3": 40}, tmp_path)
+
+    assert "two leaders" not in CliRunner().invoke(main, ["diagnose", str(folder)]).stdout
+
+
+def test_a_copy_of_a_log_file_that_begins_with_an_unknown_flag_is_skipped(tmp_path: Path) -> None:
+    log = (partial("learner-alone", {"n3": 0}, tmp_path) / "n3.log").read_text()
+    for name in "n3.log", "n3-again.log":
+        (tmp_path / name).write_text("flag provided but not defined: -old\n" + log)
+
+    assert "is a copy" in " ".join(CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stderr.split())
+
+
+def test_a_pod_can_have_more_earlier_runs_than_python_allows_nested_calls(tmp_path: Path) -> None:
+    partial("last-container-after-four-kills", {"n1": 0, "n2": 0}, tmp_path)
+    lines = (tmp_path / "n1.log").read_text().splitlines(keepends=True)
+    back, crash = lines[138], lines[143] + lines[144]  # n2 becomes active, and then the connection breaks.
+    times = (datetime(2027, 1, 6, 7, tzinfo=UTC) + timedelta(seconds=3 * it) for it in range(2200))
+    runs = (re.sub(r"2027-[^Z]+", f"{at:%FT%T.%f}", it) for at, it in zip(times, [back, crash] * 1100, strict=True))
+    (tmp_path / "n1.log").write_text("".join([*lines[:145], *runs]))
+    (tmp_path / "n2.log").write_text((tmp_path / "n2.log").read_text().replace("T06:", "T09:"))
+
+    assert "1,104 times" in " ".join(CliRunner().invoke(main, ["diagnose", str(tmp_path)]).stdout.split())

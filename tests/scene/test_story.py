@@ -834,7 +834,7 @@ def test_figure_8_says_why_its_first_election_starts_and_why_an_entry_of_the_own
     first, election, *_ = show("figure-8").beats
 
     assert "Watch the next entry" in first.reason
-    assert election.sentence.startswith("The story needs s1 as the leader.")
+    assert election.sentence.startswith("We start an election on s1")
     assert any("No node without it can win" in it.reason for it in show("figure-8-safe").beats)
 
 

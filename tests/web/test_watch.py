@@ -76,8 +76,18 @@ def test_a_harmless_run_with_a_broken_rule_gets_a_verdict_at_its_end():
     assert "can delay commits" in Reader("#/watch/flapping-link?off=no-pre-vote&step=999").view.text
 
 
+def test_the_last_step_of_figure_8_says_how_far_back_the_second_crash_is():
+    steps = {it: Reader(f"#/watch/figure-8?step={it}").view.text for it in (15, 21, 22)}
+
+    assert "s1 crashes. s5 restarts" in steps[22 - 8 + 1]
+    assert ["go back 8 steps" in steps[it] for it in (21, 22)] == [False, True]
+
+
 def test_figure_8_shows_the_vote_rule_until_its_question_is_answered():
-    reader, rule = Reader("#/watch/figure-8?step=17"), "compare s5's last entry with their own last entry"
+    reader, rule = (
+        Reader("#/watch/figure-8?step=17"),
+        "compare s5's last entry with theirs. The entry with the higher term wins",
+    )
     assert rule in reader.view.text
 
     reader.use("Next")
@@ -192,7 +202,7 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader("#/watch/figure-8?step=99")
     assert "could have saved x=2" in reader.view.text
-    reader.use("Change the random times")
+    reader.use("Try other random timeouts")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
     assert "could have saved x=2" not in reader.view.text

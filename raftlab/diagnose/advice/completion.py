@@ -7,6 +7,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from raftlab.core.model import original_name
 from raftlab.diagnose.advice.choice import fitting, with_own_commands
 from raftlab.diagnose.advice.commands import filled, with_endpoints, with_right_tool
 from raftlab.diagnose.advice.membership import (
@@ -26,8 +27,9 @@ from raftlab.diagnose.advice.starts import (
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
+from raftlab.diagnose.inference.own_clusters import is_in_own_cluster
 from raftlab.diagnose.outcome import is_rebuilt
-from raftlab.diagnose.playbook import WITHOUT_MAJORITY, kinds_with
+from raftlab.diagnose.playbook import WITHOUT_MAJORITY, Advice, kinds_with
 from raftlab.language import sentences, tr
 
 _SHARED_STEPS: Final = ("repeat-writes", "compare-hashes", "restart-watchers")
@@ -57,11 +59,20 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
     finding = with_forced_start_warning(known, finding)
     finding = with_other_voters_first(known, finding, findings)
     finding = with_safe_stops(known, finding, findings)
-    finding = with_split_warning(known, finding)
-    return _with_last_resort(known, _with_short_side_advice(finding, findings[0]), findings)
+    finding = _with_the_full_cluster(known, with_split_warning(known, finding))
+    return _with_last_resort(known, _with_rebuild_as_last_resort(finding, findings[0]), findings)
 
 
-def _with_short_side_advice(finding: Finding, main: Finding) -> Finding:
+def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
+    """If only a node's own cluster has a full database, say so. `compact` must not delete the old cluster's history."""
+    full = known.history.all("no-space") if finding.kind == "no-space" else []
+    if not (full and all(is_in_own_cluster(known.history, it) for it in full)):
+        return finding
+    text = tr("Only the separate cluster of {node} is full. Send the commands that free space only to that cluster.")
+    return finding.with_action(0, filled(Advice(text), {"node": original_name(full[0].node)}))
+
+
+def _with_rebuild_as_last_resort(finding: Finding, main: Finding) -> Finding:
     """If a finding under "Also found" has damaged no data, mark its rebuild as the last resort."""
     first, last = finding.place_of("prepare-rebuild"), finding.place_of("restart-watchers")
     if first is None or last is None or finding.kind == main.kind or finding.kind not in kinds_with("spares-the-node"):

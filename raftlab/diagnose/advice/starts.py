@@ -26,6 +26,9 @@ _STOPS_WRITES: Final = (
 )
 _START_NOW: Final = tr("Start {nodes} with <nodes:its|their> old data.")
 NEEDS_A_MAJORITY: Final = tr("To remove or add a node in a later step, you need a majority.")
+_KEEP_STOPPED: Final = tr(
+    "If you need the restored cluster, don't start {old} with their old data. Otherwise two clusters can accept writes."
+)
 _EARLY_ACTIONS: Final = 2
 """If one of this many first actions already starts the nodes, the advice needs no extra action for that."""
 
@@ -143,7 +146,7 @@ def with_safe_stops(known: Evidence, finding: Finding, findings: tuple[Finding, 
 
 
 def with_split_warning(known: Evidence, finding: Finding) -> Finding:
-    """If a restored node runs as its own cluster, warn before each action that starts a node of the old cluster."""
+    """If a restored node runs as its own cluster, warn against a start of the old nodes, or don't advise it."""
     if not (leads := next(iter(known.history.restored_alone()), None)):
         return finding
     warning = tr(
@@ -157,7 +160,10 @@ def with_split_warning(known: Evidence, finding: Finding) -> Finding:
     apart = {it.node for down in _last_stops(known.history, old) for it in known.history.restored_alone(down.at_us - 1)}
     kept = (it for it in finding.do_first if not (it.starts and {*it.starts} <= old & apart))
     actions = (replace(it, risk=sentences(warning, it.risk)) if old & {*it.starts} else it for it in kept)
-    return replace(finding, do_first=tuple(actions))
+    finding = replace(finding, do_first=tuple(actions))
+    if finding.kind != "restored" or len(old) < 2 or old != known.history.outside_of(leads.node):
+        return finding
+    return finding.with_action(0, filled(Advice(_KEEP_STOPPED), {"old": sorted(old)}))
 
 
 def _start_of(nodes: list[str], reason: str = "") -> Action:

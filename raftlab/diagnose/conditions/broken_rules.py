@@ -6,6 +6,7 @@ from typing import Final
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.inference.own_clusters import is_in_own_cluster
 
 
 def no_data_was_replaced(case: Case) -> bool:
@@ -22,5 +23,6 @@ def no_data_was_replaced(case: Case) -> bool:
 
 def find_second_leader(case: Case) -> bool:
     """Find a second node that wins the same term."""
-    other = next((it for it in case.signs if it.peer != case.first.peer), None)
+    others = (it for it in case.signs if it.peer != case.first.peer and not is_in_own_cluster(case.history, it))
+    other = next(others, None)
     return case.first.term is not None and case.mark("other", other)

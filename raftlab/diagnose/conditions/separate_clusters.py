@@ -18,9 +18,10 @@ def find_lone_leaders(case: Case) -> bool:
     """Find at least two leaders, each in a cluster in which it is the only voter."""
     history = case.history
     # If one restored node still runs, the stopped ones matter too: each of them can have its own keys.
-    running = history.restored_alone()
-    earlier = (history.restored_alone(it.at_us - 1) for it in history.all("down") if running)
-    most = max([history.lone_leaders(), *(it for it in earlier if running[0] in it)], key=len)
+    most = history.lone_leaders()
+    if running := history.restored_alone():
+        earlier = (history.restored_alone(it.at_us - 1) for it in history.all("down"))
+        most = max([most, *(it for it in earlier if running[0] in it)], key=len)
     leads = sorted(most, key=lambda it: it.position)
     if len(leads) < 2 or leads[0] not in case.signs:
         return False

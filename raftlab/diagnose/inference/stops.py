@@ -51,20 +51,26 @@ def downs(history: ClusterHistory, node: str, own: list[Sign]) -> list[Sign]:
 
 def _with_earlier_runs(history: ClusterHistory, down: Sign) -> list[Sign]:
     """Split a period that lies before the node's log file. In Kubernetes, each process has its own file."""
-    node = down.node
-    if not down.observer or history.first("line", node, end_us=down.at_us):
-        return [down]
-    contact = history.first_about("connected", node, down.at_us + MOMENT, down.end_us - SECOND)
-    names: Final = ("connection-broke", "disconnected")  # After a signal, the connection closes without an error.
-    ends = (history.first_about(it, node, contact.at_us + 1, down.end_us) for it in names) if contact else ()
-    if not (contact and (seen := min(filter(None, ends), key=lambda it: it.at_us, default=None))):
-        return [down]
-    later = replace(_down(history, node, seen, "sudden"), end_us=down.end_us, marks=down.marks)
-    earlier = replace(down, end_us=contact.at_us, marks={"back": replace(contact, node=node)})
-    has_ended = contact.at_us > down.at_us + SECOND  # If only a proxy closes the connection, it returns at once.
-    runs = _with_earlier_runs(history, later)
-    is_crash = history.first_about("connection-broke", node, runs[0].at_us - MOMENT, runs[0].end_us)
-    return [*([earlier] if has_ended else []), *(runs if is_crash else runs[1:])]
+    node, parts = down.node, [down]
+    while down.observer and not history.first("line", node, end_us=down.at_us):
+        contact = history.first_about("connected", node, down.at_us + MOMENT, down.end_us - SECOND)
+        if not (contact and (lost := _loss_after(history, contact, down.end_us))):
+            break
+        earlier = replace(down, end_us=contact.at_us, marks={"back": replace(contact, node=node)})
+        down = replace(_down(history, node, lost, "sudden"), end_us=down.end_us, marks=down.marks)
+        # If only a proxy closes the connection, it returns at once.
+        parts[-1:] = [earlier, down] if earlier.end_us > earlier.at_us + SECOND else [down]
+    # If no connection broke, the process probably got a signal. We must not call that a crash.
+    crashes = (it for it in parts[1:] if history.first_about("connection-broke", node, it.at_us - MOMENT, it.end_us))
+    return [parts[0], *crashes]
+
+
+def _loss_after(history: ClusterHistory, contact: Sign, end_us: int) -> Sign | None:
+    """Return the first event in which a node loses its connection to the other end of `contact`."""
+    broke = history.first_about("connection-broke", contact.peer, contact.at_us + 1, end_us)
+    # After a signal, the connection closes without an error. But it also does so for a moment during a start.
+    closed = history.first_about("disconnected", contact.peer, contact.at_us + SECOND, end_us)
+    return min(filter(None, (broke, closed)), key=lambda it: it.at_us, default=None)
 
 
 def peer_is_down(history: ClusterHistory, sign: Sign) -> bool:

@@ -140,7 +140,7 @@ class LessonShow:
         if self.learners_turn and "values" in self._tables.kinds:
             pictured = self._tables.rows(cluster, *self._moment_of_picture(cluster), headings=headings)
             if rows != pictured:
-                return (*rows, (Box(tr("The table shows a later moment than the picture."), "muted"),))
+                return (*rows, (Box(tr("The table is up to date. The picture is a moment older."), "muted"),))
         return rows
 
     def _moment_of_picture(self, cluster: int) -> tuple[Timeline, int]:

@@ -291,7 +291,7 @@ class ScenarioPage(Page):
         )
         moment = run.options() | {"step": str(self._player.beat + 1)}
         debug = tag("a.button", tr("Open the debugger"), href=f"#/debug/{self._name}?{urlencode(moment)}")
-        seed = button(tr("Change the random times"), self._ask_seed)
+        seed = button(tr("Try other random timeouts"), self._ask_seed)
         share = button(tr("Share or embed"), self._closing(self._share))
         how = tr("Click or tap a node in the picture, or use these buttons.")
         return tag(

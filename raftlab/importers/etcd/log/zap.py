@@ -148,7 +148,6 @@ def _server(line: _ZapLine, text: str) -> str | None:
         case "removed member":
             return line.add("removed", (line.text("removed-remote-peer-id"),))
         case "lost TCP streaming connection with remote peer" if line.owner():
-            names.set_cluster(line.facts.report.file, line.text("cluster-id"))
             return line.add("local", ())  # In a short file, this can be the only line with the node's id.
         case "closed etcd server":
             name = line.text("name")
