@@ -1756,7 +1756,7 @@ def test_after_the_first_of_two_commands_the_table_agrees_with_the_picture() -> 
     show.do(Propose("x=2"))
     show.finish()
 
-    assert "later moment" not in str(show.tables())
+    assert "a moment older" not in str(show.tables())
 
 
 def test_a_request_to_the_leader_says_so_if_there_is_no_leader() -> None:

@@ -513,12 +513,12 @@ def task_with_values() -> LessonShow:
 
 def test_a_table_says_if_it_is_ahead_of_the_picture() -> None:
     show = task_with_values()
-    assert "later moment" not in str(show.tables())
+    assert "a moment older" not in str(show.tables())
 
     show.do(Restart("n5"))
     show.finish()
 
-    assert "later moment" in str(show.tables())
+    assert "a moment older" in str(show.tables())
 
 
 def test_after_the_verdict_the_table_still_shows_the_moment_of_the_picture() -> None:

@@ -1210,7 +1210,7 @@ def test_the_label_modified_raft_doesnt_hide_the_sentence_that_a_slide_refers_to
     assert "Real Raft guarantees" in words
 
 
-@pytest.mark.parametrize(("step", "sentence"), [("erase", "a new leader could still"), ("save", "The new entry 3 is")])
+@pytest.mark.parametrize(("step", "sentence"), [("erase", "a new leader could still"), ("save", "The new entry is")])
 def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: str, sentence: str) -> None:
     assert "reaches" not in words_at("figure-8", step, sentence)
 

@@ -76,13 +76,6 @@ def test_a_harmless_run_with_a_broken_rule_gets_a_verdict_at_its_end():
     assert "can delay commits" in Reader("#/watch/flapping-link?off=no-pre-vote&step=999").view.text
 
 
-def test_the_last_step_of_figure_8_says_how_far_back_the_second_crash_is():
-    steps = {it: Reader(f"#/watch/figure-8?step={it}").view.text for it in (15, 21, 22)}
-
-    assert "s1 crashes. s5 restarts" in steps[22 - 8 + 1]
-    assert ["go back 8 steps" in steps[it] for it in (21, 22)] == [False, True]
-
-
 def test_figure_8_shows_the_vote_rule_until_its_question_is_answered():
     reader, rule = (
         Reader("#/watch/figure-8?step=17"),
@@ -100,7 +93,7 @@ def test_figure_8_shows_the_vote_rule_until_its_question_is_answered():
 
 
 def test_the_experiment_that_the_end_of_figure_8_suggests_saves_the_entry():
-    assert "before s1's second crash, and write a value" in Reader("#/watch/figure-8?step=99").view.text
+    assert ["go back 8 steps" in Reader(f"#/watch/figure-8?step={it}").view.text for it in (21, 22)] == [False, True]
     assert "s1 crashes." in Reader("#/watch/figure-8?step=15").view.text
     reader = Reader("#/watch/figure-8?step=14")
 

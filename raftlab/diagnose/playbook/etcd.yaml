@@ -814,7 +814,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If the other nodes are a healthy majority, don't restore a snapshot. Stop {node}, remove it from their cluster, and add it again."
       wipes: true
       purpose: add-node
-      risk: "Risk: if clients have written to {node} since its restore, the other nodes lack these writes. Keep its data directory: `raftlab etcd writes` lists them. Until {node} runs again, another failure can stop the cluster."
+      risk: "Risk: if clients have written to {node} since its restore, the other nodes lack these writes. Keep its data directory, so that you can repeat them. Until {node} runs again, another failure can stop the cluster."
       command: |-
         etcdctl member list -w table
         etcdctl member remove ID &&
