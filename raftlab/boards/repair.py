@@ -72,7 +72,7 @@ class Repair(Board, frozen=True):
             *([(Box(tr("× = deleted"), "muted"),)] if has_lost else []),
         )
         if self.sent == 0:
-            sentence = tr("You lead. Your heartbeat has checked your entry {index}.", index=index)
+            sentence = tr("You lead. Your heartbeat has asked about entry {index}.", index=index)
             if index > 1:
                 reason = tr("If you send entry {index} next, you check entry {before}.", index=index, before=index - 1)
         elif self.sent == 1:

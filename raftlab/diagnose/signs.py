@@ -37,7 +37,7 @@ SIGN_PLACEHOLDERS: Final = (
 """A sentence can use these attributes of a sign, and all fields of `Logged`."""
 
 HowEnded = Literal["signal", "fatal", "sudden", "unknown"]
-"""A process ends after a signal, with a logged error, or without any log line. Or the files begin too late to tell."""
+"""A process ends after a signal, with a logged error, or without any log line. Or the files don't show how."""
 E = TypeVar("E", bound=e.Event)
 
 

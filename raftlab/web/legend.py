@@ -50,7 +50,7 @@ def legend(browser: Browser, lesson: Lesson | None = None) -> Element:
         tr("A **circle** is a node. A leader has a crown."): (Row("n1", "leader", term=1), Row("n2", term=1)),
         # Further down, a low screen would hide these symbols.
         **({} if hides_terms else _symbols_of_elections()),
-        tr("A **grey crown** marks an old leader. Another node has won a later election."): (Row("n1", "old", term=1),),
+        tr("A **grey crown** marks an old leader: another node has won a higher term."): (Row("n1", "old", term=1),),
         tr(
             "The **boxes** beside a node are the entries of its log. The number above an entry is its index. "
             "A **dotted line** leads from a node to its log. A **thin line** is a network connection."

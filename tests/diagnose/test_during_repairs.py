@@ -32,7 +32,8 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "last-container-after-a-signal", "certificates-renewed", "read-only-after-kill", "restored-again-alone",
 "rotated-beside-own-cluster" (without the first 54 lines of each file), "last-container-after-a-kill",
 "restored-killed-old-stopped", "learner-changes-cluster", "joiner-leads-the-old-cluster", "one-down-in-each-cluster",
-"restored-then-old-nodes-return", "last-container-after-four-kills" and "snapshot-never-arrives" have other paths.
+"restored-then-old-nodes-return", "last-container-after-four-kills",
+"last-container-without-majority", "full-cluster-loses-a-node" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
@@ -218,7 +219,9 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("restored-then-old-nodes-return", "the other nodes lack these writes", "Risk: until n3"),
         ("last-container-after-four-kills", "latest known case was at 06:37:28", "06:37:24"),
         ("restored-then-others-stop", "don't start n1 and n2 with their old data", "first: The restored data"),
-        ("retired-nodes-and-full-database", "Only the separate cluster of n3 is full", "first: Save a snapshot"),
+        ("retired-nodes-and-full-database", "Free space only in a cluster that", "first: Save a snapshot"),
+        ("full-cluster-loses-a-node", "Free space only in a cluster that", "first: Save a snapshot"),
+        ("last-container-without-majority", "n2 and n3 were down, so the cluster of 3", "n2 and n3 didn't answer"),
         ("own-cluster-of-three", "stop n3, n4 and n5", "works with other nodes again"),
         ("own-cluster-of-three", "n4 still seems to lead a separate cluster", "harmless test"),
         ("own-cluster-of-three-fails", "n1 seems to be the leader", "nobody can write"),

@@ -39,7 +39,7 @@ _DASHED: Final = tr(
     "In the pictures, an entry is dashed if its index is above the node's commit index. A crashed node is drawn with "
     "its last commit index. A restart can reset the commit index."
 )
-_GREY_CROWN: Final = tr("A grey crown with a dotted ring marks an old leader. Another node has won a later election.")
+_GREY_CROWN: Final = tr("A grey crown with a dotted ring marks an old leader: another node has won a higher term.")
 
 
 def _test_words(runs: list[Run]) -> str:

@@ -7,7 +7,6 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.model import original_name
 from raftlab.diagnose.advice.choice import fitting, with_own_commands
 from raftlab.diagnose.advice.commands import filled, with_endpoints, with_right_tool
 from raftlab.diagnose.advice.membership import (
@@ -27,7 +26,6 @@ from raftlab.diagnose.advice.starts import (
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.inference.own_clusters import is_in_own_cluster
 from raftlab.diagnose.outcome import is_rebuilt
 from raftlab.diagnose.playbook import WITHOUT_MAJORITY, Advice, kinds_with
 from raftlab.language import sentences, tr
@@ -64,12 +62,11 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
 
 
 def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
-    """If only a node's own cluster has a full database, say so. `compact` must not delete the old cluster's history."""
-    full = known.history.all("no-space") if finding.kind == "no-space" else []
-    if not (full and all(is_in_own_cluster(known.history, it) for it in full)):
+    """If the files show several clusters, warn that `compact` must not delete the history of the wrong one."""
+    if finding.kind != "no-space" or not any(map(known.history.all, ("own-cluster", "other-cluster"))):
         return finding
-    text = tr("Only the separate cluster of {node} is full. Send the commands that free space only to that cluster.")
-    return finding.with_action(0, filled(Advice(text), {"node": original_name(full[0].node)}))
+    text = tr("These files show more than one cluster. Free space only in a cluster that has the alarm `NOSPACE`.")
+    return finding.with_action(0, filled(Advice(text, command="etcdctl alarm list"), {}))
 
 
 def _with_rebuild_as_last_resort(finding: Finding, main: Finding) -> Finding:

@@ -27,7 +27,8 @@ _STOPS_WRITES: Final = (
 _START_NOW: Final = tr("Start {nodes} with <nodes:its|their> old data.")
 NEEDS_A_MAJORITY: Final = tr("To remove or add a node in a later step, you need a majority.")
 _KEEP_STOPPED: Final = tr(
-    "If you need the restored cluster, don't start {old} with their old data. Otherwise two clusters can accept writes."
+    "If you need the restored cluster, don't start {old} with their old data. "
+    "If you start them, two clusters can accept writes."
 )
 _EARLY_ACTIONS: Final = 2
 """If one of this many first actions already starts the nodes, the advice needs no extra action for that."""

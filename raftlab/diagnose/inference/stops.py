@@ -61,8 +61,10 @@ def _with_earlier_runs(history: ClusterHistory, down: Sign) -> list[Sign]:
         # If only a proxy closes the connection, it returns at once.
         parts[-1:] = [earlier, down] if earlier.end_us > earlier.at_us + SECOND else [down]
     # If no connection broke, the process probably got a signal. We must not call that a crash.
-    crashes = (it for it in parts[1:] if history.first_about("connection-broke", node, it.at_us - MOMENT, it.end_us))
-    return [parts[0], *crashes]
+    for part in parts[1:]:
+        if not history.first_about("connection-broke", node, part.at_us - MOMENT, part.end_us):
+            part.how = "unknown"
+    return parts
 
 
 def _loss_after(history: ClusterHistory, contact: Sign, end_us: int) -> Sign | None:
