@@ -46,8 +46,9 @@ def completed(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, 
     main = _with_rebuild(known, main, others)
     main = _with_old_keys(known, main)
     main = _with_repeated_writes(known, main, others)
+    findings = tuple(_with_the_full_cluster(known, it) for it in (main, *others))
     # The later passes add no commands.
-    findings = tuple(with_endpoints(known, it) for it in (main, *others))
+    findings = tuple(with_endpoints(known, it) for it in findings)
     findings = tuple(with_right_tool(known, it) for it in findings)
     return tuple(_in_safe_order(known, it, findings) for it in findings)
 
@@ -57,15 +58,20 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
     finding = with_forced_start_warning(known, finding)
     finding = with_other_voters_first(known, finding, findings)
     finding = with_safe_stops(known, finding, findings)
-    finding = _with_the_full_cluster(known, with_split_warning(known, finding))
+    finding = with_split_warning(known, finding)
     return _with_last_resort(known, _with_rebuild_as_last_resort(finding, findings[0]), findings)
 
 
 def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
     """If the files show several clusters, warn that `compact` must not delete the history of the wrong one."""
-    if finding.kind != "no-space" or not any(map(known.history.all, ("own-cluster", "other-cluster"))):
+    history = known.history
+    has_several = history.all("own-cluster") or history.all("other-cluster") or history.restored_alone()
+    if not (has_several and finding.kind == "no-space" and any("compact" in it.command for it in finding.do_first)):
         return finding
-    text = tr("These files show more than one cluster. Free space only in a cluster that has the alarm `NOSPACE`.")
+    text = tr(
+        "These files show more than one cluster. Ask one node of each cluster for its alarms. "
+        "Free space only in a cluster that has the alarm `NOSPACE`."
+    )
     return finding.with_action(0, filled(Advice(text, command="etcdctl alarm list"), {}))
 
 

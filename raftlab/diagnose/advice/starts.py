@@ -27,7 +27,7 @@ _STOPS_WRITES: Final = (
 _START_NOW: Final = tr("Start {nodes} with <nodes:its|their> old data.")
 NEEDS_A_MAJORITY: Final = tr("To remove or add a node in a later step, you need a majority.")
 _KEEP_STOPPED: Final = tr(
-    "If you need the restored cluster, don't start {old} with their old data. "
+    "If you need the cluster of {node}, don't start {old} with their old data. "
     "If you start them, two clusters can accept writes."
 )
 _EARLY_ACTIONS: Final = 2
@@ -164,7 +164,7 @@ def with_split_warning(known: Evidence, finding: Finding) -> Finding:
     finding = replace(finding, do_first=tuple(actions))
     if finding.kind != "restored" or len(old) < 2 or old != known.history.outside_of(leads.node):
         return finding
-    return finding.with_action(0, filled(Advice(_KEEP_STOPPED), {"old": sorted(old)}))
+    return finding.with_action(0, filled(Advice(_KEEP_STOPPED), {"old": sorted(old), "node": leads.node}))
 
 
 def _start_of(nodes: list[str], reason: str = "") -> Action:

@@ -71,7 +71,8 @@ def _loss_after(history: ClusterHistory, contact: Sign, end_us: int) -> Sign | N
     """Return the first event in which a node loses its connection to the other end of `contact`."""
     broke = history.first_about("connection-broke", contact.peer, contact.at_us + 1, end_us)
     # After a signal, the connection closes without an error. But it also does so for a moment during a start.
-    closed = history.first_about("disconnected", contact.peer, contact.at_us + SECOND, end_us)
+    ends = history.about("disconnected", contact.peer, contact.at_us + SECOND, end_us)
+    closed = next((it for it in ends if not _CLOSES_CONNECTION.search(it.logged.text)), None)
     return min(filter(None, (broke, closed)), key=lambda it: it.at_us, default=None)
 
 
