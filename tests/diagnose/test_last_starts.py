@@ -26,6 +26,9 @@ END_AS_TWO_CLUSTERS = (
     "restored-then-old-leader-stops", "each-restored-then-one-stops", "restored-then-learner-joins",
     "restored-with-a-learner", "retired-node-and-added-voter", "retired-nodes-and-full-database",
     "added-voter-starts-late", "alone-with-removed-alarm", "each-restored-then-one-joins", "restored-at-a-new-address",
+    "alone-after-the-others-died", "joiner-leads-the-old-cluster", "own-cluster-of-three", "own-cluster-of-three-fails",
+    "restored-again-alone", "one-down-in-each-cluster", "restored-killed-old-stopped", "restored-then-power-loss",
+    "rotated-beside-own-cluster",
 )  # fmt: skip
 """Only the earlier lines show that the nodes of these outages belong together."""
 
