@@ -72,7 +72,7 @@ def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
         "These files show more than one cluster. Ask one node of each cluster for its alarms. "
         "Free space only in a cluster that has the alarm `NOSPACE`."
     )
-    return finding.with_action(0, filled(Advice(text, command="etcdctl alarm list"), {}))
+    return finding.with_action(0, filled(Advice(text, command="etcdctl alarm list"), {}))  # not translated
 
 
 def _with_rebuild_as_last_resort(finding: Finding, main: Finding) -> Finding:
