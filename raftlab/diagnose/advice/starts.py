@@ -147,7 +147,7 @@ def with_safe_stops(known: Evidence, finding: Finding, findings: tuple[Finding, 
 
 
 def with_split_warning(known: Evidence, finding: Finding) -> Finding:
-    """If a restored node runs as its own cluster, warn against a start of the old nodes, or don't advise it."""
+    """If a restored node runs as its own cluster, warn against a start of the old nodes."""
     if not (leads := next(iter(known.history.restored_alone()), None)):
         return finding
     warning = tr(
@@ -157,7 +157,7 @@ def with_split_warning(known: Evidence, finding: Finding) -> Finding:
         node=leads.node,
     )
     old = known.history.outside_of(leads.node).intersection(known.ending.down)
-    # If a stopped node was restored alone too, its start would only bring back one more cluster.
+    # If a stopped node was restored alone too, its start would only add a cluster. So we drop that step.
     apart = {it.node for down in _last_stops(known.history, old) for it in known.history.restored_alone(down.at_us - 1)}
     kept = (it for it in finding.do_first if not (it.starts and {*it.starts} <= old & apart))
     actions = (replace(it, risk=sentences(warning, it.risk)) if old & {*it.starts} else it for it in kept)

@@ -36,12 +36,12 @@ def find_empty_majority(case: Case) -> bool:
     case.lost_data.empty_nodes = sorted({it.node for it in case.signs})
     case.lost_data.without_file = _empty_without_a_file(case, new)
     case.nodes = sorted(case.lost_data.empty_nodes + case.lost_data.without_file)
-    if _joins_later(case, new):
+    if _others_are_new(case, new):
         return False
     return new.node in case.nodes and len(case.nodes) >= case.majority and case.mark("new_leader", new)
 
 
-def _joins_later(case: Case, new: Sign) -> bool:
+def _others_are_new(case: Case, new: Sign) -> bool:
     """Return whether the winner is the only voter, and the other empty nodes were never voters of the old cluster."""
     others = set(case.nodes) - {new.node}
     is_alone = case.history.voters(new.node, new.at_us) == [new.node]

@@ -17,8 +17,8 @@ from raftlab.diagnose.windows import EVER, REPORT_DELAY, START_TIME
 def find_lone_leaders(case: Case) -> bool:
     """Find at least two leaders, each in a cluster in which it is the only voter."""
     history = case.history
-    # If one restored node still runs, the stopped ones matter too: each of them can have its own keys.
     most = history.lone_leaders()
+    # If one restored node still runs, the stopped ones matter too: each of them can have its own keys.
     if running := history.restored_alone():
         earlier = (history.restored_alone(it.at_us - 1) for it in history.all("down"))
         most = max([most, *(it for it in earlier if running[0] in it)], key=len)

@@ -24,9 +24,8 @@ def own_clusters(history: ClusterHistory) -> list[Sign]:
         is_refused = any(history.first(it, start_us=start.at_us) for it in ("other-cluster", "stranger"))
         is_restored = any(it.restored for it in history.all("started", start_us=start.at_us))
         joins = history.about("follows", node, start.at_us, end_us + SLACK)
-        followers = {it.node for it in joins}
         # If an old node follows this node, somebody rebuilds the cluster.
-        is_rebuilt = any(history.last_with_leader(original_name(it), start.at_us) for it in followers)
+        is_rebuilt = any(history.last_with_leader(original_name(it.node), start.at_us) for it in joins)
         if leads and not (is_refused or is_restored or is_rebuilt) and _old_cluster_goes_on(history, start, leads):
             members = sorted({node, *(it.node for it in joins if not _is_wiped_after(history, it))})
             found.append(replace(start, name="own-cluster", end_us=end_us, voters=members, marks={"elected": leads}))

@@ -68,7 +68,7 @@ def _check_one_cluster(names: Names) -> None:
     known = {file for files in names.clusters.values() for file in files}
     left = {it for file in known for it in names.mentions.get(file, ())}.difference(names.clusters)
     for file, (*_, last) in names.mentions.items():  # A rotated file can lack the lines of a start.
-        if file not in known and last not in left:  # If another file shows how its node left, we can diagnose both.
+        if file not in known and last not in left:  # If a node has left this cluster, its file links both.
             names.set_cluster(file, last)
     clusters: dict[str, list[str]] = {}
     for cluster, files in names.clusters.items():

@@ -249,7 +249,7 @@ class LessonControls:
             show.watch()
         elif play.verdict is not None:
             self.reset()
-            self.message = tr("The task has started again.")  # The learner can have pressed `enter` to go on.
+            self.message = tr("The task has started again.")  # Perhaps the learner only wanted to go on.
         else:
             self.message = self._wanted()
 
