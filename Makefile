@@ -1,12 +1,10 @@
 # make run: play. make test: check everything. CI runs the same command.
 #
-# Any Python from 3.11 on will do, even when `python3` is an older one; choose with `make run PYTHON=/path/to/python`.
+# raftlab needs Python 3.15 or newer. make looks for it, or you choose with `make run PYTHON=/path/to/python`.
 
 VENV := .venv
 BIN := $(VENV)/bin
 PYTHON ?=
-# The system's Python comes first, because it is an optimized build. pyenv's default build is much slower.
-SYSTEM_PYTHON = $(shell /usr/bin/python3 -c 'import ensurepip' 2>/dev/null && echo /usr/bin/python3)
 INSTALL := $(BIN)/python -m pip install --quiet --disable-pip-version-check
 
 # The tests start Python many times. Without bytecode files, each start compiles raftlab again.
@@ -41,7 +39,6 @@ other-tests: $(VENV)/.installed-dev
 	@$(call pytest,$(addprefix --ignore=,$(FOLDERS)))
 
 site: $(VENV)/.installed
-	@$(BIN)/python -c 'import playwright' 2>/dev/null || $(INSTALL) --editable '.[site]'
 	$(BIN)/python -m raftlab.web.build site
 
 soak: $(VENV)/.installed-dev $(BIN)/etcd
@@ -91,8 +88,8 @@ $(BIN)/etcd: | $(VENV)/.installed-dev
 # A shim of a version manager may be on PATH and still not run, so each candidate is asked rather than looked up.
 # Debian's python3 may come without ensurepip: then virtualenv is tried, and else the person is told what to install.
 $(BIN)/python:
-	@for python in $(or $(PYTHON),$(SYSTEM_PYTHON) python3.14 python3.13 python3.12 python3.11 python3 python); do \
-	  "$$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || continue; \
+	@for python in $(or $(PYTHON),python3.15 python3 python); do \
+	  "$$python" -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null || continue; \
 	  echo "making $(VENV) with $$("$$python" --version)"; \
 	  "$$python" -m venv $(VENV) >/dev/null 2>&1 && "$(BIN)/python" -m pip --version >/dev/null 2>&1 && exit 0; \
 	  rm -rf $(VENV); \
@@ -100,5 +97,5 @@ $(BIN)/python:
 	  rm -rf $(VENV); \
 	  echo "$$python can't make a virtual environment: install its venv module (Debian, Ubuntu: apt install python3-venv)" >&2; \
 	done; \
-	echo "raftlab needs Python 3.11 or newer, with venv; none was found (or name one: make run PYTHON=/path/to/python)" >&2; \
+	echo "raftlab needs Python 3.15 or newer, with venv; none was found (or name one: make run PYTHON=/path/to/python)" >&2; \
 	exit 1

@@ -7,9 +7,7 @@ import signal
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from threading import Thread, current_thread, main_thread
-from typing import Final, TypeVar
-
-T = TypeVar("T")
+from typing import Final
 
 ENDING_SIGNALS: Final = (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
 """These signals come from `kill`, a closed terminal and Ctrl+\\. Commands handle Ctrl+C separately."""
@@ -53,7 +51,7 @@ def noted_pauses() -> Iterator[list[int]]:
         yield pauses
 
 
-def repeat_if_suspended(measure: Callable[[], T]) -> T:
+def repeat_if_suspended[T](measure: Callable[[], T]) -> T:
     """Return the result of `measure`. If Ctrl+Z has paused it, call it again, because its times include the pause."""
     if current_thread() is not main_thread():  # Only the main thread gets signals. So a demo can't notice a pause.
         return measure()

@@ -10,9 +10,9 @@ from pathlib import Path
 EXPECTED = Path(__file__).parent / "data" / "expected"
 
 
-def check_expected(name: str, text: str) -> None:
+def check_expected(name: str, text: str, suffix: str = ".txt") -> None:
     """Fail if the text differs from the file. With UPDATE_EXPECTED=1, write the file."""
-    path = EXPECTED / f"{name}.txt"
+    path = EXPECTED / f"{name}{suffix}"
     if os.environ.get("UPDATE_EXPECTED"):
         path.parent.mkdir(exist_ok=True)
         path.write_text(text + "\n", "utf-8")

@@ -1,6 +1,6 @@
 """Install the wheel with pipx and run it with uvx, on each Python that you name. Both tools must be on the PATH.
 
-python -m tests.installs python3.11 python3.12 python3.13 python3.14
+python -m tests.installs python3.15
 """
 
 from __future__ import annotations

@@ -21,7 +21,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version-file: .python-version
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .node-version
       - run: make site PYTHON=python
       - uses: actions/upload-pages-artifact@v4
         with:

@@ -81,7 +81,7 @@ def _readable(text: str, ids: dict[str, str]) -> str:
     try:
         fields = json.loads(text)
         words = " ".join([fields["msg"], *(f"{key}={it}" for key, it in fields.items() if key not in _ENVELOPE)])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         words = text
     words = re.sub(r"\b[0-9a-f]{8,}\b", lambda it: ids.get(it[0], it[0]), words)
     return "".join(it if it.isprintable() else " " for it in words)

@@ -48,7 +48,7 @@ def in_one_message() -> Iterator[None]:
     except BrokenPipeError:
         _discard_output()
         raise SystemExit(0) from None
-    except (KeyboardInterrupt, click.Abort):
+    except KeyboardInterrupt, click.Abort:
         raise SystemExit(INTERRUPTED) from None
     except click.ClickException as error:
         from raftlab.core.screen_text import screen_text
@@ -117,7 +117,7 @@ def _discard_output() -> None:
     """Discard the buffered output, so that Python's last flush doesn't fail."""
     try:
         output = sys.stdout.fileno()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return  # A test has replaced standard output with an object that is not a file.
     nowhere = os.open(os.devnull, os.O_WRONLY)
     os.dup2(nowhere, output)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import PurePath
 from string import ascii_lowercase
 from textwrap import indent
-from typing import Final, TypeVar
+from typing import Final
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -28,7 +28,6 @@ _ID: Final = re.compile(r"(?a)(?<![\w/.:=@-])(?!\d+\b)[0-9a-f]{14,16}(?![\w/-]|\
 _ID_DIGITS: Final = 6
 _SHORT_CODE: Final = 30
 """A piece of code with at most this many characters stays in one line."""
-S = TypeVar("S", bound=Struct)
 
 
 def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
@@ -135,7 +134,7 @@ def _with_short_ids(diagnosis: Diagnosis) -> Diagnosis:
         is_code = found.string.count("`", 0, found.start()) % 2
         return found[0] if is_code or starts[found[0][:_ID_DIGITS]] > 1 else found[0][:_ID_DIGITS]
 
-    def short(part: S, *fields: str) -> S:
+    def short[S: Struct](part: S, *fields: str) -> S:
         return replace(part, **{it: _ID.sub(start, getattr(part, it)) for it in fields})
 
     findings = (

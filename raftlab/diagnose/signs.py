@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Any, Final, Literal, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
 from msgspec import Struct
 from msgspec.structs import asdict
@@ -38,7 +38,6 @@ SIGN_PLACEHOLDERS: Final = (
 
 HowEnded = Literal["signal", "fatal", "sudden", "unknown"]
 """A process ends after a signal, with a logged error, or without any log line. Or the files don't show how."""
-E = TypeVar("E", bound=e.Event)
 
 
 class Sign(Struct, eq=False):
@@ -158,7 +157,9 @@ def _torn_disk(event: e.DiskFoundTorn) -> Sign:
     return Sign("damaged-files", logged=Logged(error=tr("its disk lost data after an fsync")))
 
 
-def _on(kind: type[E], meaning: Callable[[E], Sign | None]) -> tuple[type[e.Event], Callable[[Any], Sign | None]]:
+def _on[E: e.Event](
+    kind: type[E], meaning: Callable[[E], Sign | None]
+) -> tuple[type[e.Event], Callable[[Any], Sign | None]]:
     """Return a row of `_MEANINGS`. This call lets the type checker compare the function with the event's fields."""
     return kind, meaning
 

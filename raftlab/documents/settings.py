@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from msgspec.structs import replace
 
@@ -20,8 +20,6 @@ from raftlab.core.settings import CHOICES, PRESETS
 from raftlab.documents import kinds
 from raftlab.documents.yaml_reader import Document, Reader
 from raftlab.language import sentences, tr
-
-Model = TypeVar("Model", LinkModel, DiskModel)
 
 
 class Setting:
@@ -145,7 +143,7 @@ def conflicts(parameters: Parameters) -> list[tuple[tuple[str, ...], str]]:
     return found
 
 
-def read_model(reader: Reader, words: Mapping[str, Setting], base: Model) -> Model:
+def read_model[Model: (LinkModel, DiskModel)](reader: Reader, words: Mapping[str, Setting], base: Model) -> Model:
     """Return the link or disk model `base`, changed by the settings in `reader`."""
     return replace(base, **read_words(reader.fields((), words), words))
 

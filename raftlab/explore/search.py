@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Reversible, Sequence
 from itertools import islice
-from typing import Protocol, TypeVar
+from typing import Protocol
 
-Item = TypeVar("Item")
 Parents = dict[int, int | None]
 
 
@@ -133,6 +132,6 @@ class Search:
         return max(self.distinct, int(float(f"{total:.2g}")))  # Keep only two digits.
 
 
-def newest(items: Reversible[Item], count: int) -> list[Item]:
+def newest[Item](items: Reversible[Item], count: int) -> list[Item]:
     """Return the last `count` items, in their order. The other items take no time."""
     return list(islice(reversed(items), count))[::-1]

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
 
-Key = TypeVar("Key")
-Value = TypeVar("Value")
-Table = Callable[[int], Value]
+type Table[Value] = Callable[[int], Value]
 
 
-class Memo(dict[Key, Value]):
+class Memo[Key, Value](dict[Key, Value]):
     """A cache for a function. `memo[key]` calls the function only the first time."""
 
     __slots__ = ("_function",)
@@ -24,17 +21,17 @@ class Memo(dict[Key, Value]):
         return value
 
 
-def cached(function: Table[Value]) -> Table[Value]:
+def cached[Value](function: Table[Value]) -> Table[Value]:
     """Return a cached version of a function. A call takes half the time of `memo[key]` or of `functools.cache`."""
     return Memo(function).__getitem__
 
 
-def table_per_key(function: Callable[[Key, int], Value]) -> Memo[Key, Table[Value]]:
+def table_per_key[Key, Value](function: Callable[[Key, int], Value]) -> Memo[Key, Table[Value]]:
     """Return a cache for a function with two arguments. `tables[key](number)` gives `function(key, number)`."""
     return Memo(lambda key: cached(partial(function, key)))
 
 
-class Originals(dict[Key, Key]):
+class Originals[Key](dict[Key, Key]):
     """Saves memory by keeping one copy of equal values.
 
     `originals[value]` returns the first equal value that it saw.
@@ -47,7 +44,7 @@ class Originals(dict[Key, Key]):
         return key
 
 
-class Numbers(dict[Key, int]):
+class Numbers[Key](dict[Key, int]):
     """Gives each new key the next number, from 0.
 
     `numbers[key]` is the number, and `numbers.key[number]` is the key.

@@ -71,7 +71,7 @@ def locked(directory: Path, tries: int = _TRIES) -> Iterator[bool]:
         import fcntl
 
         descriptor = os.open(directory, os.O_RDONLY)
-    except (ImportError, OSError):
+    except ImportError, OSError:
         yield False
         return
     is_locked = False

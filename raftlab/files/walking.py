@@ -7,10 +7,7 @@ from pathlib import Path
 
 
 def paths_below(folder: Path) -> Iterator[Path]:
-    """Yield the files and folders at any depth, except hidden ones. Don't follow links, and skip unreadable folders.
-
-    In Python 3.11, `os.walk` and `Path.rglob` crash in a very deep folder.
-    """
+    """Yield the files and folders at any depth, except hidden ones. Don't follow links, and skip unreadable folders."""
     waiting = [folder]
     while waiting:
         with suppress(OSError), os.scandir(waiting.pop()) as entries:

@@ -5,26 +5,20 @@ from __future__ import annotations
 import gzip
 import io
 import zlib
-from collections.abc import Callable
-from contextlib import suppress
-from importlib import import_module
+from compression import zstd
 from pathlib import Path
 from typing import Any, Final
 
-from raftlab.core.errors import TraceError
 from raftlab.files import check_unpacked
-from raftlab.language import stored, tr
 
 GZIP_MAGIC: Final = b"\x1f\x8b"
 ZSTD_MAGIC: Final = b"\x28\xb5\x2f\xfd"
 
-DAMAGE_ERRORS: Final = (gzip.BadGzipFile, zlib.error, EOFError)
+DAMAGE_ERRORS: Final = (gzip.BadGzipFile, zlib.error, zstd.ZstdError, EOFError)
 """Reading a damaged compressed file raises one of these errors."""
 READ_ERRORS: Final = (*DAMAGE_ERRORS, OSError)
 
 _BUFFER_BYTES: Final = 1 << 20
-_ZSTD_PIECE_BYTES: Final = 1 << 12
-"""We unpack only this many bytes of a zstd file at once. In a malicious file, 4 kB can unpack to 128 MB."""
 
 
 def open_unpacked(path: Path) -> io.BufferedIOBase:
@@ -41,7 +35,7 @@ def unpacked(raw: io.BufferedIOBase, free_zeros: int = 0) -> io.BufferedIOBase:
     if magic.startswith(GZIP_MAGIC):
         stream = gzip.GzipFile(fileobj=raw)
     elif magic == ZSTD_MAGIC:
-        stream = io.BufferedReader(_Zstd(raw), _BUFFER_BYTES)
+        stream = zstd.ZstdFile(raw)
     else:
         return raw
     limit = SizeLimit(packed_bytes, getattr(raw, "name", ""), free_zeros)
@@ -84,45 +78,3 @@ class _Limited(io.RawIOBase):
         buffer[: len(piece)] = piece
         self._limit.add(piece)
         return len(piece)
-
-
-def _zstd() -> tuple[Callable[[], Any], type[Exception]]:
-    """Return a factory for zstd decompressors, and their error class. A browser has only `compression.zstd`."""
-    with suppress(ImportError):
-        import zstandard
-
-        return zstandard.ZstdDecompressor().decompressobj, zstandard.ZstdError
-    with suppress(ImportError):
-        zstd = import_module("compression.zstd")
-        return zstd.ZstdDecompressor, zstd.ZstdError
-    raise TraceError(tr("this version of Python can't unpack zstd files. Unpack the file with `unzstd` first"))
-
-
-class _Zstd(io.RawIOBase):
-    """Unpacks a zstd file. Like gzip, it raises EOFError if the file is damaged."""
-
-    def __init__(self, raw: io.BufferedIOBase) -> None:
-        self._new_frame, self._damage_error = _zstd()
-        self._raw, self._frame = raw, self._new_frame()
-        self._ready = memoryview(b"")
-
-    def readable(self) -> bool:
-        return True
-
-    def readinto(self, buffer: Any) -> int:
-        while not self._ready:
-            packed = self._frame.unused_data or self._raw.read(_ZSTD_PIECE_BYTES)
-            if not packed:
-                if not self._frame.eof:
-                    raise EOFError(stored("its last frame is incomplete"))
-                return 0
-            if self._frame.eof:
-                self._frame = self._new_frame()
-            try:
-                self._ready = memoryview(self._frame.decompress(packed))
-            except self._damage_error as error:
-                raise EOFError(str(error)) from None
-        size = min(len(buffer), len(self._ready))
-        buffer[:size] = self._ready[:size]
-        self._ready = self._ready[size:]
-        return size

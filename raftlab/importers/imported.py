@@ -9,7 +9,7 @@ from __future__ import annotations
 import gc
 from collections import deque
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, Final, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -121,9 +121,6 @@ class TimedLine(Protocol):
     def stamp(self) -> str: ...
 
 
-S = TypeVar("S", bound=TimedLine)
-
-
 class TraceBuilder:
     """Collects the events of a trace. `now_us` and `origin` give the time and the source of the current line."""
 
@@ -145,7 +142,7 @@ class TraceBuilder:
             self.emit(MessageDropped, to, position, sender=sender, reason="unseen")
         self.now_us, self.origin = at_us, origin
 
-    def add_line(self, report: FileReport, line: S, make_events: Callable[[S], str | None]) -> None:
+    def add_line[S: TimedLine](self, report: FileReport, line: S, make_events: Callable[[S], str | None]) -> None:
         """Add the events of one line, and count the line in its report.
 
         If `make_events` adds no event, it must return the reason.

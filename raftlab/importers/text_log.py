@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 import msgspec
 from msgspec import Struct
@@ -51,10 +51,6 @@ class Line(Struct, eq=False):
         return max((need.position for need in self.needs if need.position is not None), default=None)
 
 
-L = TypeVar("L", bound=Line)
-T = TypeVar("T")
-
-
 def correct_clocks(lines: Sequence[Line]) -> Corrections:
     """If a node's clock is wrong, correct its lines. Return the corrections."""
     shown: dict[object, list[Line]] = {}
@@ -81,7 +77,7 @@ def _link(cause: Line, effect: Line) -> Link:
     return Link(cause.node, effect.node, cause, effect, 1_000 if has_fractions else 1_000_000)
 
 
-def in_order(lines: Sequence[L]) -> Iterator[L]:
+def in_order[L: Line](lines: Sequence[L]) -> Iterator[L]:
     """Yield the lines in time order, but each cause before its effect. A node's lines in one file keep their order."""
     shown = {line.shows: line for line in reversed(lines)}
     streams: dict[tuple[int, str], list[L]] = {}
@@ -109,7 +105,7 @@ def order_by_vector_clocks(streams: Iterable[Sequence[Line]]) -> None:
             known.update(news)
 
 
-def read_objects(
+def read_objects[T](
     source: Source, report: FileReport, decode: Callable[[bytes], T], lacks: str, progress: Progress | None
 ) -> Iterator[tuple[int, T]]:
     """Yield (number, object) for each line that `decode` accepts. Skip other JSON, and report `lacks` as the reason."""

@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterator, Sequence
 from heapq import heapify, heappop, heappush
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 
 class Item(Protocol):
@@ -27,10 +27,7 @@ class Item(Protocol):
         """Return the causes: the items that must come before this item."""
 
 
-T = TypeVar("T", bound=Item)
-
-
-def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
+def weave[T: Item](streams: Sequence[Sequence[T]]) -> Iterator[T]:
     """Yield the items of all streams. Always choose the earliest next item whose causes have been yielded.
 
     At equal times, the order of the streams decides. A cause that is in no stream doesn't count.

@@ -113,4 +113,4 @@ class Cache:
 def _distinct(keys: Integers) -> Integers:
     """Return each key once, in rising order. `np.unique` does the same, but is slower."""
     keys = np.sort(keys)
-    return keys.compress(keys != np.append(keys[1:], _NO_KEY))
+    return np.compress(keys != np.append(keys[1:], _NO_KEY), keys)

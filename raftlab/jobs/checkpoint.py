@@ -10,7 +10,7 @@ import os
 import struct
 from contextlib import ExitStack, suppress
 from pathlib import Path
-from typing import IO, TYPE_CHECKING, Final, TypeVar
+from typing import IO, TYPE_CHECKING, Final
 from zlib import crc32
 
 import numpy as np
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 _FIRST_LINE: Final = b"raftlab search\n"
 _FRAME: Final = struct.Struct("<II")
 _STATES_IN_A_RECORD: Final = 20_000
-Record = TypeVar("Record")
 
 
 class _Header(Struct, frozen=True):
@@ -140,7 +139,7 @@ def _write(file: IO[bytes], record: Struct) -> None:
     file.write(_FRAME.pack(len(data), crc32(data)) + data)
 
 
-def _read(file: IO[bytes], kind: type[Record]) -> Record:
+def _read[Record](file: IO[bytes], kind: type[Record]) -> Record:
     size, checksum = _FRAME.unpack(file.read(_FRAME.size))
     data = file.read(min(size, 1000 * _STATES_IN_A_RECORD))
     if crc32(data) != checksum:

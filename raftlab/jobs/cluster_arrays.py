@@ -136,7 +136,7 @@ class ClusterArrays(Arrays):
         Each argument has one item for each move. The given rows stay in the result, because a message can be lost.
         """
         moves = np.arange(len(ends))
-        for place in range(counts.max(initial=0)):
+        for place in range(counts.max() if len(counts) else 0):
             chosen = np.flatnonzero(counts[moves] > place)
             copies, every, their_moves = ends.take(chosen, axis=0), np.arange(len(chosen)), moves[chosen]
             parents = origins[their_moves]

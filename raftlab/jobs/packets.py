@@ -89,7 +89,7 @@ class Translator:
             self._learn(int.from_bytes(before), step, int.from_bytes(after))
         theirs = [np.frombuffer(data, f"<u{size}") for data, size in packet.columns]
         rows = np.column_stack([ours.many(it) for ours, it in zip(self._ours.values(), theirs, strict=True)])
-        if rows.min(initial=0) < 0:
+        if (rows < 0).any():
             raise ValueError("a number has no example")  # not translated
         return rows
 

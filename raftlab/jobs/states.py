@@ -104,7 +104,7 @@ class StateTable(Mapping[int, int | None]):
         """Yield the state at `index`, then its parent, and so on. The last one is the start state."""
         yield self.layout.state(self.rows[index])
         if index:
-            yield from self.ancestors(self.origins[index])
+            yield from self.ancestors(int(self.origins[index]))
 
     def bytes_to_grow(self) -> int:
         """Return how many more bytes the table can need soon."""

@@ -70,7 +70,7 @@ def _connect(address: str, stack: ExitStack) -> list[Executor]:
         raise RaftlabError(tr("--dask needs Dask. Install it with `pip install distributed`")) from None
     try:
         client = stack.enter_context(Client(address, timeout=10, set_as_default=False))
-    except (OSError, ValueError, TypeError, RuntimeError):
+    except OSError, ValueError, TypeError, RuntimeError:
         raise RaftlabError(
             tr("raftlab can't connect to {address!r}. Use the address that `dask scheduler` prints", address=address)
         ) from None

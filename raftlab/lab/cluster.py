@@ -17,14 +17,12 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from raftlab.lab.endpoint import Endpoint, EtcdError
 from raftlab.lab.processes import LOOPBACK, Processes
 from raftlab.lab.proxy import LinkSetting, Proxy
 from raftlab.language import tr
-
-T = TypeVar("T")
 
 _RETRY_S = 0.03
 _SPREAD_S = 3
@@ -53,7 +51,7 @@ def find_etcd() -> Path:
     raise EtcdError(tr("raftlab can't find etcd. Install etcd 3.4 or 3.5, for example with `apt install etcd-server`."))
 
 
-def wait_for(condition: Callable[[], T | None], timeout_s: float = 120, every_s: float = _RETRY_S) -> T:
+def wait_for[T](condition: Callable[[], T | None], timeout_s: float = 120, every_s: float = _RETRY_S) -> T:
     """Call `condition` until its result is true, and return that result. After `timeout_s`, raise EtcdError.
 
     If `condition` raises EtcdError, try again. Only NodeExitedError ends the wait at once.

@@ -52,7 +52,7 @@ class Endpoint:
         status, data = self.fetch(path, body, timeout_s)
         try:
             answer = dict(json.loads(data))
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             raise EtcdError(
                 tr(
                     "{url}{path} doesn't answer like etcd (HTTP status {status}).",

@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
-from typing import Final, Self, TypeVar
+from typing import Final, Self
 
 from msgspec.structs import replace
 
@@ -27,8 +27,6 @@ from raftlab.lab.watcher import Watcher
 from raftlab.sim.command_checks import resolve
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
-
-T = TypeVar("T")
 
 _RECORDS_AT_ONCE: Final = 1_000
 _KNOWS = ("roles", "terms", "votes", "leaders", "entries", "commits", "messages", "config", "progress", "clients")
@@ -86,7 +84,7 @@ class LiveEtcd:
         self.run(now_us())
         return self.timeline.state(len(self.timeline) - 1)
 
-    def wait_until(self, condition: Callable[[Cluster], T | None], timeout_s: float = 120) -> T:
+    def wait_until[T](self, condition: Callable[[Cluster], T | None], timeout_s: float = 120) -> T:
         """Wait until `condition(cluster)` gives a true value, and return that value.
 
         After `timeout_s`, raise EtcdError.

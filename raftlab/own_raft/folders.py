@@ -8,7 +8,7 @@ import signal
 from collections.abc import Callable, Sequence
 from concurrent import futures
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.files.walking import paths_below
@@ -20,11 +20,9 @@ from raftlab.signals import end_with_parent
 
 _ENDINGS: Final = (".jsonl", ".jsonl.gz", ".jsonl.zst", ".ndjson")
 _OWN_FILES: Final = (RESULTS, RUNNING)
-A = TypeVar("A")
-B = TypeVar("B")
 
 
-def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> list[B]:
+def on_all_cores[A, B](function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> list[B]:
     """Return `function(task)` for each task, computed in up to `jobs` processes."""
     if (jobs := min(jobs, len(tasks))) <= 1:
         return list(map(function, tasks))

@@ -175,7 +175,7 @@ def ranked(runs: list[Run]) -> list[Run]:
     return sorted(runs, key=rank)
 
 
-def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Path) -> Generator[Run, None, None]:
+def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Path) -> Generator[Run]:
     """Yield each run when it ends. Closing the generator ends all processes."""
     waiting = enumerate(name for _ in range(times) for name in tests)
     running: dict[Process, Run] = {}

@@ -150,7 +150,7 @@ def _actions_in(options: Mapping[str, str]) -> list[UserAction]:
         return []
     try:
         return msgspec.json.decode(urlsafe_b64decode(text + "=="), type=list[UserAction])
-    except (ValueError, msgspec.DecodeError, RecursionError):
+    except ValueError, msgspec.DecodeError, RecursionError:
         raise RaftlabError(_DAMAGED) from None
 
 

@@ -14,7 +14,7 @@ The search removes large chunks of commands first, and then smaller chunks. This
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Final, TypeVar
+from typing import Final
 
 import msgspec
 from msgspec import NODEFAULT, Struct
@@ -23,8 +23,6 @@ from msgspec.structs import fields, replace
 from raftlab.core.commands import AnyCommand, ChangeMembers, Partition
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario, is_alias, numbered_nodes
-
-_Value = TypeVar("_Value")
 
 
 class Failure(Struct, frozen=True):
@@ -150,7 +148,7 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
     nodes = numbered_nodes(len(left)) if scenario.nodes == numbered_nodes(len(scenario.nodes)) else left
     new_names = dict(zip(left, nodes, strict=True))
 
-    def renamed(table: Mapping[str, _Value]) -> dict[str, _Value]:
+    def renamed[Value](table: Mapping[str, Value]) -> dict[str, Value]:
         return {new_names[name]: value for name, value in table.items() if name in new_names}
 
     commands = ((it.at_us, _command_without(it.command, gone)) for it in scenario.script)

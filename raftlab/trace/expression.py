@@ -39,7 +39,7 @@ class Expression(Query):
         scope.event, scope.cluster = event, cluster
         try:
             return _frozen(eval(self._code, scope))
-        except (TypeError, AttributeError, NameError):
+        except TypeError, AttributeError, NameError:
             return UNKNOWN
         except FAILURES as error:
             raise self._failed(error) from None

@@ -80,7 +80,7 @@ class Query:
             self._tree = parse_query(self.text)
             check_values(self._tree)
             self._codes = _compile(self.text)
-        except (RecursionError, MemoryError):
+        except RecursionError, MemoryError:
             raise too_many_parts() from None
         except SyntaxError as error:
             raise invalid_syntax(self.text, error) from None
@@ -157,7 +157,7 @@ class Query:
             return bool(
                 eval(self._code, {"__builtins__": {}, AS_NODE: lambda it: it, EITHER: either, **FUNCTIONS, **facts})
             )
-        except (TypeError, AttributeError):
+        except TypeError, AttributeError:
             return False
         except FAILURES as error:
             raise self._failed(error) from None
@@ -177,7 +177,7 @@ class Query:
             for code in codes:  # Python's own `or` is faster than `either`, so try it first.
                 try:
                     return bool(eval(code, scope))
-                except (TypeError, AttributeError):
+                except TypeError, AttributeError:
                     pass  # A comparison with None or with an unknown value is false.
                 except NameError as error:
                     if code is codes[-1] and error.name not in self._nodes:

@@ -31,7 +31,7 @@ def _start(path: str, size: int) -> bytes:
         if start.startswith(b"\x1f\x8b"):
             with gzip.open(path) as packed:
                 start = packed.readline(size)
-    except (OSError, EOFError, zlib.error):
+    except OSError, EOFError, zlib.error:
         return b""
     return start
 

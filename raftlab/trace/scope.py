@@ -24,7 +24,7 @@ def _whole_number(value: Any) -> int | None:
     """Return the value as a whole number, or None if it isn't one. A key can have any text, so this is no error."""
     try:
         return int(value)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None
 
 

@@ -77,7 +77,7 @@ class TraceFile:
             piece = stream.read1(1 << 20)  # type: ignore[attr-defined]
         except EOFError:
             self.damage = stored("the trace is incomplete: its compressed file ends too early")
-        except (gzip.BadGzipFile, zlib.error):
+        except gzip.BadGzipFile, zlib.error:
             self.damage = stored("the compressed file is damaged, so events can be wrong or missing")
         if not piece:
             self._stream = None

@@ -126,7 +126,7 @@ class RaftlabApp(App[None]):
         for number in (signal.SIGINT, *ENDING_SIGNALS):
             try:
                 loop.add_signal_handler(number, self._hang_up if number == signal.SIGHUP else self.exit)
-            except (NotImplementedError, RuntimeError, ValueError):
+            except NotImplementedError, RuntimeError, ValueError:
                 return  # This system has no such signals, or this is not the main thread.
         loop.add_signal_handler(signal.SIGTSTP, self.action_pause)
         loop.add_signal_handler(signal.SIGCONT, self._give_up_terminal)  # A shell can have changed the terminal.

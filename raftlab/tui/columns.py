@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import ClassVar, Final, Generic, TypeVar
+from typing import ClassVar, Final
 
 from textual import events
 from textual.binding import BindingType
@@ -15,14 +15,13 @@ from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import node_label
 from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import hidden, shown
-from raftlab.tui.modal import Modal, Result
+from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Piece
 
 _WIDTH: Final = 20
-Draft = TypeVar("Draft", Cut, Membership)
 
 
-class Columns(Modal[Result], Generic[Result, Draft]):
+class Columns[Result, Draft: (Cut, Membership)](Modal[Result]):
     """Shows each node in a column. A digit or the space bar moves a node to the next column."""
 
     BINDINGS: ClassVar[list[BindingType]] = [

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, ClassVar, Generic, TypeVar
+from typing import Any, ClassVar
 
 from rich.cells import cell_len
 from textual.app import ComposeResult
@@ -17,15 +17,13 @@ from raftlab.language import tr_as
 from raftlab.tui.keys import shown
 from raftlab.tui.pane import Line, Pane
 
-Result = TypeVar("Result")
-
 
 def is_open(screen: Screen[Any]) -> bool:
     """Return whether the screen has all its widgets. If the user quits while it opens, some widgets stay missing."""
     return bool(screen.is_mounted and screen.children and screen.display and screen.app.return_code is None)
 
 
-class Window(ModalScreen[Result | None], Generic[Result]):
+class Window[Result](ModalScreen[Result | None]):
     """A dialog that can close only once. The escape key closes it with the result None.
 
     A fast user might press a key twice before the dialog is gone. The second press must not close the screen below.
@@ -65,7 +63,7 @@ class Box(Vertical):
         self.screen.refresh()
 
 
-class Modal(Window[Result]):
+class Modal[Result](Window[Result]):
     """A dialog with a frame and a title, in the middle of the screen. A subclass overrides `lines`."""
 
     def __init__(self, title: str) -> None:

@@ -19,7 +19,7 @@ import tarfile
 import tempfile
 import urllib.request
 import zipfile
-from importlib import metadata, util
+from importlib import metadata
 from pathlib import Path
 from typing import Final
 
@@ -44,6 +44,7 @@ MSGSPEC: Final = (
     "msgspec-0.23.0-cp314-cp314-pyemscripten_2026_0_wasm32.whl",
     "1836f50ad87e7c56600b648a1b75c3bbcce62835cb1f489435fc5fee8d068831",
 )
+_NODE_VERSION: Final = 26
 _HERE: Final = Path(__file__).parent
 _CACHE: Final = user_cache_path("raftlab") / "site"
 _LEFT_OUT: Final = ("tui", "cli", "window", "static", "build.py", "serve.py", "packing.*", "__main__.py", "_data")
@@ -54,7 +55,7 @@ def build(out: Path) -> None:
     """Write the site into the folder `out`. Replace an older site there, but keep all other files.
 
     Raises:
-        RaftlabError: the folder has files but no site, a download fails, or Node.js is missing.
+        RaftlabError: the folder has files but no site, a download fails, or Node.js is missing or too old.
     """
     old_versions = [it.parent for it in out.glob("[0-9a-f]" * 12 + "/pyodide.js")]
     if out.is_file() or (any(out.glob("*")) and not old_versions):
@@ -128,7 +129,9 @@ def _write_python(parts: Path, library: Path) -> None:
             shutil.rmtree(path) if path.is_dir() else path.unlink()
     shutil.copytree(parts / "lessons", library / "lessons")
     shutil.copytree(data_path("assets", "recorders"), library / "assets" / "recorders", ignore=skipped)
-    subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
+    if not (node := find_node()):
+        raise RaftlabError(f"The build needs Node.js {_NODE_VERSION} or newer. Install it, and put `node` on the PATH.")
+    subprocess.run([node, _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
     for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
         (parts / name).unlink()
     # We compress these files, because many web hosts don't. Some hosts would unpack a file named ".gz".
@@ -144,13 +147,11 @@ def _write_python(parts: Path, library: Path) -> None:
     (parts / "pyodide.mjs").rename(parts / "pyodide.js")
 
 
-def _node() -> str:
-    """Return the path of Node.js. Prefer the copy in Playwright, because the system's copy can be too old."""
-    playwright = util.find_spec("playwright")
-    driver = Path(playwright.origin).with_name("driver") if playwright and playwright.origin else None
-    if found := shutil.which("node", path=driver) or shutil.which("node"):
-        return found
-    raise RaftlabError("The build needs Node.js. Run `pip install playwright`: this package includes it.")
+def find_node() -> str | None:
+    """Return the path of Node.js, or None if it is missing or too old."""
+    node = shutil.which("node")
+    version = subprocess.run([node, "--version"], capture_output=True, text=True).stdout if node else ""
+    return node if (major := re.match(r"v(\d+)", version)) and int(major[1]) >= _NODE_VERSION else None
 
 
 def _write_licences(parts: Path, library: Path) -> None:

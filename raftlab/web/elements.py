@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, TypeAlias
+from typing import Any
 
 from msgspec import Struct
 
 from raftlab.language import LANGUAGE, LANGUAGES, tr
 from raftlab.web.pages import MENU
 
-Child: TypeAlias = "Element | str | bool | Iterable[Child] | None"
+type Child = Element | str | bool | Iterable[Child] | None
 
 
 class Element(Struct):

@@ -32,7 +32,7 @@ class _Finder:
         if name not in _modules:
             _unpack(self._pack_of[name])
         file = f"{LIBRARY}/{_modules[name][0]}"
-        return spec_from_file_location(name, file, loader=_Loader(name, file))
+        return spec_from_file_location(name, file, loader=_Loader(name, file))  # type: ignore[arg-type]
 
 
 def _unpack(pack: str) -> None:

@@ -175,7 +175,7 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
     assert process.stderr is not None
     try:
         for surface in frames:
-            process.stdin.write(surface.get_buffer())  # type: ignore[call-overload]
+            process.stdin.write(surface.get_buffer())
         process.stdin.close()
     except BrokenPipeError:
         pass  # ffmpeg has stopped. We report its error message below.

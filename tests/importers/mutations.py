@@ -9,6 +9,7 @@ from __future__ import annotations
 import gzip
 import re
 from collections.abc import Callable
+from compression import zstd
 from random import Random
 
 Mutation = Callable[[bytes, bytes, Random], bytes]
@@ -218,9 +219,7 @@ def packed(data: bytes, _: bytes, chance: Random) -> bytes:
 
 def packed_zstd(data: bytes, _: bytes, chance: Random) -> bytes:
     """The same with zstd."""
-    import zstandard
-
-    whole = zstandard.ZstdCompressor(level=1).compress(data)
+    whole = zstd.compress(data, level=1)
     match chance.randrange(4):
         case 0:
             return whole[: chance.randrange(1, len(whole))]

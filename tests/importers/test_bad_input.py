@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+from compression import zstd
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -177,12 +178,11 @@ def test_the_last_line_needs_no_end(tmp_path: Path) -> None:
 
 
 def test_a_file_packed_with_zstd(tmp_path: Path) -> None:
-    zstandard = pytest.importorskip("zstandard")
     plain = logs(COPY)[1]
     packed = tmp_path / "n2.log.zst"
-    packed.write_bytes(zstandard.ZstdCompressor().compress(plain.read_bytes()))
+    packed.write_bytes(zstd.compress(plain.read_bytes()))
     cut = tmp_path / "cut.log.zst"
-    cut.write_bytes(zstandard.ZstdCompressor().compress(plain.read_bytes() * 30)[:-100])
+    cut.write_bytes(zstd.compress(plain.read_bytes() * 30)[:-100])
 
     assert read([packed]).events == read([plain]).events
     assert_breaks_off(cut)

@@ -6,12 +6,12 @@ import gzip
 import resource
 import subprocess
 import sys
+from compression import zstd
 from itertools import islice
 from pathlib import Path
 from random import Random
 
 import pytest
-import zstandard
 from click.testing import CliRunner
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -142,10 +142,9 @@ def test_a_line_of_64_megabytes_takes_little_memory(tmp_path: Path) -> None:
 def test_a_packed_file_that_would_fill_the_memory_is_refused(tmp_path: Path, full: bool) -> None:
     good, zeros = sample("zap-1.log"), bytes(1 << 20)
     in_gzip, in_zstd = tmp_path / "bomb.log.gz", tmp_path / "bomb.log.zst"
-    packer = zstandard.ZstdCompressor(level=1)
     with (
         gzip.open(in_gzip, "wb", compresslevel=1 if full else 6) as first,
-        packer.stream_writer(in_zstd.open("wb")) as second,
+        zstd.open(in_zstd, "wb", level=1) as second,
     ):
         for file in (first, second):
             file.write(good)

@@ -31,14 +31,14 @@ def digest(python: str, hash_seed: str, extra: str = "") -> str:
 
 
 def other_pythons() -> list[str]:
-    """Interpreters >= 3.11 other than this one, one a version."""
+    """Return one interpreter for each other version from 3.14 on. The site runs the engine on 3.14."""
     found: dict[str, str] = {}
     homes = list(Path.home().glob(".pyenv/versions/*/bin"))
     homes += [Path(folder) for folder in os.get_exec_path()]
     for home in homes:
         for path in home.glob("python3.*"):
             version = re.fullmatch(r"python3\.(\d+)", path.name)
-            wanted = version and int(version[1]) >= 11 and int(version[1]) != sys.version_info[1]
+            wanted = version and int(version[1]) >= 14 and int(version[1]) != sys.version_info[1]
             if wanted and path.name not in found and _runs(path):
                 found[path.name] = str(path)
     return sorted(found.values())
@@ -59,7 +59,7 @@ def test_whatever_the_hash_seed(hash_seed: str) -> None:
 @pytest.mark.soak
 def test_on_every_python(python: str | None, tmp_path: Path) -> None:
     if python is None:
-        pytest.skip("this machine has no other Python >= 3.11")
+        pytest.skip("this machine has no other Python >= 3.14")
     packages = tmp_path / "packages"
     needs = ["msgspec"]
     done = subprocess.run(

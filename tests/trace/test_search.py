@@ -189,7 +189,7 @@ def _asked(query: Query, state: object, name: str) -> list[object]:
     for word in query.text.strip("[]").replace(" ", "").replace("n.", "").split(","):
         try:
             found.append(getattr(node, word))
-        except (TypeError, AttributeError):
+        except TypeError, AttributeError:
             found.append("not known")
     peers = list(state.nodes)
     return [*found, [(node.match_index(peer), node.next_index(peer), node.progress(peer)) for peer in peers]]

@@ -1,8 +1,10 @@
-"""What a few screens look like as a whole; `pytest tests/tui --snapshot-update` takes them anew."""
+"""Compare a few whole screens with their saved pictures. `UPDATE_EXPECTED=1` saves new pictures."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 
 import pytest
 from textual.pilot import Pilot
@@ -13,28 +15,36 @@ from raftlab.tui.home import HomeScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor.course import Entry, Group
 from raftlab.tutor.progress import Progress, StepRecord
+from tests.expected import check_expected
 from tests.runs import BUSY_CRASH
 from tests.tui.screens import debugger, recorded
 from tests.tutor.small import play
 
-Compare = Callable[..., bool]
 
-
-async def settle(pilot: Pilot[None]) -> None:
-    for _ in range(3):
+@asynccontextmanager
+async def compared(app: RaftlabApp, name: str, size: tuple[int, int]) -> AsyncIterator[Pilot[None]]:
+    """Run the app. At the end, compare its screen with the saved picture."""
+    async with app.run_test(size=size) as pilot:
         await pilot.pause()
+        yield pilot
+        for _ in range(3):
+            await pilot.pause()
+        await pilot.wait_for_scheduled_animations()
+        picture = re.sub(r"\bterminal-\d+-", "terminal-", app.export_screenshot(simplify=True))
+    check_expected(name, picture, suffix=".svg")
 
 
-def test_debugger_in_a_partition(snap_compare: Compare) -> None:
+async def test_debugger_in_a_partition() -> None:
     app = RaftlabApp(lambda: debugger(recorded("symmetric-partition", 6_000_000)))
 
-    assert snap_compare(app, terminal_size=(140, 45), press=["e", "e", "N", "right"], run_before=settle)
+    async with compared(app, "debugger-in-a-partition", (140, 45)) as pilot:
+        await pilot.press("e", "e", "N", "right")
 
 
-def test_debugger_with_breakpoints(snap_compare: Compare) -> None:
+async def test_debugger_with_breakpoints() -> None:
     app = RaftlabApp(lambda: debugger(recorded(BUSY_CRASH, 6_000_000)))
 
-    async def settle_all(pilot: Pilot[None]) -> None:
+    async with compared(app, "debugger-with-breakpoints", (140, 45)) as pilot:
         screen = app.screen
         assert isinstance(screen, DebugScreen)
         for text in ("kind BecameLeader", "commit > 3", "invariant"):
@@ -44,18 +54,16 @@ def test_debugger_with_breakpoints(snap_compare: Compare) -> None:
         while screen.workbench.tracks.behind:
             screen.workbench.tracks.catch_up(0.1)
         await pilot.press("r", "n", "n")
-        await settle(pilot)
-
-    assert snap_compare(app, terminal_size=(140, 45), run_before=settle_all)
 
 
-def test_lesson_in_a_small_terminal(snap_compare: Compare) -> None:
+async def test_lesson_in_a_small_terminal() -> None:
     app = RaftlabApp(lambda: LearnScreen(play(at="crash-one")))
 
-    assert snap_compare(app, terminal_size=(80, 24), run_before=settle)
+    async with compared(app, "lesson-in-a-small-terminal", (80, 24)):
+        pass
 
 
-def test_home_in_light_colours(snap_compare: Compare, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_home_in_light_colours(monkeypatch: pytest.MonkeyPatch) -> None:
     first = Entry(1, "first", "The first", "It is done.", 5, ("one",))
     second = Entry(2, "second", "The second", "It is begun.", 5, ("one", "two"))
     third = Entry(3, "third", "The third", "It is still to come.", 5, ("one",))
@@ -65,4 +73,5 @@ def test_home_in_light_colours(snap_compare: Compare, monkeypatch: pytest.Monkey
     progress.finish_step("second", "one", StepRecord())
     progress.move_to("second", "two")
 
-    assert snap_compare(RaftlabApp(HomeScreen), terminal_size=(110, 34), press=["T"], run_before=settle)
+    async with compared(RaftlabApp(HomeScreen), "home-in-light-colours", (110, 34)) as pilot:
+        await pilot.press("T")

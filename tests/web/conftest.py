@@ -9,7 +9,7 @@ import shutil
 import pytest
 
 from raftlab.cli.bench.site import wait_until_kept
-from raftlab.web.build import build
+from raftlab.web.build import build, find_node
 from raftlab.web.serve import CHROMIUM, serving
 
 _STILL_WHILE_WAITING = """
@@ -23,6 +23,8 @@ body[data-state="busy"]::after { animation: start-appear 0s 0.5s backwards; }
 def site(tmp_path_factory, worker_id):
     if CHROMIUM is None:
         pytest.skip("Chromium is not installed")
+    if find_node() is None:
+        pytest.skip("Node.js is missing or too old")
     own = tmp_path_factory.getbasetemp()
     root = (own if worker_id == "master" else own.parent) / "host"
     with root.with_suffix(".lock").open("w") as lock:  # All workers share one build.

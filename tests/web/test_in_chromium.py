@@ -5,11 +5,11 @@ from __future__ import annotations
 import gzip
 import json
 import re
+from compression import zstd
 from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-import zstandard
 
 from raftlab.cli.bench.site import bytes_until_live, wait_until_kept
 from raftlab.content import data_path
@@ -20,7 +20,7 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     logs = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
     plain, packed = tmp_path / "n1.log", tmp_path / "n2.log.zst"
     plain.write_bytes(gzip.decompress(logs[0].read_bytes()))
-    packed.write_bytes(zstandard.compress(gzip.decompress(logs[1].read_bytes())))
+    packed.write_bytes(zstd.compress(gzip.decompress(logs[1].read_bytes())))
     page = visit("", reduced_motion="reduce")
     mouse = page.context.new_cdp_session(page)
     data = {"items": [], "files": [str(tmp_path), str(logs[2])], "dragOperationsMask": 1}

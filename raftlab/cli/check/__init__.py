@@ -153,7 +153,7 @@ def command(
         else:
             groups = check_files(files)
             runs = [it for (it,) in groups.values()]
-    except (KeyboardInterrupt, SystemExit):
+    except KeyboardInterrupt, SystemExit:
         _warn_of_old_points(gradescope)
         raise
     except Exception as error:  # Without a results file, Gradescope can't tell the student what went wrong.
@@ -168,7 +168,7 @@ def command(
         click.get_current_context().with_resource(beside_output(str(gradescope)))  # This lasts until the command ends.
         if html and runs:
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
-    except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
+    except OSError, RaftlabError:  # Print the result of the check even if a report can't be written.
         if form != "json":
             _print(groups, pages, stop_code, is_class=is_class, offers_page=not html)
         raise

@@ -103,7 +103,7 @@ def offer_debugger(answer: Answer) -> None:
         _paragraph(tr("Press Enter to open the debugger there. Any other key quits."), dim=True)
         try:
             key = click.getchar()
-        except (EOFError, KeyboardInterrupt):
+        except EOFError, KeyboardInterrupt:
             return
         if key in ("\r", "\n"):
             from raftlab.cli.debug import command

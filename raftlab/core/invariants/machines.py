@@ -248,7 +248,7 @@ class _Store:
         try:
             content: dict[str, Any] = msgspec.json.decode(snapshot)
             revision, keys = content["revision"], {key: found[0] for key, found in content["keys"]}
-        except (msgspec.MsgspecError, KeyError, TypeError, ValueError, IndexError, RecursionError):
+        except msgspec.MsgspecError, KeyError, TypeError, ValueError, IndexError, RecursionError:
             return stored("raftlab can't read the snapshot")
         if revision != self.revision:
             return stored(

@@ -72,7 +72,7 @@ def read_database(path: Path) -> Database:
             newest = octets(change, 1), octets(change, 5)
             checks_rights = b"auth" in buckets and (b"authEnabled", b"\1") in pages.bucket(buckets[b"auth"])
             return Database(struct.unpack(">Q", index)[0], set(nodes), voters, alarms, newest, checks_rights)
-        except (KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error):
+        except KeyError, ValueError, OSError, OverflowError, RecursionError, struct.error:
             text = tr("{file} is not an etcd database, or it is damaged. Name a backup, or a node's `member/snap/db`")
             raise RaftlabError(text.format(file=path)) from None
 

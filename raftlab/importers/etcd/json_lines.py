@@ -31,7 +31,7 @@ def time_of(stamp: float | str) -> int | None:
         at_us = micros(stamp)
         if at_us is None:
             at_us = micros(float(stamp))
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
     return at_us if at_us is not None and at_us >= 0 else None
 

@@ -230,7 +230,7 @@ def _time_us(text: str, how: str) -> int | None:
             return micros(float(text) * UNITS_US[how] / 1_000_000)
         moment = datetime.strptime(text, how)
         return micros((moment if moment.tzinfo else moment.replace(tzinfo=UTC)).timestamp())
-    except (ValueError, OverflowError, re.error):
+    except ValueError, OverflowError, re.error:
         return None
 
 
@@ -239,7 +239,7 @@ def _json_as_text(text: str) -> str:
     start = text.index('{"')
     try:
         fields = _decode(text[start:])
-    except (msgspec.MsgspecError, RecursionError):
+    except msgspec.MsgspecError, RecursionError:
         return text
 
     time = _take(fields, *_JSON_TIMES)

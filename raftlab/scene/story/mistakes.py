@@ -198,6 +198,6 @@ def _replay(step: NodeStep, off: tuple[str, ...]) -> _Replay | None:
     before = step.timeline.state(step.start - 1)
     try:
         simulation = Simulation.resume(before, events.append, done=step.events[:1], rules=Rules(off))
-    except (AssertionError, IndexError, KeyError, RaftlabError):
+    except AssertionError, IndexError, KeyError, RaftlabError:
         return None  # Even correct rules can fail if the state is already broken, or comes from a damaged file.
     return _Replay(simulation.cluster.nodes[step.name], events)

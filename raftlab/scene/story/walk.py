@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Final, cast
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
@@ -23,9 +23,8 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-Handlers: TypeAlias = dict[type[e.Event], Callable[[Any], object]]
+type Handlers = dict[type[e.Event], Callable[[Any], object]]
 """An observer has one function for each type of event that it wants. The function gets events of only this type."""
-_Family = TypeVar("_Family", bound=Beat)
 
 _EARLIER_COMMITS: Final = 100
 """If a story starts in the middle of a run, we also read up to this many earlier commit events."""
@@ -158,7 +157,7 @@ class Walk:
         """Return the last of the `fault_positions`, or 0."""
         return self.fault_positions[-1] if self.fault_positions else 0
 
-    def note(self, beat: _Family) -> _Family:
+    def note[Family: Beat](self, beat: Family) -> Family:
         """Add a beat, and return it."""
         self.beats.append(beat)
         self._kinds[beat.kind].append(beat)
@@ -188,9 +187,9 @@ class Walk:
         ends = [node.log.last_index for node in self.cluster.nodes.values() if node.log.last_index is not UNKNOWN]
         self.lagging.update(dict.fromkeys(names, max(ends, default=0)))
 
-    def noted(self, kind: str, family: type[_Family]) -> Sequence[_Family]:
+    def noted[Family: Beat](self, kind: str, family: type[Family]) -> Sequence[Family]:
         """Return all beats that were created with this kind. `family` is their class, for the type checker."""
-        return cast("list[_Family]", self._kinds[kind])
+        return cast("list[Family]", self._kinds[kind])
 
     def has(self, kind: str) -> bool:
         """Return whether a beat was created with this kind."""

@@ -61,7 +61,7 @@ def lines_around(path: str, number: int, count: int) -> dict[int, str]:
         source = Source(path)
         numbers = () if source.is_binary else range(max(1, number - count), number + count + 1)
         blocks = {it: _lines(path, source.size, (it - 1) // _LINES_AT_ONCE) for it in numbers}
-    except (TraceError, OSError):
+    except TraceError, OSError:
         return {}  # `line_of` says what is wrong.
     return {it: lines[it].decode("utf-8", "replace").strip() for it, lines in blocks.items() if it in lines}
 

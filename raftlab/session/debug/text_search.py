@@ -35,7 +35,7 @@ def _lines_with(text: str, place: Callable[[str, int], str] | None, path: str) -
         # Without its zeros, English UTF-16 text is ASCII.
         lines = ((number, it.replace(b"\0", b"")) for number, it in source.lines()) if is_text else ()
         return {number for number, line in lines if number == named or text in line.decode("utf-8", "replace").lower()}
-    except (TraceError, OSError):
+    except TraceError, OSError:
         return set()
 
 

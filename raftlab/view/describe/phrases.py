@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeAlias
+from typing import Any
 
 from raftlab.core.events import Event
 from raftlab.core.machine import Result
@@ -12,7 +12,7 @@ from raftlab.language import shown, tr, tr_as
 from raftlab.view.clauses import one_after_another
 from raftlab.view.message_words import code
 
-Words: TypeAlias = dict[type[Event], Callable[[Any], str]]
+type Words = dict[type[Event], Callable[[Any], str]]
 """This table has one function for each kind of event. The function returns the event's sentence."""
 
 

@@ -97,7 +97,7 @@ class Course(Page):
             before, progress = BrowserProgress(self._browser).lessons, BrowserProgress(self._browser)
             try:
                 progress.add(path)
-            except (LessonError, OSError):
+            except LessonError, OSError:
                 self._message = tr(
                     "raftlab can't read any progress in {name}. Choose a file that you have exported.", name=path.name
                 )

@@ -149,7 +149,7 @@ def unwrap_journal(fields: dict[str, Any], wrapping: Wrapping) -> tuple[bytes, W
     if isinstance(message, list):
         try:
             text = bytes(message)
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             return None
     elif isinstance(message, str):
         text = message.encode()

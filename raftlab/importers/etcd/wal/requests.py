@@ -55,7 +55,7 @@ def describe(entry_type: int, data: bytes) -> Described:
         if not data:
             return Described("noop", "")
         return _request(data)
-    except (ValueError, TypeError, AttributeError, RecursionError):
+    except ValueError, TypeError, AttributeError, RecursionError:
         kind = "config" if entry_type in CONFIG_CHANGES else "normal"
         return Described(kind, f"not understood: {len(data)} B, sha256 {_digest(data)}")
 

@@ -91,7 +91,7 @@ class Write(NamedTuple):
         try:
             commands = [*_commands(request)] if len(request.keys() - {_ID, _HEADER}) == 1 else []
             return commands, [*self._doubts(request, has_commands=bool(commands))]
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return [], [_NO_COMMAND]
 
     def _doubts(self, request: Fields, *, has_commands: bool) -> Iterator[str]:

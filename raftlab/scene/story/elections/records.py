@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -34,9 +34,6 @@ _LONG_WAIT_US: Final = 3_000_000
 """If an election timer has run this long, the caption says so. Otherwise the clock would jump without a reason."""
 
 
-_Family = TypeVar("_Family", bound=ElectionBeat)
-
-
 class Election(Struct):
     """One node's attempt to become the leader, or one PreVote round."""
 
@@ -61,7 +58,7 @@ class Election(Struct):
         """Return whether the election ends before this time."""
         return self.end_us is not None and self.end_us < at_us
 
-    def note(self, walk: Walk, beat: _Family) -> _Family:
+    def note[Family: ElectionBeat](self, walk: Walk, beat: Family) -> Family:
         """Add a beat about this election, and return it. The beat gets the candidate, the term and the voters."""
         beat.node, beat.term, beat.config = self.node, self.term, self.config
         return walk.note(beat)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
@@ -14,7 +14,6 @@ if TYPE_CHECKING:
 
 STOPS: Final = (e.NodeCrashed, e.NodePaused, e.NodeRemoved)
 RETURNS: Final = (e.NodeRestarted, e.NodeResumed)
-_Event = TypeVar("_Event", bound=e.Event)
 
 
 class FaultGroup(Struct):
@@ -26,7 +25,7 @@ class FaultGroup(Struct):
     events: list[e.Event] = []
     on_leaders: list[e.Event] = []  # These events hit a node that was a leader just before.
 
-    def all(self, kind: type[_Event]) -> list[_Event]:
+    def all[E: e.Event](self, kind: type[E]) -> list[E]:
         """Return the events of one type."""
         return [event for event in self.events if isinstance(event, kind)]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
@@ -24,9 +24,6 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-_Event = TypeVar("_Event", bound=e.Event)
-
-
 class NodeStep:
     """The events of one step of a node. `before` and `after` are the node's states before and after the step."""
 
@@ -44,7 +41,7 @@ class NodeStep:
         first = self.events[0]
         return first.message if isinstance(first, e.MessageReceived) else None
 
-    def all(self, kind: type[_Event]) -> list[_Event]:
+    def all[E: e.Event](self, kind: type[E]) -> list[E]:
         """Return the events of one kind."""
         return [event for event in self.events if isinstance(event, kind)]
 

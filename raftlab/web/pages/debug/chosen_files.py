@@ -77,7 +77,7 @@ def _begins_with(path: str, other: str) -> bool:
     try:
         with open_unpacked(Path(path)) as file, open_unpacked(Path(other)) as beginning:
             return all(file.read(len(it)) == it for it in iter(partial(beginning.read, 1 << 16), b""))
-    except (OSError, EOFError, zlib.error, TraceError):  # Opening the files reports a damaged file later.
+    except OSError, EOFError, zlib.error, TraceError:  # Opening the files reports a damaged file later.
         return False
 
 
