@@ -17,6 +17,7 @@ from raftlab.cli.errors import in_one_message
 from raftlab.cli.help import examples, translate_click, translate_docstrings
 from raftlab.cli.options import language_first, language_option, lessons_option
 from raftlab.language import tr
+lazy from raftlab.cli.tour import home
 
 COMMANDS: Final[dict[str, str]] = {
     "learn": tr("Learn Raft on a live cluster, in short lessons."),
@@ -109,8 +110,6 @@ def main(context: click.Context) -> None:
     Without a command, raftlab opens its home screen.
     """
     if context.invoked_subcommand is None:
-        from raftlab.cli.tour import home
-
         home()
 
 

@@ -7,6 +7,8 @@ import click
 from raftlab.cli.help import examples
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
+lazy from raftlab.tui.starting import break_raft
+lazy from raftlab.tui.terminal import has_terminal
 
 
 @click.command(epilog=examples("raftlab break", "raftlab break figure-8", "raftlab break game"))
@@ -16,9 +18,6 @@ def command(name: str) -> None:
 
     To play a game, run `raftlab break game`. raftlab secretly switches one rule off, and you must find this rule.
     """
-    from raftlab.tui.starting import break_raft
-    from raftlab.tui.terminal import has_terminal
-
     if not has_terminal():
         raise RaftlabError(
             tr("`raftlab break` needs a terminal. Without a terminal, use `raftlab explore`: it prints plain text")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shutil
 import sys
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 from msgspec.structs import replace
@@ -15,11 +15,13 @@ from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
 from raftlab.language import listed, sentences, shown, tr
-
-if TYPE_CHECKING:
-    from raftlab.diagnose import Finding
-    from raftlab.diagnose.playbook import Action
-    from raftlab.session import Opened
+lazy from raftlab.diagnose import Finding, as_markdown, as_text, diagnose, diagnose_clusters
+lazy from raftlab.diagnose.playbook import Action
+lazy from raftlab.diagnose.rendering import with_short_rebuild
+lazy from raftlab.importers.imported import skipped_lines
+lazy from raftlab.importers.reading import NOT_STARTED, STILL_PACKED
+lazy from raftlab.importers.text_log import NO_TIME, UNKNOWN_FORM
+lazy from raftlab.session import Opened
 
 
 @click.command(epilog=examples("raftlab diagnose n1.log n2.log n3.log --format markdown > postmortem.md"))
@@ -55,9 +57,6 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
     node's data was lost or replaced, a rule can look broken. Then the answer doesn't report this rule, but `raftlab
     debug` shows it.
     """
-    from raftlab.diagnose import as_markdown, as_text, diagnose, diagnose_clusters
-    from raftlab.diagnose.rendering import with_short_rebuild
-
     try:
         opened = open_to_read(traces, kind, form)
         _mention_unread(opened)
@@ -85,12 +84,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str, all_steps: boo
 
 def _mention_unread(opened: Opened) -> None:
     """Print a note for each file with lines that can be about Raft, but that raftlab can't read."""
-    from raftlab.importers.imported import skipped_lines
-    from raftlab.importers.text_log import NO_TIME, UNKNOWN_FORM
-
     for file in opened.files:
-        from raftlab.importers.reading import NOT_STARTED, STILL_PACKED  # A trace opens faster without the importers.
-
         for reason in sorted(it for it in file.skipped if it.startswith((NOT_STARTED, *STILL_PACKED))):
             say(tr("note: raftlab skips {file} ({reason})", file=file.file, reason=shown(reason)), err=True)
         if unread := [skipped_lines(it, file.skipped[it]) for it in (UNKNOWN_FORM, NO_TIME) if it in file.skipped]:
@@ -101,8 +95,6 @@ def _mention_unread(opened: Opened) -> None:
 
 def _used_lines(opened: Opened) -> str:
     """Say how many lines raftlab used, and what the others are. Return "" if raftlab used all lines of a recording."""
-    from raftlab.importers.imported import skipped_lines
-
     lines = sum(it.lines for it in opened.files)
     used = lines - sum(sum(it.skipped.values()) for it in opened.files)
     if used == lines:

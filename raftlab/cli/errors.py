@@ -24,6 +24,7 @@ import click
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 from raftlab.signals import ENDING_SIGNALS, handling
+lazy from raftlab.cli.output import say
 
 MISTAKE = 2
 INTERRUPTED = 130
@@ -107,8 +108,6 @@ def _signals_as_exit() -> AbstractContextManager[None]:
 
 
 def _say(message: str) -> None:
-    from raftlab.cli.output import say  # A late import keeps `raftlab --help` fast.
-
     line = message if message.startswith("raftlab ") else f"raftlab: {message}"  # not translated
     say(*line.split("\n"), err=True)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 from click.core import ParameterSource
@@ -17,10 +17,12 @@ from raftlab.cli.output import print_json, progress_bar, say
 from raftlab.lab.bench import text
 from raftlab.lab.bench.rows import ARTICLE, ARTICLE_CPUS, LINEARIZABLE, PUT, SERIALIZABLE, Load, Row
 from raftlab.language import tr, tr_count
-
-if TYPE_CHECKING:
-    from raftlab.lab.bench.generator import LoadGenerator
-    from raftlab.lab.bench.prediction import Hardware
+lazy from raftlab.jobs import cores
+lazy from raftlab.lab.attach import read_endpoints
+lazy from raftlab.lab.bench.generator import LoadGenerator, import_grpc, new_prefix
+lazy from raftlab.lab.bench.prediction import Hardware, with_predictions
+lazy from raftlab.lab.bench.runs import PLOTS, generator_for, measure_plot, with_single_clients
+lazy from raftlab.lab.cluster import EtcdCluster
 
 _FILE = click.Path(exists=True, dir_okay=False)
 _FOR_NEW_CLUSTER = {"nodes", "etcd"}
@@ -93,9 +95,6 @@ def command(what: str, form: str, **options: Any) -> None:
     plot [NAME]   One plot (nodes, clients, distance or batch), or all four.
     article       Published results for etcd 3.2. raftlab measures nothing.
     """
-    from raftlab.lab.bench.generator import import_grpc
-    from raftlab.lab.bench.prediction import Hardware, with_predictions
-
     _refuse_unused(what, options)
     if what == "article":
         title = tr("These published results are for etcd 3.2.0 on 3 machines, each with 8 CPUs and an SSD.")
@@ -141,8 +140,6 @@ def _refuse_unused(what: str, options: dict[str, Any]) -> None:
 
 
 def _loads(what: str, options: dict[str, Any]) -> list[Load]:
-    from raftlab.lab.bench.runs import with_single_clients
-
     if what == "all":
         return [replace(row.load, total=options["total"] or row.load.total) for row in ARTICLE]
     kind = PUT if what == "put" else LINEARIZABLE if options["consistency"] == "l" else SERIALIZABLE
@@ -152,11 +149,6 @@ def _loads(what: str, options: dict[str, Any]) -> list[Load]:
 
 @contextmanager
 def _new_cluster(options: dict[str, Any]) -> Iterator[tuple[LoadGenerator, Hardware]]:
-    from raftlab.jobs import cores
-    from raftlab.lab.bench.prediction import Hardware
-    from raftlab.lab.bench.runs import generator_for
-    from raftlab.lab.cluster import EtcdCluster
-
     with EtcdCluster(options["nodes"], etcd=options["etcd"]) as cluster:
         yield generator_for(cluster), Hardware(options["nodes"], cores(), shared=True)
 
@@ -164,10 +156,6 @@ def _new_cluster(options: dict[str, Any]) -> Iterator[tuple[LoadGenerator, Hardw
 @contextmanager
 def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[tuple[LoadGenerator, Hardware]]:
     """Ask the user before a benchmark runs on an existing cluster. Afterwards, always delete the benchmark's keys."""
-    from raftlab.lab.attach import read_endpoints
-    from raftlab.lab.bench.generator import LoadGenerator, new_prefix
-    from raftlab.lab.bench.prediction import Hardware
-
     endpoints = read_endpoints(options["endpoints"], options["cacert"], options["cert"], options["key"])
     key = options["key"] or options["cert"]  # Without --key, the certificate's file also has the key.
     generator = LoadGenerator(endpoints, new_prefix(), (options["cacert"], key, options["cert"]))
@@ -203,8 +191,6 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
 
 
 def _plots(name: str, seconds: float, etcd: Path | None, form: str) -> None:
-    from raftlab.lab.bench.runs import PLOTS, measure_plot
-
     if name and name not in PLOTS:
         raise click.UsageError(
             tr("There is no plot {name!r}. The plots are {names}", name=name, names=", ".join(PLOTS))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -13,10 +12,9 @@ from raftlab.cli.options import etcd_option, format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.widths import padded, wrap
 from raftlab.language import tr, tr_as
-
-if TYPE_CHECKING:
-    from raftlab.lab.compare.cases import Comparison
-    from raftlab.lab.compare.side import SideOutcome
+lazy from raftlab.lab.cluster import find_etcd
+lazy from raftlab.lab.compare.cases import Comparison, compare, play_on_etcd, read_cases
+lazy from raftlab.lab.compare.side import SideOutcome
 
 _INTRODUCTION = tr(
     "A, B, C and D are nodes, and a, b and c are keys. A is the first leader.\n"
@@ -45,9 +43,6 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
     Some differences are expected, and raftlab knows their reasons. If raftlab finds an unexpected difference, the exit
     code is 1.
     """
-    from raftlab.lab.cluster import find_etcd
-    from raftlab.lab.compare.cases import compare, play_on_etcd, read_cases
-
     cases, results = read_cases(), {}
     for name in names:
         if name not in cases:

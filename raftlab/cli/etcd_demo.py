@@ -12,6 +12,7 @@ from raftlab.cli.output import print_json, say
 from raftlab.core.widths import wrap
 from raftlab.language import tr
 from raftlab.view.markdown import blocks
+lazy from raftlab.lab.demos import DEMOS
 
 
 @click.command("demo", epilog=examples("raftlab etcd demo discovery lock"))
@@ -23,8 +24,6 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
 
     raftlab starts a cluster, causes faults, and says what happens. Without NAME, it lists the demonstrations.
     """
-    from raftlab.lab.demos import DEMOS
-
     for name in names:
         if name not in DEMOS:
             raise click.UsageError(

@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from tempfile import gettempdir
-from typing import TYPE_CHECKING
 
 import click
 
@@ -20,12 +19,27 @@ from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import STANDARD_OUTPUT, refuse_input
 from raftlab.language import tr
 from raftlab.signals import without_signals
-
-if TYPE_CHECKING:
-    from raftlab.core.events import Event
-    from raftlab.lab.live import LiveEtcd
-    from raftlab.session import Opened
-    from raftlab.trace import Timeline
+lazy from raftlab.cli.edited_outputs import keep_old_trace
+lazy from raftlab.core.events import Event
+lazy from raftlab.core.events.base import NORMAL
+lazy from raftlab.core.origin import LIVE_ETCD
+lazy from raftlab.files import state_directory
+lazy from raftlab.lab.attach import Attached, read_endpoints
+lazy from raftlab.lab.live import LiveEtcd
+lazy from raftlab.scene.colours import DARK
+lazy from raftlab.session import Opened
+lazy from raftlab.session.following import Following
+lazy from raftlab.session.opening import open_traces
+lazy from raftlab.session.part import Part
+lazy from raftlab.session.presenter import Presenter
+lazy from raftlab.session.real_player import RealPlayer
+lazy from raftlab.trace import Timeline
+lazy from raftlab.trace.codec import VERSION, TraceHeader
+lazy from raftlab.trace.replacing import needs_backup, refuse_if_has_notes
+lazy from raftlab.trace.writer import TraceWriter
+lazy from raftlab.tui.terminal import has_terminal, require_size
+lazy from raftlab.view.describe import describe
+lazy from raftlab.window.window import Window, check_display
 
 _FILE = click.Path(exists=True, dir_okay=False)
 _seconds_option = click.option(
@@ -55,8 +69,6 @@ def up(
     Press `c` to crash a node, `/` to cut the network, `x` to repair it, and `p` to write a value. When you quit,
     raftlab stops the cluster and deletes the cluster's data. raftlab keeps the trace.
     """
-    from raftlab.lab.live import LiveEtcd
-
     if flags and not flags[0].startswith("-"):
         raise click.UsageError(
             tr("{flags!r} is not a flag of etcd. To set the number of nodes, use --nodes", flags=flags[0])
@@ -64,8 +76,6 @@ def up(
     live = LiveEtcd(nodes, etcd=etcd, flags=flags)
     has_screen = not window and _has_screen(seconds, form)
     if window:
-        from raftlab.window.window import check_display
-
         check_display()
     trace = _writable(trace, "etcd-up")
     printed = 0
@@ -129,10 +139,6 @@ def attach(
     Twice a second, raftlab reads the state of each node. If you give log files, you also see why elections start. If
     you give data folders, you also see the entries.
     """
-    from raftlab.lab.attach import Attached, read_endpoints
-    from raftlab.session.following import Following
-    from raftlab.session.opening import open_traces
-
     has_screen = _has_screen(seconds, form)
     refuse_input(trace, files)
     trace = _writable(trace, "etcd-attach")
@@ -179,8 +185,6 @@ _UNSEEN_WITHOUT = {
 
 def _has_screen(seconds: int | None, form: str) -> bool:
     """Return whether to open a screen instead of printing text. Raise an error if the terminal is too small."""
-    from raftlab.tui.terminal import has_terminal, require_size
-
     if seconds is not None or form == "json" or not has_terminal():
         return False
     require_size(click.get_current_context().command_path)
@@ -188,19 +192,10 @@ def _has_screen(seconds: int | None, form: str) -> bool:
 
 
 def _show_window(live: LiveEtcd) -> None:
-    from raftlab.scene.colours import DARK
-    from raftlab.session.part import Part
-    from raftlab.session.presenter import Presenter
-    from raftlab.session.real_player import RealPlayer
-    from raftlab.window.window import Window
-
     Window(Presenter([Part("etcd", tr("Real etcd"), lambda: RealPlayer(live))]), DARK, (1920, 1080)).run()
 
 
 def _print_events(new_events: Callable[[], list[Event]], seconds: int | None, form: str) -> None:
-    from raftlab.core.events.base import NORMAL
-    from raftlab.view.describe import describe
-
     start = time.monotonic()
     while True:
         for event in (it for it in new_events() if it.importance() >= NORMAL):
@@ -216,12 +211,6 @@ def _print_events(new_events: Callable[[], list[Event]], seconds: int | None, fo
 
 def _writable(trace: str | None, prefix: str) -> str:
     """Return the path for the trace. Check now that it is writable. A late error would lose the recording."""
-    from raftlab.core.origin import LIVE_ETCD
-    from raftlab.files import state_directory
-    from raftlab.trace.codec import VERSION, TraceHeader
-    from raftlab.trace.replacing import refuse_if_has_notes
-    from raftlab.trace.writer import TraceWriter
-
     if trace is None:
         state_directory().mkdir(parents=True, exist_ok=True)
         # A second run in the same minute must not overwrite the first run's trace.
@@ -237,9 +226,6 @@ def _writable(trace: str | None, prefix: str) -> str:
 @contextmanager
 def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[Callable[[], None]]:
     """Write the trace when the block ends, even after Ctrl+C. Yield a function that saves the trace at once."""
-    from raftlab.cli.edited_outputs import keep_old_trace
-    from raftlab.trace.replacing import needs_backup
-    from raftlab.trace.writer import TraceWriter
 
     def write(path: str, timeline: Timeline) -> None:
         with TraceWriter(path, timeline.header) as writer:

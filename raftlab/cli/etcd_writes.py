@@ -11,6 +11,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import Number
 from raftlab.cli.output import say, say_note
 from raftlab.language import tr
+lazy from raftlab.importers.etcd.wal.merging import read_writes
 
 _LAST: Final = 20
 
@@ -41,8 +42,6 @@ def command(directories: tuple[Path, ...], after: Path | None, last: int | None)
     raftlab prints some commands as comments, and says why. For example, it does this for transactions, for keys with a
     lease, and for a damaged WAL.
     """
-    from raftlab.importers.etcd.wal.merging import read_writes
-
     writes, notes = read_writes(directories, after)
     last = last or (len(writes) if after else _LAST)
     if len(writes) > last:

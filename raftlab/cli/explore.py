@@ -6,7 +6,7 @@ import os
 import shlex
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from collections.abc import Iterator
 
 import click
 
@@ -18,12 +18,14 @@ from raftlab.cli.options import Number, dask_option, format_option, off_option, 
 from raftlab.cli.output import beside_output, print_json, say
 from raftlab.files import Signature, check_writable, is_stream, refuse_input, whole_file
 from raftlab.language import listed, sentences, tr, tr_count
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from raftlab.core.events import Event
-    from raftlab.explore import AllRuns, Result
+lazy from raftlab.core.events import ClusterCreated, Event
+lazy from raftlab.explore import AllRuns, Result, default_limits, reference
+lazy from raftlab.explore.result import ABOUT_STATES
+lazy from raftlab.exports.state_graph import MOST_STATES, picture
+lazy from raftlab.jobs.question import Question
+lazy from raftlab.scene.story import tell
+lazy from raftlab.trace.replacing import check_replaceable
+lazy from raftlab.trace.writer import TraceWriter
 
 
 class _WithLimits(click.Command):
@@ -124,11 +126,6 @@ def command(
     If a search stops early and has found nothing, the exit code is also 0. So a script should also read the field
     `complete` of `--format json`.
     """
-    from raftlab.explore import AllRuns, default_limits, reference
-    from raftlab.jobs.question import Question
-    from raftlab.trace.replacing import check_replaceable
-    from raftlab.trace.writer import TraceWriter
-
     off = tuple(dict.fromkeys(off))
     usual = default_limits(off) if model == "engine" else reference.LIMITS
     limits = usual.changed(" ".join(settings).split()) if settings else None
@@ -180,8 +177,6 @@ def command(
 
 
 def _draw(runs: AllRuns, path: str) -> None:
-    from raftlab.exports.state_graph import MOST_STATES, picture
-
     if runs.search.distinct > MOST_STATES:
         text = tr("raftlab wrote no graph: a graph can have at most {most_states} states. Use smaller limits.")
         say(text.format(most_states=MOST_STATES), err=True)
@@ -210,8 +205,6 @@ def _print_document(result: Result, trace: str | None) -> None:
 
 def _about_cluster(created: Event) -> Iterator[str]:
     """Yield a line for each unusual thing at the start of a run: learners or more than 3 nodes, and pipelining."""
-    from raftlab.core.events import ClusterCreated
-
     assert isinstance(created, ClusterCreated)
     if created.learners:
         voters = [it for it in created.nodes if it not in created.learners]
@@ -237,16 +230,12 @@ def _about_cluster(created: Event) -> Iterator[str]:
 def _print_text(result: Result, trace: str | None) -> None:
     say(result.sentences[0])
     if result.timeline is not None:
-        from raftlab.scene.story import tell
-
         beats = [
             (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason, *it.wording.printed_notes)
             for it in tell(result.timeline).beats
         ]
         lines = [*_about_cluster(result.timeline.event(0)), *(sentences(*beat) for beat in beats)]
         say("", *(f"  {line}" for line in lines), "")
-    from raftlab.explore.result import ABOUT_STATES
-
     say(*result.sentences[1:])
     if result.progress.runs is not None:
         say(tr("In total, raftlab has simulated {runs:,} runs for this search.", runs=result.progress.runs))

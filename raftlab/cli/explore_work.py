@@ -10,20 +10,20 @@ import signal
 import sys
 import time
 from contextlib import closing, contextmanager
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
+lazy from collections.abc import Iterator
+lazy from concurrent.futures import BrokenExecutor
 
 import click
 
 from raftlab.cli.output import say, say_progress
 from raftlab.language import tr
 from raftlab.signals import ENDING_SIGNALS, noted_pauses, noted_signals
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from raftlab.explore import Exploration, Progress
-    from raftlab.jobs.question import Question
-    from raftlab.jobs.shared import SharedSearch
+lazy from raftlab.explore import AllRuns, Exploration, Progress
+lazy from raftlab.explore.reference import ReferenceRuns
+lazy from raftlab.jobs.question import Question
+lazy from raftlab.jobs.shared import SharedSearch
+lazy from raftlab.jobs.workers import lost_worker, workers
 
 _BYTES_FOR_A_SUCCESSOR: Final = 400
 """A batch needs about this many bytes for each successor. Near the memory limit, a batch has fewer states."""
@@ -54,11 +54,6 @@ def work(exploration: Exploration, question: Question, resources: Resources) -> 
 
     If a worker ends or the save fails, return the error. So the caller can print the result so far first.
     """
-    from raftlab.explore import AllRuns
-    from raftlab.explore.reference import ReferenceRuns
-    from raftlab.jobs.shared import SharedSearch
-    from raftlab.jobs.workers import workers
-
     if isinstance(exploration, AllRuns | ReferenceRuns):
         with (
             workers(resources.jobs - 1, resources.dask) as others,
@@ -80,10 +75,7 @@ def _continue(
     exploration: Exploration, search: SharedSearch, question: Question, resources: Resources
 ) -> Exception | None:
     """Load the checkpoint if it exists. If the search then stops early, save it. Return an error as `work` does."""
-    from concurrent.futures import BrokenExecutor
-
     from raftlab.jobs import checkpoint
-    from raftlab.jobs.workers import lost_worker
 
     path, failure = resources.checkpoint, None
     if path and os.path.exists(path):

@@ -26,6 +26,10 @@ from raftlab.session import Opened, open_scenario, open_traces
 from raftlab.session.opening import has_events, scenario_names
 from raftlab.session.time_of_day import asked_range
 from raftlab.view.modified import incomplete_note, modified_label, variants_of
+lazy from raftlab.exports.html import page
+lazy from raftlab.scene.show import Show
+lazy from raftlab.scene.story import tell
+lazy from raftlab.session.parts import recorded
 
 
 class Format(NamedTuple):
@@ -49,10 +53,6 @@ def _json(opened: Opened, asked: range, _: Scenario | None) -> Iterable[str]:
 
 def _html(opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[str]:
     """Return an HTML page that animates the chosen events. With `scenario`, use its title and captions."""
-    from raftlab.exports.html import page
-    from raftlab.scene.show import Show
-    from raftlab.scene.story import tell
-
     timeline = opened.timeline
     if scenario is None:
         show = Show(tell(timeline, start=asked.start, stop=asked.stop))
@@ -133,8 +133,6 @@ def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | 
     Raises:
         RaftlabError: The file doesn't exist, or raftlab can't read it.
     """
-    from raftlab.session.parts import recorded
-
     path = Path(names[0])
     is_scenario = path.suffix in (".yaml", ".yml") or (names[0] in scenario_names() and not has_events(names[0]))
     if len(names) > 1 or not is_scenario:

@@ -8,6 +8,7 @@ from textwrap import indent
 import click
 
 from raftlab.language import LANGUAGE, tr, tr_count
+lazy from raftlab.core.widths import cells, wrap
 
 
 def examples(*lines: str) -> str:
@@ -42,8 +43,6 @@ def translate_click() -> None:
     """
     if LANGUAGE == "en":
         return
-    from raftlab.core.widths import cells
-
     for module in (
         click.core,
         click.decorators,
@@ -63,8 +62,6 @@ def _write_heading(self: click.HelpFormatter, heading: str) -> None:
 
 
 def _wrap_text(text: str, width: int, initial_indent: str = "", subsequent_indent: str = "", **_: object) -> str:
-    from raftlab.core.widths import cells, wrap
-
     def fill(paragraph: str) -> str:
         if paragraph.startswith("\b"):
             return indent(paragraph[2:], initial_indent)

@@ -12,6 +12,11 @@ from raftlab.cli.output import say, say_note
 from raftlab.core.errors import RaftlabError
 from raftlab.core.widths import cells, padded
 from raftlab.language import tr
+lazy from raftlab.tui.starting import home_screen, learn
+lazy from raftlab.tui.terminal import has_terminal
+lazy from raftlab.tutor.course import course
+lazy from raftlab.tutor.library import course_option, open_lesson
+lazy from raftlab.tutor.progress import Progress
 
 
 @click.command(epilog=examples("raftlab learn quorum-math"))
@@ -19,12 +24,7 @@ from raftlab.language import tr
 @lessons_option
 def command(lesson: str | None) -> None:
     """Learn Raft on a live cluster. Without LESSON, raftlab lists all lessons and your progress."""
-    from raftlab.tui.terminal import has_terminal
-    from raftlab.tutor.library import open_lesson
-
     if lesson is None and has_terminal():
-        from raftlab.tui.starting import home_screen
-
         home_screen()
         return
     if lesson is None:
@@ -39,17 +39,11 @@ def command(lesson: str | None) -> None:
                 name=found.name,
             )
         )
-    from raftlab.tui.starting import learn
-
     learn(lesson)
 
 
 def _list() -> None:
     """Print the lessons by group, with the student's progress. Then print the command for the next lesson."""
-    from raftlab.tutor.course import course
-    from raftlab.tutor.library import course_option
-    from raftlab.tutor.progress import Progress
-
     progress = Progress.open()
     if progress.notice:
         say_note(progress.notice)

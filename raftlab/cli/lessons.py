@@ -15,6 +15,8 @@ from raftlab.cli.output import print_json, say, say_note
 from raftlab.core.errors import LessonError
 from raftlab.core.widths import cells, padded
 from raftlab.language import LANGUAGE, LANGUAGES, tr, tr_as
+lazy from raftlab.session.lesson.check import check_lesson
+lazy from raftlab.tutor import Progress, open_lesson
 
 
 @click.command(
@@ -52,8 +54,6 @@ def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> 
 
 
 def _list(names: tuple[str, ...], form: str) -> None:
-    from raftlab.tutor import Progress, open_lesson
-
     progress = Progress.open()
     if progress.notice:
         say_note(progress.notice)
@@ -103,7 +103,6 @@ def _check(names: tuple[str, ...], form: str) -> None:
 
 def _problems(name: str) -> tuple[str, list[str]]:
     """Return a lesson's name and its problems, including mistakes in its files."""
-    from raftlab.session.lesson.check import check_lesson
     from raftlab.tutor import lesson_names, open_lesson
 
     try:

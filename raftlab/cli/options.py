@@ -10,6 +10,10 @@ from typing import Any
 import click
 
 from raftlab.language import LANGUAGE, LANGUAGES, WANTED, tr
+lazy from raftlab.cli.output import say
+lazy from raftlab.documents.settings import wrong_variant
+lazy from raftlab.engine import Rules
+lazy from raftlab.tutor.course import lesson_name
 
 
 class Number(click.IntRange):
@@ -83,8 +87,6 @@ def _use_language(context: click.Context, option: click.Parameter, name: str | N
     if name is not None and name.lower().replace("_", "-").partition("-")[0] not in LANGUAGES:
         context.fail(tr("--lang must be one of {names}, not {name!r}", names=", ".join(LANGUAGES), name=name))
     if name and LANGUAGE != WANTED:
-        from raftlab.cli.output import say
-
         say(tr("note: this terminal can't print the language that you chose. Set the terminal to UTF-8."), err=True)
     os.environ["RAFTLAB_LANG"] = LANGUAGE  # Child processes must use the same language.
 
@@ -119,8 +121,6 @@ lessons_option = click.option(
 
 def lesson_or_number(text: str) -> str:
     """Convert a LESSON argument: a lesson's number becomes its name. click has already applied `--lessons`."""
-    from raftlab.tutor.course import lesson_name
-
     return lesson_name(text)
 
 
@@ -154,14 +154,10 @@ def trace_option(*, required: bool = False) -> Callable[[Any], Any]:
 
 
 def _known_variants(context: click.Context, option: click.Parameter, off: tuple[str, ...]) -> tuple[str, ...]:
-    from raftlab.documents.settings import wrong_variant
-
     for variant in off:
         if wrong := wrong_variant(variant):
             raise click.UsageError(wrong)
     if len(off) > 1:
-        from raftlab.engine import Rules
-
         Rules(off)  # This refuses two variants of the same function before the command starts its work.
     return off
 

@@ -7,7 +7,8 @@ import sys
 import time
 from contextlib import AbstractContextManager, contextmanager, nullcontext, redirect_stdout
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable, Iterator, Sequence
 
 import click
 import msgspec
@@ -17,12 +18,9 @@ from raftlab.core.times import format_clock, format_us, has_date
 from raftlab.core.widths import cells, padded
 from raftlab.files import STANDARD_OUTPUT
 from raftlab.language import shown, tr
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from raftlab.session import Opened
-    from raftlab.trace import Timeline
+lazy from raftlab.session import Opened, open_traces
+lazy from raftlab.trace import Timeline
+lazy from raftlab.view.modified import modified_label, variants_of
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _ROLES = {
@@ -109,8 +107,6 @@ def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
     Raises:
         RaftlabError: A file doesn't exist, or raftlab can't read it.
     """
-    from raftlab.session import open_traces
-
     opened = open_traces(traces, kind)
     warn_of_source(opened.timeline, err=form == "json")
     for file in opened.files:
@@ -126,8 +122,6 @@ def warn_of_source(timeline: Timeline, *, err: bool) -> None:
     The second warning goes to standard output, so that it stays in a saved copy of the text. With `err`, both
     warnings go to standard error.
     """
-    from raftlab.view.modified import modified_label, variants_of
-
     if timeline.cut_short:
         say_note(shown(timeline.cut_short))
     if label := modified_label(variants_of(timeline)):

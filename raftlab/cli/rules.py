@@ -16,6 +16,7 @@ from raftlab.core.rulebook import RULES
 from raftlab.core.rulebook.rule import GUARANTEES, OTHER_PROPERTIES
 from raftlab.core.widths import wrap
 from raftlab.language import sentences, shown, tr
+lazy from raftlab.view.describe import mark_section
 
 
 @click.command(epilog=examples("raftlab rules"))
@@ -26,8 +27,6 @@ def command(form: str) -> None:
     You see the source of each rule, such as section 5.2 of the Raft paper. The words in [brackets] name the guarantee
     that the rule protects. For some rules, you also see ways to break them. Each way has a command that you can try.
     """
-    from raftlab.view.describe import mark_section
-
     if form == "json":
         rules = to_builtins([replace(rule, sentence=sentences(*rule.sentence.splitlines())) for rule in RULES])
         for variant in (it for rule in rules for it in rule["variants"]):

@@ -15,6 +15,17 @@ from raftlab.cli.output import beside_output, print_json, say
 from raftlab.core.times import format_us, parse_duration
 from raftlab.files import refuse_input
 from raftlab.language import shown, tr
+lazy from raftlab.cli.final_checks import FinalChecks, LeaseClocks
+lazy from raftlab.cli.run_dialect import run_scripts
+lazy from raftlab.cli.summary import Summary, print_summary
+lazy from raftlab.content import data_path
+lazy from raftlab.core.events import CommandGiven, Event
+lazy from raftlab.core.invariants import Checker
+lazy from raftlab.documents.settings import apply_settings
+lazy from raftlab.session.opening import open_scenario, scenario_names
+lazy from raftlab.sim import Simulation
+lazy from raftlab.trace import TraceHeader
+lazy from raftlab.trace.writer import TraceWriter
 
 _DEFAULT_END_US = 10_000_000
 
@@ -57,8 +68,6 @@ def command(
     raftlab checks the rules of Raft during the run. At the end, raftlab checks the answers that the clients got.
     """
     if dialect is not None:
-        from raftlab.cli.run_dialect import run_scripts
-
         if seed is not None or until is not None or off or settings:
             raise click.UsageError(
                 tr("--seed, --until, --off and --set don't work with --dialect. Change the settings in the script")
@@ -69,17 +78,6 @@ def command(
         raise click.UsageError(
             tr("raftlab runs one scenario at a time. You named {count} scenarios. Name only one", count=len(scenarios))
         )
-
-    from raftlab.cli.final_checks import FinalChecks, LeaseClocks
-    from raftlab.cli.summary import Summary, print_summary
-    from raftlab.content import data_path
-    from raftlab.core.events import CommandGiven, Event
-    from raftlab.core.invariants import Checker
-    from raftlab.documents.settings import apply_settings
-    from raftlab.session.opening import open_scenario, scenario_names
-    from raftlab.sim import Simulation
-    from raftlab.trace import TraceHeader
-    from raftlab.trace.writer import TraceWriter
 
     name = scenarios[0]
     refuse_input(trace, [data_path("lessons", "scenarios", f"{name}.yaml") if name in scenario_names() else name])

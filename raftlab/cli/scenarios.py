@@ -12,14 +12,13 @@ from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.widths import wrap
 from raftlab.language import tr
+lazy from raftlab.session.opening import shipped_scenarios
 
 
 @click.command(epilog=examples("raftlab scenarios", "raftlab run figure-7"))
 @format_option
 def command(form: str) -> None:
     """List the scenarios that come with raftlab, by topic."""
-    from raftlab.session.opening import shipped_scenarios
-
     found = shipped_scenarios()
     if form == "json":
         print_json(

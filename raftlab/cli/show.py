@@ -9,7 +9,6 @@ from functools import partial
 from itertools import chain
 from pathlib import Path
 from shutil import get_terminal_size
-from typing import TYPE_CHECKING
 
 import click
 
@@ -24,10 +23,13 @@ from raftlab.core.widths import wrap
 from raftlab.files import read_text_file, refuse_input
 from raftlab.language import shown, tr
 from raftlab.scene.colours import THEMES
-
-if TYPE_CHECKING:
-    from raftlab.session.part import Part
-    from raftlab.session.presenter import Presenter
+lazy from raftlab.session.handout import handout_pages
+lazy from raftlab.session.opening import has_events, scenario_names
+lazy from raftlab.session.part import Part, all_notes
+lazy from raftlab.session.presenter import Presenter
+lazy from raftlab.tutor.course import lesson_name
+lazy from raftlab.tutor.library import STRUCTURE, lesson_folders, lesson_names, own_course
+lazy from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard, write_pages
 
 
 @click.command(epilog=examples("raftlab show lecture", "raftlab show figure-8 --export figure-8.mp4"))
@@ -94,8 +96,6 @@ def command(
             presenter = _presenter(what, kind, first, last, short=short)
         Window(presenter, THEMES[theme], pixels, full=fullscreen, on_new_part=partial(_print_notes, presenter)).run()
         return
-    from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
-
     if target and board and os.path.realpath(target) == os.path.realpath(board):
         raise click.UsageError(tr("--export and --storyboard name the same file. Use two different files"))
     for path, endings in ((target, ENDINGS), (board, STORYBOARDS)):
@@ -125,7 +125,6 @@ def command(
 def _presenter(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> Presenter:
     """Return a presenter that begins with the first scene, or with the list of scenes if `what` is None."""
     from raftlab.session import parts
-    from raftlab.session.presenter import Presenter
 
     found = find_parts(what, kind, first, last, short=short)
     if what and first is None and last is None:
@@ -138,9 +137,6 @@ def _presenter(what: str | None, kind: str | None, first: str | None, last: str 
 
 
 def _write_handout(parts: list[Part], path: Path) -> None:
-    from raftlab.session.handout import handout_pages
-    from raftlab.window.film import check_export, write_pages
-
     if not parts[0].lecture:
         raise click.UsageError(tr("only a lecture has a handout. Name a lecture, or use --storyboard"))
     check_export(path, (".pdf",))
@@ -150,8 +146,6 @@ def _write_handout(parts: list[Part], path: Path) -> None:
 
 
 def _print_all_notes(parts: list[Part]) -> None:
-    from raftlab.session.part import all_notes
-
     if not any(part.printed_notes for part in parts):
         raise click.UsageError(tr("there are no notes to print. Try `raftlab show lecture --notes`"))
     say(*all_notes(parts).splitlines())
@@ -185,9 +179,6 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
         click.UsageError: `first` or `last` is given, but `what` is not a scenario, a trace or logs.
     """
     from raftlab.session import parts
-    from raftlab.session.opening import has_events, scenario_names
-    from raftlab.tutor.course import lesson_name
-    from raftlab.tutor.library import STRUCTURE, lesson_folders, lesson_names, own_course
 
     if what is None:
         _refuse_range(first, last)

@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator, Sequence
 from itertools import count, cycle
 from pathlib import Path
+lazy import gc
 
 import click
 from msgspec import Struct
@@ -21,6 +22,12 @@ from raftlab.core.times import format_us
 from raftlab.files import locked, whole_file
 from raftlab.language import tr, tr_count
 from raftlab.view.clock_words import span
+lazy from raftlab.documents.writing import write_scenario
+lazy from raftlab.jobs.workers import workers
+lazy from raftlab.sim.campaign import play
+lazy from raftlab.sim.chaos import campaign
+lazy from raftlab.sim.failing import ASSERTION, shrink_campaign
+lazy from raftlab.sim.shrink import without_unknown_nodes
 
 _CHUNK = 20
 """A worker gets this many seeds at a time."""
@@ -171,8 +178,6 @@ def runs_of(
         for one in seeds:
             yield from play_seeds([one], off, shrink)
         return
-    from raftlab.jobs.workers import workers
-
     chunks = [seeds[start : start + _CHUNK] for start in range(0, runs, _CHUNK)]
     local_workers = min(jobs, len(chunks)) if jobs > 1 else 0  # With --dask alone, only Dask's workers play runs.
     with workers(local_workers, dask) as others:
@@ -182,19 +187,11 @@ def runs_of(
 
 def play_seeds(seeds: Sequence[int], off: tuple[str, ...], shrink: bool) -> list[SeedResult]:
     """Play a run for each seed, with the rules in `off` broken. With `shrink`, make each failing scenario smaller."""
-    import gc
-
     gc.set_threshold(100_000, 50, 1000)  # Rare garbage collections make the runs faster.
     return [_play(seed, off, shrink) for seed in seeds]
 
 
 def _play(seed: int, off: tuple[str, ...], shrink: bool) -> SeedResult:
-    from raftlab.documents.writing import write_scenario
-    from raftlab.sim.campaign import play
-    from raftlab.sim.chaos import campaign
-    from raftlab.sim.failing import ASSERTION, shrink_campaign
-    from raftlab.sim.shrink import without_unknown_nodes
-
     what = campaign(seed)
     what = replace(what, scenario=replace(what.scenario, off=off))
     try:

@@ -18,6 +18,7 @@ from raftlab.language import tr, tr_as
 from raftlab.session import Opened
 from raftlab.session.time_of_day import parse_time
 from raftlab.view.node_words import without_guesses
+lazy from raftlab.view.message_words import config_text
 
 _MOST_OF_A_LINE = 200
 """Read at most this many characters of a line in `--times`. Otherwise /dev/zero would be one endless line."""
@@ -223,8 +224,6 @@ def _print_text(found: dict[str, Any], opened: Opened) -> None:
 
 def _members(config: dict[str, Any]) -> str:
     """Return a text that names the voters and learners. During joint consensus, it names the old voters, too."""
-    from raftlab.view.message_words import config_text
-
     return config_text(Config(tuple(config["voters"]), tuple(config["outgoing"]), tuple(config["learners"])))
 
 

@@ -17,6 +17,8 @@ from raftlab.core.events import (
 )
 from raftlab.core.log import UNKNOWN
 from raftlab.language import shown, tr, tr_count
+lazy from raftlab.importers.imported import skipped_lines
+lazy from raftlab.view.modified import modified_label
 
 
 class Summary:
@@ -95,8 +97,6 @@ def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
     if "commits" in document["knows"] or document["commits"]:
         say(tr("highest committed index: {commits}", commits=document["commits"]))
     for file in document["files"]:
-        from raftlab.importers.imported import skipped_lines  # `raftlab run` starts faster without the importers.
-
         if file["kind"] == "unknown":  # raftlab has skipped the whole file, so it hasn't counted the lines.
             say(f"{file['file']}: " + tr("skipped: {skipped}", skipped="; ".join(map(shown, file["skipped"]))))
             continue
@@ -115,8 +115,6 @@ def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
     if document["files"] and (own := document["events"] - sum(it["events"] for it in document["files"])) > 0:
         say(tr("events that come from no log line, such as the start of the recording: {count}", count=own))
     if document["modified"]:
-        from raftlab.view.modified import modified_label
-
         say(modified_label(tuple(document["modified"])))
     for line in more:
         say(line)

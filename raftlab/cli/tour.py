@@ -15,6 +15,8 @@ from raftlab.core.widths import padded
 from raftlab.language import tr
 from raftlab.session import Lane, open_scenario
 from raftlab.view.describe import describe, section
+lazy from raftlab.tui.starting import home_screen
+lazy from raftlab.tui.terminal import has_terminal
 
 
 class Chapter(Struct, frozen=True):
@@ -79,11 +81,7 @@ CHAPTERS = (
 
 def home() -> None:
     """Open the home screen, or print the tour."""
-    from raftlab.tui.terminal import has_terminal
-
     if has_terminal():
-        from raftlab.tui.starting import home_screen
-
         home_screen()
         return
     for line in tour():

@@ -9,6 +9,10 @@ from raftlab.cli.options import Number, format_option, kind_option, traces_argum
 from raftlab.cli.output import open_to_read, print_json, say
 from raftlab.core.errors import RaftlabError
 from raftlab.language import sentences, tr
+lazy from raftlab.cli.events import document, line
+lazy from raftlab.session.time_of_day import known_events
+lazy from raftlab.trace.why import explain, has_more_reasons
+lazy from raftlab.view.describe import section
 
 
 @click.command(epilog=examples("raftlab why n1.log n2.log n3.log --event 129"))
@@ -23,11 +27,6 @@ def command(traces: tuple[str, ...], position: int, kind: str | None, form: str)
 
     For example, a node refuses to vote because it has already voted. Then the chain also shows the earlier vote.
     """
-    from raftlab.cli.events import document, line
-    from raftlab.session.time_of_day import known_events
-    from raftlab.trace.why import explain, has_more_reasons
-    from raftlab.view.describe import section
-
     timeline = open_to_read(traces, kind, form).timeline
     if not 0 <= position < len(timeline):
         raise RaftlabError(sentences(tr("there is no event {position}.", position=position), known_events(timeline)))

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, ClassVar
+from typing import ClassVar
+lazy from collections.abc import Callable
 
 from textual.binding import Binding, BindingType
 from textual.screen import Screen
@@ -19,12 +20,11 @@ from raftlab.tui.columns import CutScreen, MembersScreen
 from raftlab.tui.keys import shown
 from raftlab.tui.prompt import KEYS_HINT, Prompt
 from raftlab.view.looks import to_the_leader, word_for
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.core.model import Cluster
-    from raftlab.trace import Timeline
+lazy from raftlab.core.model import Cluster
+lazy from raftlab.session import Session
+lazy from raftlab.trace import Timeline
+lazy from raftlab.tui.debug import DebugScreen
+lazy from raftlab.tui.histories import HistoriesScreen
 
 
 def binding_for(name: str) -> Binding:
@@ -128,9 +128,6 @@ class Acting(Screen[None]):
 
     def open_debugger(self, position: int, title: str = "") -> None:
         """Open the debugger on this run, at the event `position`."""
-        from raftlab.session import Session
-        from raftlab.tui.debug import DebugScreen
-
         self.app.push_screen(DebugScreen(Session.at(self.timeline(), position), None, title))
 
     def ask(self, question: Question) -> None:
@@ -150,8 +147,6 @@ class Acting(Screen[None]):
             case Membership():
                 MembersScreen(question, with_joint=self.offers("joint")).ask(self, self.give)
             case AnswerCheck():
-                from raftlab.tui.histories import HistoriesScreen
-
                 HistoriesScreen(self.timeline()).ask(self, self.open_debugger)
 
     def _cut(self, commands: tuple[AnyCommand, ...]) -> None:

@@ -5,13 +5,18 @@ from __future__ import annotations
 import os
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, ClassVar, Final
+from typing import ClassVar, Final
+lazy import glob
+lazy import shlex
 
 from rich.cells import cell_len
 from textual.binding import BindingType
 from textual.containers import Container, Vertical
 from textual.message import Message
 from textual.screen import Screen
+lazy from textual import events
+lazy from textual.app import ComposeResult
+lazy from textual.timer import Timer
 
 from raftlab.core.errors import RaftlabError
 from raftlab.core.widths import padded
@@ -31,14 +36,13 @@ from raftlab.tui.recent import remember, remembered
 from raftlab.tui.sheet_view import SheetView
 from raftlab.tutor.course import course
 from raftlab.tutor.progress import Progress
-
-if TYPE_CHECKING:
-    from textual import events
-    from textual.app import ComposeResult
-    from textual.timer import Timer
-
-    from raftlab.session.room import Room
-    from raftlab.tutor.course import Entry
+lazy from raftlab.session import open_scenario, open_traces
+lazy from raftlab.session.lesson.controls import preview
+lazy from raftlab.session.opening import shipped_scenarios
+lazy from raftlab.session.room import Room
+lazy from raftlab.tui.room import RoomScreen, room_with_saved_game
+lazy from raftlab.tui.starting import debug_screen, learn_screen, watch_screen
+lazy from raftlab.tutor.course import Entry
 
 _WIDE: Final = 106
 """The smallest width that shows a lesson's description beside the list. Otherwise it is under the list."""
@@ -216,8 +220,6 @@ class HomeScreen(Screen[None]):
 
     def show_cluster(self) -> None:
         """Show a preview of the chosen lesson, at the step where the learner will continue."""
-        from raftlab.session.lesson.controls import preview
-
         if self.size.width < _WIDE or self.size.height < _HIGH:
             return
         name = self._lessons[self._current].name
@@ -247,8 +249,6 @@ class HomeScreen(Screen[None]):
 
     def action_learn(self) -> None:
         """Open the chosen lesson."""
-        from raftlab.tui.starting import learn_screen
-
         if not self._lessons:
             return
         try:
@@ -265,21 +265,14 @@ class HomeScreen(Screen[None]):
 
     def action_watch(self) -> None:
         """Ask which scenario to watch."""
-        from raftlab.session.opening import shipped_scenarios
-
         options = [Option(it.name, tr(it.title), tr(it.teaches), group=tr(it.topic)) for it in shipped_scenarios()]
         Chooser(tr("What do you want to watch?"), options).ask(self, self._watch)
 
     def _watch(self, name: str) -> None:
-        from raftlab.session import open_scenario
-        from raftlab.tui.starting import watch_screen
-
         self.app.push_screen(watch_screen(open_scenario(name)))
 
     def action_break(self) -> None:
         """Open the screen "Break Raft"."""
-        from raftlab.tui.room import RoomScreen, room_with_saved_game
-
         self._room = self._room or room_with_saved_game()  # A game that isn't finished continues.
         self._room.open("")
         self.app.push_screen(RoomScreen(self._room))
@@ -303,9 +296,6 @@ class HomeScreen(Screen[None]):
         Prompt(tr("files"), hint=hint, check=_paths_of).ask(self, lambda text: self._debug(_paths_of(text)))
 
     def _debug(self, paths: list[str]) -> None:
-        from raftlab.session import open_traces
-        from raftlab.tui.starting import debug_screen
-
         try:
             opened = open_traces(paths, whole=False)
         except RaftlabError as error:
@@ -321,9 +311,6 @@ def _paths_of(text: str) -> list[str]:
     Raises:
         RaftlabError: a path matches no file, or a quote is not closed.
     """
-    import glob
-    import shlex
-
     try:
         words = shlex.split(text)
     except ValueError as error:

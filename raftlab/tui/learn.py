@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, ClassVar, Final
+from typing import ClassVar, Final
+lazy from collections.abc import Callable
 
 from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
+lazy from textual import events
+lazy from textual.app import ComposeResult
 
 from raftlab.core.commands import Propose
 from raftlab.core.errors import LessonError, RaftlabError
@@ -46,16 +49,12 @@ from raftlab.tutor.course import lesson_after, lesson_number
 from raftlab.tutor.exam import result_sheet
 from raftlab.tutor.library import last_change, open_lesson
 from raftlab.tutor.report import free_path, write_report
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from textual import events
-    from textual.app import ComposeResult
-
-    from raftlab.core.commands import AnyCommand
-    from raftlab.core.model import Cluster
-    from raftlab.trace import Timeline
+lazy from raftlab.core.commands import AnyCommand
+lazy from raftlab.core.model import Cluster
+lazy from raftlab.trace import Timeline
+lazy from raftlab.tui.demo import open_demo
+lazy from raftlab.tui.room import RoomScreen, room_with_saved_game
+lazy from raftlab.tui.starting import learn_screen
 
 BESIDE: Final = Size(124, 28)
 """The smallest width and height at which the text and the picture are side by side."""
@@ -237,8 +236,6 @@ class LearnScreen(Acting):
 
     def _end(self) -> None:
         """Open the next lesson. After the last lesson, close this screen."""
-        from raftlab.tui.starting import learn_screen
-
         self.play.progress.save()
         try:
             following = lesson_after(self.play.lesson.name)
@@ -275,13 +272,9 @@ class LearnScreen(Acting):
         self._changed()
 
     def action_demo(self) -> None:
-        from raftlab.tui.demo import open_demo
-
         open_demo(self, self.controls.demos)
 
     def action_game(self) -> None:
-        from raftlab.tui.room import RoomScreen, room_with_saved_game
-
         self.app.push_screen(RoomScreen(room_with_saved_game("game")))
 
     def action_report(self) -> None:

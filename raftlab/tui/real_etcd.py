@@ -7,9 +7,10 @@ import shlex
 import sys
 from pathlib import Path
 from time import monotonic
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from rich.cells import cell_len
+lazy from textual.app import ComposeResult
 
 from raftlab.language import sentences, tr
 from raftlab.scene.cells import BOLD
@@ -27,11 +28,8 @@ from raftlab.tui.pane import Line, Piece
 from raftlab.tui.prose import ProsePane, flow, marked
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.watch import WatchScreen
-
-if TYPE_CHECKING:
-    from textual.app import ComposeResult
-
-    from raftlab.lab.live import LiveEtcd
+lazy from raftlab.lab.live import LiveEtcd
+lazy from raftlab.tui.debug import DebugScreen
 
 _OFFERED: Final = ("read", "transfer", "members", "link")
 _REFUSAL_S: Final = 6
@@ -206,7 +204,5 @@ class RealEtcdScreen(WatchScreen):
         return None if action in ("back", "play") else super().key_label(action)
 
     def open_debugger(self, position: int, title: str = "") -> None:
-        from raftlab.tui.debug import DebugScreen
-
         session, opened = Session.at(self.timeline(), position), Opened(self.timeline(), [], [])
         self.app.push_screen(DebugScreen(session, None, title, following=_Growing((), None, opened)))

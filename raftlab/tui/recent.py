@@ -14,6 +14,7 @@ import msgspec
 from msgspec import Struct
 
 from raftlab.files import JSON_ERRORS, change_file, read_saved_file, state_directory
+lazy from raftlab.view.palette import THEMES
 
 _MOST: Final = 8
 
@@ -38,8 +39,6 @@ def remembered() -> Remembered:
 
 
 def _decoded(document: bytes) -> Remembered:
-    from raftlab.view.palette import THEMES
-
     try:
         found = msgspec.json.decode(document, type=Remembered)
     except JSON_ERRORS:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from collections.abc import Callable, Sequence
+
+lazy from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import sentences, tr
@@ -11,19 +13,21 @@ from raftlab.session import Lane, Session
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.recent import remember
 from raftlab.tui.terminal import accept_every_byte, require_size
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from textual.screen import Screen
-
-    from raftlab.core.scenario import Scenario
-    from raftlab.lab.live import LiveEtcd
-    from raftlab.session import Opened
-    from raftlab.session.following import Following
-    from raftlab.tui.debug import DebugScreen
-    from raftlab.tui.learn import LearnScreen
-    from raftlab.tui.watch import WatchScreen
+lazy from raftlab.core.scenario import Scenario
+lazy from raftlab.lab.live import LiveEtcd
+lazy from raftlab.session import Opened
+lazy from raftlab.session.following import Following
+lazy from raftlab.session.lesson.play import LessonPlay
+lazy from raftlab.session.notes import Notes, open_notes
+lazy from raftlab.session.parts import scenario_player
+lazy from raftlab.tui.debug import DebugScreen
+lazy from raftlab.tui.home import HomeScreen
+lazy from raftlab.tui.learn import LearnScreen
+lazy from raftlab.tui.real_etcd import RealEtcdScreen
+lazy from raftlab.tui.room import RoomScreen, room_with_saved_game
+lazy from raftlab.tui.watch import WatchScreen
+lazy from raftlab.tutor.library import open_lesson
+lazy from raftlab.tutor.progress import Progress
 
 
 def debug_traces(opened: Opened, paths: Sequence[str], following: Following | None = None) -> None:
@@ -36,9 +40,6 @@ def debug_traces(opened: Opened, paths: Sequence[str], following: Following | No
 
 def debug_screen(opened: Opened, paths: Sequence[str], following: Following | None = None) -> DebugScreen:
     """Return the debugger's screen for a trace. Pass `following` if the trace is still growing."""
-    from raftlab.session.notes import Notes, open_notes
-    from raftlab.tui.debug import DebugScreen
-
     names = [Path(path).name for path in paths]
     title = ", ".join(names) if len(names) <= 5 else tr("{name} and {count} more", name=names[0], count=len(names) - 1)
     session = Session([Lane(opened.timeline, title=title)])
@@ -48,22 +49,16 @@ def debug_screen(opened: Opened, paths: Sequence[str], following: Following | No
 
 def watch_screen(scenario: Scenario) -> WatchScreen:
     """Return the screen that plays a scenario."""
-    from raftlab.session.parts import scenario_player
-    from raftlab.tui.watch import WatchScreen
-
     return WatchScreen(scenario_player(scenario), tr(scenario.title) or scenario.name)
 
 
 def watch_etcd(live: LiveEtcd, save: Callable[[], None]) -> None:
     """Show a real cluster that raftlab has started."""
-    from raftlab.tui.real_etcd import RealEtcdScreen
-
     _run(lambda: RealEtcdScreen(live), save)
 
 
 def follow_etcd(following: Following, unseen: Sequence[str], save: Callable[[], None]) -> None:
     """Show the debugger at the newest event of a running cluster. The sentences in `unseen` appear as a notice."""
-    from raftlab.tui.debug import DebugScreen
 
     def first() -> DebugScreen:
         session = Session.at(following.opened.timeline, len(following.opened.timeline))
@@ -76,8 +71,6 @@ def follow_etcd(following: Following, unseen: Sequence[str], save: Callable[[], 
 
 def home_screen() -> None:
     """Show the home screen until the user leaves."""
-    from raftlab.tui.home import HomeScreen
-
     require_size("raftlab")
     # Make the screen now, so that a mistake in a teacher's course is reported before the app starts.
     screen = HomeScreen()
@@ -86,8 +79,6 @@ def home_screen() -> None:
 
 def break_raft(name: str) -> None:
     """Show the screen "Break Raft". Raise RaftlabError if `name` is unknown."""
-    from raftlab.tui.room import RoomScreen, room_with_saved_game
-
     require_size("raftlab break")  # not translated
     room = room_with_saved_game(name)
     _run(lambda: RoomScreen(room))
@@ -99,11 +90,6 @@ def learn_screen(name: str) -> LearnScreen:
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
     """
-    from raftlab.session.lesson.play import LessonPlay
-    from raftlab.tui.learn import LearnScreen
-    from raftlab.tutor.library import open_lesson
-    from raftlab.tutor.progress import Progress
-
     lesson, words = open_lesson(name)
     return LearnScreen(LessonPlay(lesson, words, Progress.open()))
 

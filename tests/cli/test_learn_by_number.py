@@ -19,8 +19,8 @@ def test_a_number_names_a_lesson() -> None:
 
 def test_in_a_terminal_learn_opens_the_list_of_lessons(monkeypatch: pytest.MonkeyPatch) -> None:
     opened: list[str] = []
-    monkeypatch.setattr("raftlab.tui.terminal.has_terminal", lambda: True)
-    monkeypatch.setattr("raftlab.tui.starting.home_screen", lambda: opened.append("home"))
+    monkeypatch.setattr("raftlab.cli.learn.has_terminal", lambda: True)
+    monkeypatch.setattr("raftlab.cli.learn.home_screen", lambda: opened.append("home"))
 
     assert (CliRunner().invoke(command, []).output, opened) == ("", ["home"])
 

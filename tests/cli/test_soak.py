@@ -124,7 +124,7 @@ def test_an_older_scenario_survives(tmp_path: Path) -> None:
 
 
 def test_a_failure_is_saved_before_the_next_run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.sim.chaos.campaign", Mock(side_effect=[campaign(int(SEED)), KeyboardInterrupt]))
+    monkeypatch.setattr("raftlab.cli.soak.campaign", Mock(side_effect=[campaign(int(SEED)), KeyboardInterrupt]))
 
     soak("--runs", "2", "--off", VARIANT, "--no-shrink", "--save", str(tmp_path), code=130)
 
@@ -133,7 +133,7 @@ def test_a_failure_is_saved_before_the_next_run(tmp_path: Path, monkeypatch: pyt
 
 @pytest.mark.parametrize(("stop", "code"), [(KeyboardInterrupt(), 130), (SystemExit(143), 143)])
 def test_a_stopped_soak_prints_its_results(stop: BaseException, code: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("raftlab.sim.chaos.campaign", Mock(side_effect=[campaign(int(SEED)), stop]))
+    monkeypatch.setattr("raftlab.cli.soak.campaign", Mock(side_effect=[campaign(int(SEED)), stop]))
 
     result = soak("--runs", "2", "--off", VARIANT, "--no-shrink", code=code)
 

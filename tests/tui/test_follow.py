@@ -212,7 +212,7 @@ def test_attach_saves_what_it_has_read_although_a_file_is_gone(
     data = logs(COPY)[1].read_bytes()
     log.write_bytes(gzip.compress(data) if is_packed else data)
     whole = list(open_traces([str(first), str(log)]).timeline)
-    monkeypatch.setattr("raftlab.lab.attach.Attached", lambda _: nullcontext(SimpleNamespace(file=first, unseen=[])))
+    monkeypatch.setattr("raftlab.cli.etcd_live.Attached", lambda _: nullcontext(SimpleNamespace(file=first, unseen=[])))
     monkeypatch.setattr("raftlab.cli.etcd_live._print_events", lambda news, *_: (log.unlink(), news()))
 
     result = CliRunner().invoke(main, ["etcd", "attach", "--endpoints=a:1", "--seconds=0", "-o", trace, str(log)])

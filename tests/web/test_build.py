@@ -38,6 +38,17 @@ def test_a_new_build_deletes_only_the_older_site(tmp_path, monkeypatch):
     assert [it.parent.name for it in tmp_path.glob("*/pyodide.js")] == ["my-app"]
 
 
+@pytest.mark.parametrize(
+    ("version", "is_found"), [("v26.0.0", True), ("v100.1.0", True), ("v24.9.0", False), ("", False)]
+)
+def test_the_build_needs_node_26(version, is_found, tmp_path, monkeypatch):
+    (tmp_path / "node").write_text(f"#!/bin/sh\necho {version}\n")
+    (tmp_path / "node").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+
+    assert (build.find_node() is not None) == is_found
+
+
 def test_another_site_with_pyodide_is_not_replaced(tmp_path):
     (tmp_path / ("0" * 12)).mkdir()
     (tmp_path / ("0" * 12) / "pyodide.js").touch()

@@ -32,6 +32,11 @@ from raftlab.own_raft.runs import (
     recorded_only_starts,
     unbroken_words,
 )
+lazy from raftlab.exports.html import page, text_page
+lazy from raftlab.scene.show import Show
+lazy from raftlab.scene.story import tell
+lazy from raftlab.scene.words import RING
+lazy from raftlab.session import open_traces
 
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
@@ -235,12 +240,6 @@ def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> str:
 
 
 def _write_page(task: tuple[Path, str, list[Run]]) -> None:
-    from raftlab.exports.html import page, text_page
-    from raftlab.scene.show import Show
-    from raftlab.scene.story import tell
-    from raftlab.scene.words import RING
-    from raftlab.session import open_traces
-
     path, student, runs = task
     Signature.PAGE.check(path)
     run = ranked(runs)[0]

@@ -5,7 +5,8 @@ Each tab is a function that gets the `DebugView` and returns lines. `DETAILS` li
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
+lazy from collections.abc import Callable
 
 import msgspec
 from rich.cells import cell_len
@@ -25,14 +26,12 @@ from raftlab.tui.pane import Line, Piece, ShellCommand
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.describe import section
 from raftlab.view.node_words import log_words, node_facts, without_guesses
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.diagnose.finding import Diagnosis
-    from raftlab.diagnose.playbook import Action
-    from raftlab.session.debug.view import DebugView
-    from raftlab.trace import Timeline
+lazy from raftlab.diagnose.answer import id_warning
+lazy from raftlab.diagnose.finding import Diagnosis
+lazy from raftlab.diagnose.playbook import Action
+lazy from raftlab.diagnose.rendering import labelled, next_step, numbered
+lazy from raftlab.session.debug.view import DebugView
+lazy from raftlab.trace import Timeline
 
 _FACTS: Final = {
     "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("each follower's leader"),
@@ -87,9 +86,6 @@ def diagnosis(view: DebugView) -> list[Line]:
 
 def _findings(view: DebugView, found: Diagnosis) -> list[Line]:
     """Return the main finding, and the other headlines. The first advice is before the steps, so it is visible."""
-    from raftlab.diagnose.answer import id_warning  # The first screen of a large trace doesn't wait for this import.
-    from raftlab.diagnose.rendering import labelled, next_step, numbered
-
     if found.hint:
         verdict, hint, numbers = found.headline.partition(found.hint)
         return [*_bold(verdict.strip()), (Piece(hint, "ink"),), *_muted(numbers.strip())]
@@ -135,8 +131,6 @@ def warning(view: DebugView) -> list[Line]:
     """Return a line that warns of wrong names, if a process has the ID of another node."""
     if view.diagnosis is None:
         return []
-    from raftlab.diagnose.answer import id_warning
-
     text = id_warning(view.diagnosis.findings)
     return [(Piece(text, "gold_text", BOLD),)] if text else []
 

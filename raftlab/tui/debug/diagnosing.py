@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from raftlab.session import Opened
-    from raftlab.session.debug.diagnosed_run import DiagnosedRun
-    from raftlab.tui.debug.screen import DebugScreen
+lazy from raftlab.session import Opened
+lazy from raftlab.session.debug.diagnosed_run import DiagnosedRun
+lazy from raftlab.tui.debug.screen import DebugScreen
 
 DIAGNOSE_AT_ONCE: Final = 20_000
 """If a trace has more events than this, the screen is drawn first, and the diagnosis comes later."""
@@ -53,9 +52,6 @@ class Diagnosing:
             screen.call_after_refresh(screen.set_timer, _DELAY_S, later)
 
     def _diagnose(self, opened: Opened, *, opens_tab: bool) -> None:
-        # A large trace shows its first events before this import.
-        from raftlab.session.debug.diagnosed_run import DiagnosedRun
-
         screen = self.screen
         self.run = run = DiagnosedRun.of(opened, self._title)
         if opened.files:

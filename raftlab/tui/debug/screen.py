@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from operator import attrgetter
-from typing import TYPE_CHECKING, ClassVar, Final
+from typing import ClassVar, Final
 
 from msgspec.structs import replace
 from textual.binding import BindingType
 from textual.containers import Horizontal, Vertical
 from textual.screen import Screen
+lazy from textual.app import ComposeResult
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.language import tr, tr_count
@@ -45,14 +46,14 @@ from raftlab.tui.playing import FRAMES, Playing
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.space_time import SpaceTime
-
-if TYPE_CHECKING:
-    from textual.app import ComposeResult
-
-    from raftlab.scene.scene import Scene
-    from raftlab.session import Opened, Session
-    from raftlab.session.following import Following
-    from raftlab.session.notes import Notes
+lazy from raftlab.scene.scene import Scene
+lazy from raftlab.session import Lane, Opened, Session
+lazy from raftlab.session.debug.what_if import without
+lazy from raftlab.session.following import Following
+lazy from raftlab.session.notes import Notes
+lazy from raftlab.tui.compare import CompareScreen
+lazy from raftlab.tui.histories import HistoriesScreen
+lazy from raftlab.tui.watch import WatchScreen
 
 WIDE: Final = 110
 """The smallest width that shows the list beside the picture."""
@@ -379,17 +380,11 @@ class DebugScreen(Screen[None]):
 
     def action_histories(self) -> None:
         """Check the answers that clients got. If an answer is wrong, the user can jump to it."""
-        from raftlab.tui.histories import HistoriesScreen
-
         self.playing.is_on = False
         HistoriesScreen(self.session.timeline).ask(self, self.seek)
 
     def action_what_if(self) -> None:
         """Simulate the run again without the current event's command, and show both runs side by side."""
-        from raftlab.session import Lane, Session
-        from raftlab.session.debug.what_if import without
-        from raftlab.tui.compare import CompareScreen
-
         lane = self.session.lane
         try:
             other = without(lane, lane.position)
@@ -402,8 +397,6 @@ class DebugScreen(Screen[None]):
 
     def action_watch(self) -> None:
         """Open a screen that continues the simulation from the current event."""
-        from raftlab.tui.watch import WatchScreen
-
         try:
             self.session.lane.require_simulation()
             self.app.push_screen(WatchScreen.at(self.session.timeline, self.session.position, self._title))

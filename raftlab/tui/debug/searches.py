@@ -6,7 +6,7 @@ A search runs in short pieces, so the screen still reacts to keys.
 from __future__ import annotations
 
 from functools import lru_cache
-from typing import TYPE_CHECKING
+lazy from collections.abc import Callable
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import sentences, tr
@@ -16,13 +16,9 @@ from raftlab.session.places import parse_place
 from raftlab.trace.search import Matcher, QueryMatcher, TextMatcher
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from raftlab.session.debug.hit_search import HitSearch
-    from raftlab.trace.query import Query
-    from raftlab.tui.debug.screen import DebugScreen
+lazy from raftlab.session.debug.hit_search import HitSearch
+lazy from raftlab.trace.query import Query
+lazy from raftlab.tui.debug.screen import DebugScreen
 
 
 class Searches:
@@ -118,8 +114,6 @@ class Searches:
 
     def again(self, way: int) -> None:
         """Repeat the last search, forward (`way` = 1) or backward (-1)."""
-        from raftlab.trace.query import Query
-
         if text := self._last_text:
             session = self.screen.session
             nothing = (

@@ -10,6 +10,8 @@ from raftlab.tui.bars import TitleLine
 from raftlab.tui.fitting import join
 from raftlab.view.clock_words import clock_note
 from raftlab.view.modified import modified_label, variants_of
+lazy from raftlab.importers.own_raft.lines import OTHER_OUTPUT
+lazy from raftlab.importers.text_log import INCOMPLETE, NO_TIME, NOT_RAFT, UNKNOWN_FORM
 
 
 def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | None, follow_words: str) -> None:
@@ -34,14 +36,10 @@ def show_title(line: TitleLine, title: str, view: DebugView, opened: Opened | No
 def _skipped_note(header: TraceHeader, *, has_room: bool) -> str:
     """Return how many lines gave no event. For a recording, count only the lines that the recorder didn't write."""
     if header.is_own_raft:
-        from raftlab.importers.own_raft.lines import OTHER_OUTPUT  # Other traces open faster without the importers.
-
         count = header.skipped.get(OTHER_OUTPUT, 0)
         return tr_count("{count:,} line of other output", "{count:,} lines of other output", count) if count else ""
     if not (count := sum(header.skipped.values())):
         return ""
-    from raftlab.importers.text_log import INCOMPLETE, NO_TIME, NOT_RAFT, UNKNOWN_FORM
-
     if unread := sum(header.skipped.get(it, 0) for it in (INCOMPLETE, NO_TIME, UNKNOWN_FORM)):  # These can hide events.
         return tr_count("{count:,} unreadable line", "{count:,} unreadable lines", unread)
     if has_room and 1 < count < 2 * header.skipped.get(NOT_RAFT, 0):
