@@ -244,9 +244,7 @@ class Simulation:
         """Handle all messages, timers and commands that are due up to and including `until_us`."""
         queue, cluster, limit = self._queue, self.cluster, self._limit
         with _explaining_failure(cluster):
-            while True:  # Python 3.11 optimizes a running loop only in this form.
-                if not queue or queue[0][0] > until_us:
-                    return
+            while queue and queue[0][0] <= until_us:
                 if limit is not None and cluster.position > limit.next_check:
                     limit.check(cluster)
                 due_us, position, handle, subject = heappop(queue)
