@@ -27,7 +27,7 @@ _STOPS_WRITES: Final = (
 _START_NOW: Final = tr("Start {nodes} with <nodes:its|their> old data.")
 NEEDS_A_MAJORITY: Final = tr("To remove or add a node in a later step, you need a majority.")
 _KEEP_STOPPED: Final = tr(
-    "If you need the cluster of {node}, don't start {old} with their old data. "
+    "If you need the restored cluster ({node}), don't start {old} with their old data. "
     "If you start them, two clusters can accept writes."
 )
 _EARLY_ACTIONS: Final = 2
