@@ -70,7 +70,12 @@ clean:
 
 # The stamps: what is installed is installed again only after pyproject.toml changed.
 
+IS_NEW_ENOUGH := -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null
+CHECK_VENV := $(BIN)/python $(IS_NEW_ENOUGH) || \
+  { echo 'The folder $(VENV) has an older Python, but raftlab needs Python 3.15. Delete this folder, and try again.' >&2; exit 1; }
+
 $(VENV)/.installed: pyproject.toml | $(BIN)/python
+	@$(CHECK_VENV)
 	@echo 'Installing raftlab and its libraries. This can take a minute.'
 	@$(INSTALL) --editable .
 	@touch $@
@@ -79,6 +84,7 @@ $(VENV)/.installed: pyproject.toml | $(BIN)/python
 WITH_UV := $(INSTALL) uv && $(BIN)/uv pip install --quiet --python $(BIN)/python --editable '.[dev]'
 WITH_PIP := $(INSTALL) --no-compile --editable '.[dev]'
 $(VENV)/.installed-dev: pyproject.toml | $(BIN)/python
+	@$(CHECK_VENV)
 	if $(BIN)/python -m pip config list | grep -qE '\.(index-url|no-index)'; then $(WITH_PIP); else $(WITH_UV) || $(WITH_PIP); fi
 	@touch $@ $(VENV)/.installed
 
@@ -89,7 +95,7 @@ $(BIN)/etcd: | $(VENV)/.installed-dev
 # Debian's python3 may come without ensurepip: then virtualenv is tried, and else the person is told what to install.
 $(BIN)/python:
 	@for python in $(or $(PYTHON),python3.15 python3 python); do \
-	  "$$python" -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null || continue; \
+	  "$$python" $(IS_NEW_ENOUGH) || continue; \
 	  echo "making $(VENV) with $$("$$python" --version)"; \
 	  "$$python" -m venv $(VENV) >/dev/null 2>&1 && "$(BIN)/python" -m pip --version >/dev/null 2>&1 && exit 0; \
 	  rm -rf $(VENV); \

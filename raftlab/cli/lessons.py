@@ -103,7 +103,7 @@ def _check(names: tuple[str, ...], form: str) -> None:
 
 def _problems(name: str) -> tuple[str, list[str]]:
     """Return a lesson's name and its problems, including mistakes in its files."""
-    from raftlab.tutor import lesson_names, open_lesson
+    from raftlab.tutor import lesson_names
 
     try:
         lesson, words = open_lesson(name)

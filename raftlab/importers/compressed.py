@@ -5,16 +5,17 @@ from __future__ import annotations
 import gzip
 import io
 import zlib
-from compression import zstd
 from pathlib import Path
 from typing import Any, Final
 
+from raftlab.core.errors import TraceError
 from raftlab.files import check_unpacked
+from raftlab.language import stored, tr
 
 GZIP_MAGIC: Final = b"\x1f\x8b"
 ZSTD_MAGIC: Final = b"\x28\xb5\x2f\xfd"
 
-DAMAGE_ERRORS: Final = (gzip.BadGzipFile, zlib.error, zstd.ZstdError, EOFError)
+DAMAGE_ERRORS: Final = (gzip.BadGzipFile, zlib.error, EOFError)
 """Reading a damaged compressed file raises one of these errors."""
 READ_ERRORS: Final = (*DAMAGE_ERRORS, OSError)
 
@@ -35,7 +36,7 @@ def unpacked(raw: io.BufferedIOBase, free_zeros: int = 0) -> io.BufferedIOBase:
     if magic.startswith(GZIP_MAGIC):
         stream = gzip.GzipFile(fileobj=raw)
     elif magic == ZSTD_MAGIC:
-        stream = zstd.ZstdFile(raw)
+        stream = io.BufferedReader(_Zstd(raw), _BUFFER_BYTES)
     else:
         return raw
     limit = SizeLimit(packed_bytes, getattr(raw, "name", ""), free_zeros)
@@ -78,3 +79,26 @@ class _Limited(io.RawIOBase):
         buffer[: len(piece)] = piece
         self._limit.add(piece)
         return len(piece)
+
+
+class _Zstd(io.RawIOBase):
+    """Unpacks a zstd file. Like gzip, it raises EOFError if the file is damaged."""
+
+    def __init__(self, raw: io.BufferedIOBase) -> None:
+        try:
+            from compression import zstd  # Some builds of Python lack this module.
+        except ImportError:
+            text = tr("this Python can't unpack zstd files. Unpack the file with `unzstd` first")
+            raise TraceError(text, file=str(getattr(raw, "name", ""))) from None
+        self._file, self._damage_error = zstd.ZstdFile(raw), zstd.ZstdError
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        try:
+            return self._file.readinto1(buffer)
+        except EOFError:
+            raise EOFError(stored("its last frame is incomplete")) from None
+        except self._damage_error as error:
+            raise EOFError(str(error)) from None

@@ -128,7 +128,8 @@ def _report_unread(imported: Imported, sources: Sequence[Source], unread: list[U
             report.lines += 1
             report.skip(source.cut_short)
             imported.cut_short = stored(
-                "{name} is damaged after line {line_count}. Copy the file again",
+                "{name} is damaged. raftlab has read {line_count} of its lines, and some can be wrong. "
+                "Copy the file again",
                 name=source.name,
                 line_count=source.line_count,
             )

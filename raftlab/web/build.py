@@ -61,11 +61,13 @@ def build(out: Path) -> None:
     if out.is_file() or (any(out.glob("*")) and not old_versions):
         raise RaftlabError(f"{out} already exists and is not a raftlab site. Name an empty folder.")
     Signature.SITE.check(out / "index.html")
+    if not (node := find_node()):
+        raise RaftlabError(f"The build needs Node.js {_NODE_VERSION} or newer. Install it, and put `node` on the PATH.")
     with tempfile.TemporaryDirectory() as folder:
         parts, library = Path(folder, "parts"), Path(folder, "library")
         _write_static(parts)
         _write_languages(parts)
-        _write_python(parts, library)
+        _write_python(parts, library, node)
         _write_licences(parts, library)
         # The folder's name changes with its content, so a browser never mixes two versions.
         version = hashlib.sha256(b"".join(_files(parts).values())).hexdigest()[:12]
@@ -111,7 +113,7 @@ def _colours(theme: Theme) -> str:
     return ":root {" + "".join(f"--{name}:{it};" for name, it in asdict(theme).items() if it[0] == "#") + "}"
 
 
-def _write_python(parts: Path, library: Path) -> None:
+def _write_python(parts: Path, library: Path, node: str) -> None:
     """Write Pyodide (Python for the browser), and the compiled modules of raftlab and its libraries."""
     with tarfile.open(fileobj=io.BytesIO(_fetch(*PYODIDE))) as tar:
         pyodide = {Path(it.name).name: file.read() for it in tar if (file := tar.extractfile(it))}
@@ -129,8 +131,6 @@ def _write_python(parts: Path, library: Path) -> None:
             shutil.rmtree(path) if path.is_dir() else path.unlink()
     shutil.copytree(parts / "lessons", library / "lessons")
     shutil.copytree(data_path("assets", "recorders"), library / "assets" / "recorders", ignore=skipped)
-    if not (node := find_node()):
-        raise RaftlabError(f"The build needs Node.js {_NODE_VERSION} or newer. Install it, and put `node` on the PATH.")
     subprocess.run([node, _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
     for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
         (parts / name).unlink()

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import gzip
+import io
+import sys
+import tarfile
 from compression import zstd
 from pathlib import Path
 from unittest.mock import Mock
@@ -186,6 +189,23 @@ def test_a_file_packed_with_zstd(tmp_path: Path) -> None:
 
     assert read([packed]).events == read([plain]).events
     assert_breaks_off(cut)
+
+
+def test_a_zstd_archive_with_garbage_at_its_end(tmp_path: Path) -> None:
+    with tarfile.open(fileobj=(data := io.BytesIO()), mode="w") as archive:
+        archive.add(logs(COPY)[1], "n2.log")
+    path = tmp_path / "logs.tar.zst"
+    path.write_bytes(zstd.compress(data.getvalue()[:4096]) + b"garbage" * 9)
+
+    assert "can't unpack this file" in message_of(path)
+
+
+def test_a_python_without_zstd_says_how_to_unpack_the_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    path = tmp_path / "n1.log.zst"
+    path.write_bytes(zstd.compress(b"line\n"))
+    monkeypatch.setitem(sys.modules, "compression", None)
+
+    assert "`unzstd`" in message_of(path)
 
 
 def test_zstd_that_is_none(tmp_path: Path) -> None:

@@ -39,7 +39,7 @@ def test_a_new_build_deletes_only_the_older_site(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("version", "is_found"), [("v26.0.0", True), ("v100.1.0", True), ("v24.9.0", False), ("", False)]
+    ("version", "is_found"), [("v26.0.0", True), ("v100.1.0", True), ("v25.9.0", False), ("", False)]
 )
 def test_the_build_needs_node_26(version, is_found, tmp_path, monkeypatch):
     (tmp_path / "node").write_text(f"#!/bin/sh\necho {version}\n")
