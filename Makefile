@@ -72,7 +72,7 @@ clean:
 
 IS_NEW_ENOUGH := -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null
 CHECK_VENV := $(BIN)/python $(IS_NEW_ENOUGH) || \
-  { echo 'The folder $(VENV) has an older Python, but raftlab needs Python 3.15. Delete this folder, and try again.' >&2; exit 1; }
+  { echo 'The folder $(VENV) has no working Python 3.15. Delete this folder, and try again.' >&2; exit 1; }
 
 $(VENV)/.installed: pyproject.toml | $(BIN)/python
 	@$(CHECK_VENV)

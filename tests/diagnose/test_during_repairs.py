@@ -34,7 +34,7 @@ different cluster IDs. "outage-then-restart" has another path for the program.
 "restored-killed-old-stopped", "learner-changes-cluster", "joiner-leads-the-old-cluster", "one-down-in-each-cluster",
 "restored-then-old-nodes-return", "last-container-after-four-kills",
 "last-container-without-majority", "full-cluster-loses-a-node", "last-container-rolling-restart",
-"single-node-restored-then-full", "repaired-then-full" and "snapshot-never-arrives" have other paths.
+"single-node-restored-then-full", "restored-pair-then-full" and "snapshot-never-arrives" have other paths.
 The folders "last-container…" have only the lines of each node's last process, like `kubectl logs`.
 """
 
@@ -226,7 +226,7 @@ from tests.diagnose.test_outages import OUTAGES, diagnosed
         ("last-container-rolling-restart", "n3 probably crashed", "lost its majority"),
         ("full-cluster-loses-a-node", "etcdctl alarm list --endpoints=RUNNING_NODE", "first: Save a snapshot"),
         ("single-node-restored-then-full", "first: Save a snapshot", "more than one cluster"),
-        ("repaired-then-full", "first: Save a snapshot", "more than one cluster"),
+        ("restored-pair-then-full", "more than one cluster", "first: Save a snapshot"),
         ("own-cluster-of-three", "stop n3, n4 and n5", "works with other nodes again"),
         ("own-cluster-of-three", "n4 still seems to lead a separate cluster", "harmless test"),
         ("own-cluster-of-three-fails", "n1 seems to be the leader", "nobody can write"),

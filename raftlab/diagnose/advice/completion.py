@@ -65,28 +65,17 @@ def _in_safe_order(known: Evidence, finding: Finding, findings: tuple[Finding, .
 def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
     """If the files show several clusters, warn that `compact` must not delete the history of the wrong one."""
     frees_space = finding.kind == "no-space" and any("compact" in it.command for it in finding.do_first)
-    if not (frees_space and _has_several_clusters_at_the_alarm(known)):
+    history = known.history
+    has_restored_rival = any(history.outside_of(it.node) for it in history.restored_alone())
+    if not (frees_space and (has_restored_rival or history.all("own-cluster") or history.all("other-cluster"))):
         return finding
     text = tr(
         "These files show more than one cluster. Ask one node of each cluster for its alarms. "
         "Free space only in a cluster that has the alarm `NOSPACE`."
     )
-    reason = tr(
-        "If there is no alarm, this command prints nothing. If a cluster has no leader, the command fails there."
-    )
+    reason = tr("If there is no alarm, this command prints nothing. It fails in a cluster without a leader.")
     advice = Advice(text, command="etcdctl alarm list", reason=reason)  # not translated
     return finding.with_action(0, filled(advice, {}))
-
-
-def _has_several_clusters_at_the_alarm(known: Evidence) -> bool:
-    """Return whether a second cluster exists when the database becomes full, or after that."""
-    history = known.history
-    full_us = full.at_us if (full := history.first("no-space")) else 0
-    return (
-        any(it.end_us >= full_us for it in history.all("own-cluster"))
-        or bool(history.first("other-cluster", start_us=full_us))
-        or any(history.outside_of(it.node) for it in history.restored_alone())
-    )
 
 
 def _with_rebuild_as_last_resort(finding: Finding, main: Finding) -> Finding:
