@@ -10,6 +10,12 @@ from raftlab.web.elements import marked, tag
 from raftlab.web.prose import inline
 
 
+@pytest.fixture
+def any_node(monkeypatch):
+    """Let a build that never runs Node.js pass on a machine without it."""
+    monkeypatch.setattr(build, "find_node", lambda: "node")
+
+
 def test_a_folder_with_other_files_is_not_replaced(tmp_path):
     (tmp_path / "thesis.tex").touch()
 
@@ -17,6 +23,7 @@ def test_a_folder_with_other_files_is_not_replaced(tmp_path):
         build.build(tmp_path)
 
 
+@pytest.mark.usefixtures("any_node")
 def test_a_part_with_the_wrong_checksum_is_refused(tmp_path, monkeypatch):
     (tmp_path / "part").write_text("changed")
     monkeypatch.setattr(build, "PYODIDE", ((tmp_path / "part").as_uri(), "0" * 64))
@@ -26,6 +33,7 @@ def test_a_part_with_the_wrong_checksum_is_refused(tmp_path, monkeypatch):
         build.build(tmp_path / "site")
 
 
+@pytest.mark.usefixtures("any_node")
 def test_a_new_build_deletes_only_the_older_site(tmp_path, monkeypatch):
     for slow in ("_write_languages", "_write_python", "_write_licences"):
         monkeypatch.setattr(build, slow, lambda *_: None)
@@ -58,6 +66,7 @@ def test_another_site_with_pyodide_is_not_replaced(tmp_path):
         build.build(tmp_path)
 
 
+@pytest.mark.usefixtures("any_node")
 def test_the_name_of_a_guide_is_a_link_to_its_text(tmp_path, monkeypatch):
     for slow in ("_write_languages", "_write_python", "_write_licences"):
         monkeypatch.setattr(build, slow, lambda *_: None)
