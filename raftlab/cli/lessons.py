@@ -17,6 +17,7 @@ from raftlab.core.widths import cells, padded
 from raftlab.language import LANGUAGE, LANGUAGES, tr, tr_as
 lazy from raftlab.session.lesson.check import check_lesson
 lazy from raftlab.tutor import Progress, open_lesson
+lazy from raftlab.tutor.library import course_option, lesson_names, new_lesson
 
 
 @click.command(
@@ -31,8 +32,6 @@ lazy from raftlab.tutor import Progress, open_lesson
 @format_option
 def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> None:
     """List the lessons and your progress, or check a lesson. LESSON is a lesson's name, number or folder."""
-    from raftlab.tutor.library import course_option, lesson_names, new_lesson
-
     if new is not None:
         folder = new_lesson(new)
         say(tr("Your lesson is in {folder}. Change lesson.yaml and text.en.md there.", folder=folder))
@@ -103,8 +102,6 @@ def _check(names: tuple[str, ...], form: str) -> None:
 
 def _problems(name: str) -> tuple[str, list[str]]:
     """Return a lesson's name and its problems, including mistakes in its files."""
-    from raftlab.tutor import lesson_names
-
     try:
         lesson, words = open_lesson(name)
         for language in sorted(LANGUAGES.keys() - {LANGUAGE}):

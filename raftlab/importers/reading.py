@@ -128,7 +128,7 @@ def _report_unread(imported: Imported, sources: Sequence[Source], unread: list[U
             report.lines += 1
             report.skip(source.cut_short)
             imported.cut_short = stored(
-                "{name} is damaged. raftlab has read only {line_count} lines. Some of these lines can be wrong. "
+                "{name} is damaged. raftlab stopped after line {line_count}, and earlier lines might be wrong. "
                 "Copy the file again",
                 name=source.name,
                 line_count=source.line_count,

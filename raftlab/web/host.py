@@ -30,7 +30,7 @@ _FILES: Final = "on-files "
 def prepare() -> None:
     """Prepare the home page. The browser then saves Python's memory, so later visits start faster."""
     import_module("raftlab.web.pages.home").prepare()
-    import_module("glob")  # The page needs this module, but `pathlib` can import it late.
+    import_module("glob")  # `pathlib` can import this module late. Then the saved memory would lack it.
     random.seed()  # Otherwise the saved memory would give each visit the same random numbers.
 
 

@@ -73,7 +73,10 @@ def _with_the_full_cluster(known: Evidence, finding: Finding) -> Finding:
         "These files show more than one cluster. Ask one node of each cluster for its alarms. "
         "Free space only in a cluster that has the alarm `NOSPACE`."
     )
-    reason = tr("If there is no alarm, this command prints nothing. It fails in a cluster without a leader.")
+    reason = tr(
+        "If there is no alarm, this command prints nothing. It fails in a cluster without a leader. "
+        "If you need such a cluster, first start its stopped nodes."
+    )
     advice = Advice(text, command="etcdctl alarm list", reason=reason)  # not translated
     return finding.with_action(0, filled(advice, {}))
 

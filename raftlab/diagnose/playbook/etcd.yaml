@@ -357,7 +357,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
             --initial-cluster ALL --initial-cluster-token NEW \
             --initial-advertise-peer-urls PEER_URL
         risk: "Risk: you lose all changes that are not in DB, even confirmed ones. Keep the copies."
-        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped. For Kubernetes, add `--bump-revision 1000000000 --mark-compacted`, if your `etcdutl` has these flags. If an earlier restore used `--bump-revision N`, add 1000000000 to N, and use that value."
+        reason: "A node's database can lack the last confirmed writes. Each restored node becomes a voter, even if it was a learner. The new cluster can have fewer nodes: leave the others out of ALL, and keep them stopped. For Kubernetes, add `--bump-revision 1000000000 --mark-compacted`, if your `etcdutl` has these flags. If an earlier restore used `--bump-revision N`, add 1000000000 to N, and use the sum for this flag."
       - text: "{?two_versions}Do you also need keys from another file, such as a snapshot that you have saved? Then restore that file as a separate cluster with one node. Start this node, and save its keys in `keys.json`."
         wipes: true
         command: &save-keys etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
