@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import io
+import re
 import zlib
 from pathlib import Path
 from typing import Any, Final
@@ -12,8 +13,8 @@ from raftlab.core.errors import TraceError
 from raftlab.files import check_unpacked
 from raftlab.language import stored, tr
 
-GZIP_MAGIC: Final = b"\x1f\x8b"
-ZSTD_MAGIC: Final = b"\x28\xb5\x2f\xfd"
+PACKED: Final = re.compile(rb"(?P<gzip>\x1f\x8b)|\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18")
+"""Matches the beginning of a gzip file or a zstd file. `pzstd` begins with a frame that readers skip."""
 
 DAMAGE_ERRORS: Final = (gzip.BadGzipFile, zlib.error, EOFError)
 """Reading a damaged compressed file raises one of these errors."""
@@ -29,16 +30,12 @@ def open_unpacked(path: Path) -> io.BufferedIOBase:
 
 def unpacked(raw: io.BufferedIOBase, free_zeros: int = 0) -> io.BufferedIOBase:
     """Return a stream with the unpacked content of a file. A file that isn't compressed is returned as it is."""
-    magic = raw.read(len(ZSTD_MAGIC))
+    packed = PACKED.match(raw.read(4))
     packed_bytes = raw.seek(0, io.SEEK_END)
     raw.seek(0)
-    stream: io.BufferedIOBase
-    if magic.startswith(GZIP_MAGIC):
-        stream = gzip.GzipFile(fileobj=raw)
-    elif magic == ZSTD_MAGIC:
-        stream = io.BufferedReader(_Zstd(raw), _BUFFER_BYTES)
-    else:
+    if not packed:
         return raw
+    stream = gzip.GzipFile(fileobj=raw) if packed["gzip"] else io.BufferedReader(_Zstd(raw), _BUFFER_BYTES)
     limit = SizeLimit(packed_bytes, getattr(raw, "name", ""), free_zeros)
     return io.BufferedReader(_Limited(stream, limit), _BUFFER_BYTES)
 
@@ -90,7 +87,8 @@ class _Zstd(io.RawIOBase):
         except ImportError:
             text = tr("this Python can't unpack zstd files. Unpack the file with `unzstd` first")
             raise TraceError(text, file=str(getattr(raw, "name", ""))) from None
-        self._file, self._damage_error = zstd.ZstdFile(raw), zstd.ZstdError
+        window = zstd.DecompressionParameter.window_log_max  # The default is too small for `zstd --long=31`.
+        self._file, self._damage_error = zstd.ZstdFile(raw, options={window: window.bounds()[1]}), zstd.ZstdError
 
     def readable(self) -> bool:
         return True

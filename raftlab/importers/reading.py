@@ -16,7 +16,7 @@ from raftlab.importers.registry import ALIASES, FORMAT_FILES, KINDS, READERS, ki
 from raftlab.importers.text_log import INCOMPLETE
 from raftlab.importers.unrelated import check_related
 from raftlab.language import sentences, shown, stored, tr
-from raftlab.trace.replacing import is_ours
+from raftlab.trace.replacing import BEGINNING
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -153,8 +153,8 @@ def _why_no_log(source: Source) -> str:
     """Return what a file without a known log format is, or "" if raftlab can't tell."""
     if re.match(rb"\xfd7zXZ\0|BZh\d1AY&SY", source.head):  # These are the first bytes of xz and bzip2 files.
         return _OTHER_COMPRESSION
-    if is_ours(str(source.path)):
-        return stored("this is a raftlab trace. Name only this file. If it is in an archive, unpack it first")
+    if source.head.startswith(BEGINNING):
+        return stored("this is a raftlab trace. Name only this file. If it is packed, unpack it first")
     if flag := unknown_flag(source):
         return stored(
             "the node didn't start, because its version of the program doesn't know the flag `--{flag}`",

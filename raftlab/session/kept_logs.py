@@ -23,7 +23,7 @@ from typing import IO, TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
 from raftlab.files import temporary_folder
-from raftlab.importers.compressed import GZIP_MAGIC, ZSTD_MAGIC, open_unpacked
+from raftlab.importers.compressed import PACKED, open_unpacked
 from raftlab.importers.etcd.rotation import name_order, unrotated
 from raftlab.importers.folders import reason_to_skip
 from raftlab.importers.registry import detect
@@ -315,7 +315,7 @@ def _is_binary(head: bytes) -> bool:
 def _is_plain_text(path: Path) -> bool:
     with suppress(OSError), path.open("rb") as file:
         head = file.read(HEAD_BYTES)
-        return not head.startswith((GZIP_MAGIC, ZSTD_MAGIC)) and not _is_binary(head)
+        return not PACKED.match(head) and not _is_binary(head)
     return False
 
 

@@ -20,7 +20,7 @@ from raftlab.trace.file_store import LONGEST_HEADER
 from raftlab.trace.loader import TraceLoader
 from raftlab.trace.timeline import Timeline
 
-_BEGINNING = b'{"raftlab_trace"'
+BEGINNING = b'{"raftlab_trace"'
 
 
 def _start(path: str, size: int) -> bytes:
@@ -38,7 +38,7 @@ def _start(path: str, size: int) -> bytes:
 
 def is_ours(path: str) -> bool:
     """Return whether a file begins like a raftlab trace. The file can be compressed."""
-    return _start(path, len(_BEGINNING)) == _BEGINNING
+    return _start(path, len(BEGINNING)) == BEGINNING
 
 
 def check_replaceable(path: Path | str, *, is_simulation: bool) -> None:

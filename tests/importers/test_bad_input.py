@@ -191,6 +191,24 @@ def test_a_file_packed_with_zstd(tmp_path: Path) -> None:
     assert_breaks_off(cut)
 
 
+@pytest.mark.parametrize("tool", ["pzstd", "zstd --long=31"])
+def test_other_kinds_of_zstd_files(tool: str, tmp_path: Path) -> None:
+    plain, packed = logs(COPY)[1], tmp_path / "n2.log.zst"
+    options = {zstd.CompressionParameter.window_log: 31} if "long" in tool else {}
+    packer = zstd.ZstdCompressor(options=options)
+    skipped_frame = b"\x50\x2a\x4d\x18\4\0\0\0size" if tool == "pzstd" else b""
+    packed.write_bytes(skipped_frame + packer.compress(plain.read_bytes()) + packer.flush())
+
+    assert read([packed]).events == read([plain]).events
+
+
+def test_a_trace_packed_with_zstd_must_be_unpacked(tmp_path: Path) -> None:
+    path = tmp_path / "run.trace.zst"
+    path.write_bytes(zstd.compress(b'{"raftlab_trace":1}\n'))
+
+    assert "If it is packed, unpack it first" in message_of(path)
+
+
 def test_a_zstd_archive_with_garbage_at_its_end(tmp_path: Path) -> None:
     with tarfile.open(fileobj=(data := io.BytesIO()), mode="w") as archive:
         archive.add(logs(COPY)[1], "n2.log")
