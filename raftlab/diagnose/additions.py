@@ -48,6 +48,8 @@ def with_changes(known: Evidence, finding: Finding, case: Case) -> Finding:
     host = case.logged.host  # A new URL with the name that has failed is the best suspect.
     with_host = [it for it in changes if host and f"//{host}:" in it.sign.logged.url]
     changes = with_host or [it for it in changes if _can_cause(known, it, finding, case)]
+    if any(it.flag == "etcd-version" and it.node in finding.nodes for it in changes):
+        changes = [it for it in changes if it.flag != "etcd-version" or it.node in finding.nodes]
     changes.sort(key=lambda it: it.node not in finding.nodes)
     shown = changes or _new_addresses(known, case)
     steps = [_change_step(known, it, finding) for it in shown[:MOST_STEPS]]

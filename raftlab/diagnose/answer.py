@@ -24,7 +24,6 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.case_words import MOST_STEPS, joined_finding
 from raftlab.diagnose.cases import find_cases
 from raftlab.diagnose.client_urls import ClientUrls
-from raftlab.diagnose.ending.sentences import APART
 from raftlab.diagnose.ending_words import (
     SEEMS_OVER,
     WRITE_COMMAND,
@@ -155,13 +154,12 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
         main = replace(main, headline=sentences(verdict, main.headline))
     findings = main, *(without_repeats(it, main) for it in others)
     state, writes = last_state(known, findings)
-    is_split = known.ending.is_split or bool(known.ending.apart)
+    is_split = bool(known.ending.sides)
     endangers_data = is_split or known.lacks_old_data() or known.lacks_old_majority(findings)
     can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
-    ending = sentences(state, other_trouble(known, findings))
+    ending = sentences(state, "" if is_split else other_trouble(known, findings))
     writes_come_first = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
     ending = sentences(writes, ending) if writes_come_first else sentences(ending, writes)
-    ending = sentences(ending, fill(APART, known.ending.values()))
     seems_over = is_over(known) and not (endangers_data or may_be_planned(findings))
     urls = ClientUrls(known.timeline.header.client_urls, known.members(), known.nodes_to_ask(main), findings)
     return Diagnosis(
@@ -171,7 +169,7 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
         remarks=_remarks(known, findings),
         missing=known.surely_missing(),
         ending=sentences(SEEMS_OVER, ending) if seems_over and writes != SEEMS_OVER else ending,
-        cannot_write=bool(known.ending.cannot_commit or known.ending.unreplaced) or known.has_alarm(),
+        cannot_write=known.cannot_write(),
         endangers_data=endangers_data,
         write_test=urls.in_text(write_test_words(known, main)) if can_test else "",
         write_command=urls.in_text(WRITE_COMMAND),

@@ -152,7 +152,8 @@ def _last_time(known: Evidence, cases: list[Case], steps: list[ProofStep]) -> st
     """Return when the trouble last appears, if this is after all steps. A joined finding has no step "last"."""
     last = max((it.last for it in cases), key=lambda it: it.at_us)
     is_news = "last" in kinds()[cases[0].kind].steps and last.at_us > steps[-1].at_us + SLACK
-    if not is_news or known.history.first(last.name, start_us=last.at_us + 1):
+    stays_down = any(it.node in known.ending.down for it in cases)  # Then the trouble isn't over after that time.
+    if not is_news or stays_down or known.history.first(last.name, start_us=last.at_us + 1):
         return ""
     return fill(tr("raftlab found the last sign of this trouble at {time}."), {"time": known.time(last.at_us)})
 

@@ -125,12 +125,16 @@ def changes_before(history: ClusterHistory, start_us: int, end_us: int) -> list[
     """
     since_us = start_us - RECENT_CHANGE
     # `--initial-corrupt-check` causes no trouble. It only finds old damage.
-    found = [it for it in _of_settings(history, since_us, end_us) if it.flag != "initial-corrupt-check"]
-    # The default of `--pre-vote` depends on the version, so a new version can change it without any flag.
-    with_new_version = {it.node for it in found if it.flag == "etcd-version"}
-    found = [it for it in found if it.flag != "pre-vote" or it.node not in with_new_version]
+    found = [it for it in _chosen_settings(history, since_us, end_us) if it.flag != "initial-corrupt-check"]
     found += (it for it in _commands(history) if since_us <= it.sign.at_us <= end_us)
     return sorted(found, key=lambda it: -it.sign.at_us)
+
+
+def _chosen_settings(history: ClusterHistory, start_us: int, end_us: int) -> list[Change]:
+    """Return the changed settings, except for `--pre-vote` next to a new version, which has its own default."""
+    found = list(_of_settings(history, start_us, end_us))
+    with_new_version = {it.node for it in found if it.flag == "etcd-version"}
+    return [it for it in found if it.flag != "pre-vote" or it.node not in with_new_version]
 
 
 def is_added(history: ClusterHistory, node: str, start_us: int, end_us: int) -> bool:
@@ -201,7 +205,7 @@ def undoing_changes(history: ClusterHistory, nodes: Collection[str], at_us: int,
     since_us, end_us = at_us - SAME_TROUBLE, at_us + MOMENT
     if not any(history.first("setting", it, since_us, end_us) for it in nodes):
         return ()  # This is only for speed: a big trace has many cases.
-    made = [it for it in _of_settings(history, since_us, end_us) if it.is_new_flag and it.node in nodes]
+    made = [it for it in _chosen_settings(history, since_us, end_us) if it.is_new_flag and it.node in nodes]
     made += later_repeats(history, made, nodes, last_us)
     old = {(it.node, it.flag, it.old) for it in made}
     later = _of_settings(history, end_us, history.end_us) if made else ()

@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, Final
 
+from msgspec.structs import asdict
+
 from raftlab.core.model import original_name
 from raftlab.diagnose.advice.commands import RUNNING_NODE, TLS_NOTE
 from raftlab.diagnose.ending import sentences as texts
-from raftlab.diagnose.ending.splits import down_when_forced_out, stopped_by_removal
+from raftlab.diagnose.ending.splits import down_when_forced_out
 from raftlab.diagnose.ending.state import leader_changes_in_shutdown
 from raftlab.diagnose.evidence import Evidence
 from raftlab.diagnose.filling import fill
@@ -27,6 +29,10 @@ _TWO_REMAIN: Final = tr("Only 2 voters remain: {voters}. If one of them fails, n
 WRITE_COMMAND: Final = "etcdctl lease grant 10 --endpoints=RUNNING_NODE"  # not translated
 _WRITE_TEST: Final = tr("For a harmless test of writes, run `{command}`.", command=WRITE_COMMAND)
 _WRITES_ALONE: Final = tr("{leader} is the only voter in its cluster. It can accept writes, but {gone} won't get them.")
+_KEPT_ALARM: Final = tr(
+    "A database stores its alarms. So a cluster that began with old data can still have the alarm. "
+    "To check this, run `etcdctl alarm list`."
+)
 NO_SPARE_NODE: Final = tr("If one more node fails, nobody can write.")
 SEEMS_OVER: Final = tr("The trouble seems to be over.")
 _LONG_SILENCE: Final = 18 * SECOND
@@ -48,7 +54,7 @@ def _left_behind(known: Evidence) -> list[str]:
     forced = history.last("forced-new-cluster", leader) if leader and not history.shutdown else None
     if not forced or history.voters(leader) != [leader]:
         return []
-    expelled = [it for it in stopped_by_removal(history) if history.first("removed-still-running", it, forced.at_us)]
+    expelled = [it for it in history.stopped_by_removal() if history.first("removed-still-running", it, forced.at_us)]
     return sorted({*expelled, *down_when_forced_out(history)}) if expelled else []
 
 
@@ -71,6 +77,8 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     """Return two texts about the end of the files: which nodes lead or are down, and whether writes work."""
     if not known.describes_the_end(findings[0]):
         return "", ""
+    if known.ending.sides:
+        return _separate_clusters(known), ""
     ending, writes = known.ending, _writes(known, findings)
     down = _nodes_down(known, findings)
     starting = [it for it in down if known.history.unfinished_start(it)]
@@ -94,9 +102,8 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
             fill(_STUCK, {"stuck": _stuck(known)}) or _quiet_majority(known),
             _still_failing(known),
         ), writes
-    # Always mention separate clusters, even if the first sentence is about something else.
-    doubtful = texts.DOUBTFUL if ending.enough and not (ending.is_split or ending.shutdown) else ""
-    parts = texts.SENTENCES, texts.UNSURE, texts.STARTING, texts.SPLIT, doubtful
+    doubtful = texts.DOUBTFUL if ending.enough and not ending.shutdown else ""
+    parts = texts.SENTENCES, texts.UNSURE, texts.STARTING, doubtful
     state = sentences(*dict.fromkeys(fill(it, values) for it in parts))
     if alone := _restored_alone(known):
         last_us, away = known.history.last_us, {*ending.down, *known.history.gone()}
@@ -106,6 +113,22 @@ def last_state(known: Evidence, findings: Sequence[Finding]) -> tuple[str, str]:
     leader = fill(texts.LAST_LEADER, values | {"is_first": not state, "changes": changes})
     doubt = _doubt_about_majority(known, values) if writes == WRITES_UNKNOWN else ""
     return sentences(state, leader, later_win if leader else "", doubt), writes
+
+
+def _separate_clusters(known: Evidence) -> str:
+    """Describe each of the clusters at the end. Then name the other nodes that are down or have no leader."""
+    ending = known.ending
+    parts = [fill(texts.SPLIT, {"count": len(ending.sides), "shutdown": ending.shutdown})]
+    if ending.shutdown:
+        return parts[0]
+    for side in ending.sides:
+        parts.append(fill(texts.SIDE, asdict(side) | {"has_alarm": known.has_alarm(side.cluster)}))
+        parts.append(_ends_early(known, side.silent) if side.leader else "")
+    named = {node for it in ending.sides if it.has_too_few for node in it.nodes}
+    lost = named.union(*(it.nodes for it in ending.sides if it.is_lost))
+    rest = {"down": sorted({*ending.down} - named), "searching": sorted({*ending.searching} - lost)}
+    alarm = _KEPT_ALARM if any(known.can_have_kept_alarm(it.cluster) for it in ending.sides) else ""
+    return sentences(*parts, *(fill(it, rest) for it in texts.OUTSIDE), alarm)
 
 
 def _doubt_about_majority(known: Evidence, values: dict[str, Any]) -> str:
@@ -122,6 +145,8 @@ def _writes(known: Evidence, findings: Sequence[Finding]) -> str:
     ending = known.ending
     if ending.enough and known.has_alarm():
         return tr("An alarm seems to be on. During an alarm, etcd refuses each `put`.")
+    if ending.leader and known.can_have_kept_alarm(ending.cluster):
+        return _KEPT_ALARM
     if known.lacks_old_data():
         has_databases = any(it.kind in kinds_with("loses-data") and it.has("high_revision") for it in known.outcomes)
         is_unsure = any(it.lost_data.has_unknown_database or it.lost_data.can_be_repaired for it in known.outcomes)
@@ -149,7 +174,7 @@ def _nodes_down(known: Evidence, findings: Sequence[Finding]) -> list[str]:
     """Return the nodes that the ending calls "down". Leave out the nodes that have never joined."""
     history, down = known.history, known.ending.down
     if any(it.kind in kinds_with("forces-out") for it in findings):
-        down = sorted({*down, *stopped_by_removal(history), *down_when_forced_out(history)})
+        down = sorted({*down, *history.stopped_by_removal(), *down_when_forced_out(history)})
     listed = {original_name(node) for it in history.all("voters") for node in it.members}
     if known.ending.leader not in listed:
         return down  # The logged lists of voters lack the leader, so they can lack other nodes too.

@@ -13,9 +13,10 @@ from raftlab.core.model import is_etcd_id
 from raftlab.core.times import format_us
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
+from raftlab.diagnose.clusters import SeenCluster
 from raftlab.diagnose.counts import OFTEN
 from raftlab.diagnose.ending import state_at_the_end
-from raftlab.diagnose.ending.splits import stopped_by_removal
+from raftlab.diagnose.ending.sides import last_win
 from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.history import ONLY_AN_ID, UNNAMED, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import CaseOutcome, State, empty_vote, undoing
@@ -59,7 +60,7 @@ class Evidence:
         self.timeline, self.name, self.history, self.outcomes = timeline, name, history, outcomes
         self.system = system
         self.is_live = timeline.header.is_live_etcd
-        leader = history.last("new-leader")
+        leader = last_win(history)
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
         self.voters = set(voters)
         # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
@@ -190,7 +191,7 @@ class Evidence:
 
     def lacks_old_majority(self, findings: Sequence[Finding]) -> bool:
         """Return whether a majority of the old voters was forced out of the cluster, and is still down."""
-        stopped = set(stopped_by_removal(self.history))
+        stopped = set(self.history.stopped_by_removal())
         starts_us = [it.from_us for it in findings if it.kind in kinds_with("forces-out")]
         old = (self.history.voters(node, at_us - 1) for node in stopped for at_us in starts_us)
         return any(is_majority(stopped, voters) for voters in old)
@@ -296,10 +297,27 @@ class Evidence:
         goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
         return by_all and goes_on and case.node in self.ending.searching
 
-    def has_alarm(self) -> bool:
-        """Return whether an alarm of etcd stops all writes at the end of the files."""
+    def cannot_write(self) -> bool:
+        """Return whether the files show that no cluster accepts writes at the end."""
+        if self.ending.sides:
+            return all(it.has_too_few or self.has_alarm(it.cluster) for it in self.ending.sides)
+        return bool(self.ending.cannot_commit or self.ending.unreplaced) or self.has_alarm()
+
+    def has_alarm(self, cluster: SeenCluster | None = None) -> bool:
+        """Return whether an alarm of etcd stops all writes at the end. The default is the cluster of `ending`."""
+        cluster, clusters = cluster or self.ending.cluster, self.history.clusters
+        signs = (sign for it in self._alarms() for sign in it.signs)
+        return any(not cluster or clusters.of(it.node, it.at_us) in (cluster, None) for it in signs)
+
+    def can_have_kept_alarm(self, cluster: SeenCluster | None) -> bool:
+        """Return whether the cluster shows no alarm, but has begun with old data while an alarm was on."""
+        start = cluster.first_start if cluster and not self.has_alarm(cluster) else None
+        return bool(start and not start.has_no_data and any(it.start_us < start.at_us for it in self._alarms()))
+
+    def _alarms(self) -> list[Case]:
+        """Return the last case of each kind of alarm, unless the files show that this alarm has ended."""
         lasts = {it.kind: it for it in self.outcomes if it.kind in kinds_with("alarm")}
-        return any(not it.is_back and not self.outcomes[it].works_again for it in lasts.values())
+        return [it for it in lasts.values() if not it.is_back and not self.outcomes[it].works_again]
 
     def was_restored(self) -> bool:
         """Return whether a node starts from a restored snapshot. An earlier restore can be missing in the files."""

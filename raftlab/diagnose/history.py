@@ -9,6 +9,7 @@ from operator import attrgetter
 from typing import Final
 
 from raftlab.core.model import original_name
+from raftlab.diagnose.clusters import Clusters, SeenCluster
 from raftlab.diagnose.names import SignName
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, MOMENT, SLACK
@@ -47,6 +48,7 @@ class ClusterHistory:
         shutdown: If somebody stops all nodes at the end, this is the first signal. No lookup finds a later sign.
         end_us: The shutdown begins at this time, or else the files end.
         last_us: Each node in `files` logs its last line at this time, which can be after `end_us`.
+        clusters: This says in which cluster a node is, if the files show several clusters.
         commanded: A command in raftlab has caused the events at these positions.
     """
 
@@ -67,6 +69,7 @@ class ClusterHistory:
             if sign.name not in NO_PROOF_OF_LIFE:
                 self._lists["line", sign.node].append(sign)
         self.add(signs)
+        self.clusters = Clusters(self)
 
     def add(self, signs: list[Sign]) -> None:
         """Let the lookups find these signs. The history must have no signs with the same names yet."""
@@ -332,13 +335,38 @@ class ClusterHistory:
         inside = {original_name(it) for it in (node, *(last.members if last else ()))}
         return {self.newest_name(it) for it in self.files if original_name(it) not in inside}
 
+    def running_in(self, cluster: SeenCluster) -> list[str]:
+        """Return the nodes that are in this cluster at the end, unless the files show that they have stopped."""
+        start, nodes = cluster.first_start, self.clusters.nodes_in(cluster)
+        # If a node has begun a cluster alone, only the old cluster can have removed it without its knowledge.
+        gone = self.gone() - ({start.node} if start and self.clusters.begins_alone(cluster) else set())
+        gone.update(self.stopped_by_removal())
+        return [it for it in nodes if self.newest_name(it) == it and it not in gone and not self.final_stop(it)]
+
+    def stopped_by_removal(self) -> list[str]:
+        """Return the nodes that stopped because another node told them that they were removed, and that stay down."""
+        expelled = (it for node in self.files if (it := self.last("removed-still-running", node)))
+        return [it.node for it in expelled if not self.first("started", self.newest_name(it.node), it.at_us)]
+
+    def new_clusters(self, at_us: int = EVER) -> list[tuple[Sign, Sign]]:
+        """Return the first start and the last win of each cluster that began with one node, and runs at this time."""
+        found = []
+        for cluster in self.clusters.all:
+            start, nodes = cluster.first_start, self.clusters.nodes_in(cluster, at_us)
+            wins = [it for it in cluster.roles if it.name == "leads" and it.at_us <= at_us]
+            runs = any(not self.period("down", it, min(at_us, self.end_us)) for it in nodes)
+            if start and wins and runs and self.clusters.begins_alone(cluster):
+                found.append((start, wins[-1]))
+        return found
+
     def restored_alone(self, at_us: int = EVER) -> list[Sign]:
-        """Return those of the `lone_leaders` whose last start was from a restored snapshot."""
-        starts = {original_name(it.node): it for it in self.all("started", end_us=at_us)}  # A start can change the ID.
-        restored_us = {it.node: it.at_us for it in starts.values() if it.restored}
-        return [
-            it for it in (self.lone_leaders(at_us) if restored_us else ()) if it.at_us >= restored_us.get(it.node, EVER)
-        ]
+        """Return the last win in each of the `new_clusters` whose first node was restored from a snapshot."""
+        return [win for start, win in self.new_clusters(at_us) if start.restored]
+
+    def rival_of(self, node: str, at_us: int) -> Sign | None:
+        """Return the last win in one of the `new_clusters` that has left this node's cluster, or None."""
+        own = self.clusters.of(node, at_us)
+        return next((win for start, win in self.new_clusters(at_us) if own and start.at_us > own.start_us), None)
 
 
 def _between(signs: list[Sign], start_us: int, end_us: int) -> list[Sign]:

@@ -108,7 +108,9 @@ class Pane(Cells):
             # A terminal can copy the spaces after a backslash. Then the shell would run the first row alone.
             if all(cell_len(it) <= room and not it.endswith("\\") for it in rows):
                 return [(replace(piece, text=it),) for it in rows]
-            warning = tr("Don't copy the command from here. To copy it, run `raftlab diagnose` with the same files.")
+            warning = tr(
+                "This view breaks the command's lines. To copy the command, run `raftlab diagnose` with the same files."
+            )
             pieces = Piece(warning), *(Piece(it, piece.ink, piece.attributes) for it in rows)
             return [row for it in pieces for row in self.rows((it,), room)]
         # The later rows begin below the first word. A step's number, as in "1  n1 leads", doesn't count as a word.

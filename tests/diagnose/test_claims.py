@@ -490,7 +490,7 @@ def test_a_lost_majority_shows_the_last_stop_and_does_not_ask_about_a_logged_err
     (lost,) = (it for it in diagnosed(tmp_path / "logs").findings if it.kind == "majority-lost")
 
     assert lost.headline == "a and b were down, so the cluster of 3 nodes lost its majority. Later, c stopped too."
-    assert "c tries to restart. So its old process has probably ended." in [it.text for it in lost.steps]
+    assert "c tries to start. So it was probably not running before." in [it.text for it in lost.steps]
     assert [it.text for it in lost.do_first] == ["Find out why b and c stopped."]
 
 

@@ -269,7 +269,7 @@ def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
         ("full-35", "An alarm seems to be on. During an alarm, etcd refuses each `put`.", True),
         ("fullfixed-35", "The trouble seems to be over.", False),
         ("torn-35", "nobody can write: n1 and n2 are down.", True),
-        ("cid-35", "separate clusters, each with its own leader.", False),
+        ("cid-35", "2 separate clusters, each with its own data.", False),
         ("tls-35", "n1 seems to be the leader", False),
     ],
 )

@@ -40,7 +40,8 @@ def picture(timeline: Timeline) -> list[str]:
     times, ranges = periods(history, findings, timeline.end_us), down_ranges(history, timeline, findings)
     steps = {step.event: shown_at(step, history, timeline) for it in findings for step in it.steps}
     changes = changes_before(history, history.end_us, history.end_us)
-    ending = state_at_the_end(history).values()
+    ending = state_at_the_end(history).values() | {"cluster": None}
+    ending["sides"] = [it.nodes for it in ending["sides"]]
     rows = {
         "findings": [f"{it.kind} {'+'.join(it.nodes)} {second(it.from_us)}-{second(it.to_us)}" for it in findings],
         "periods": [f"{it.node} {it.kind}{it.term or ''} {second(it.from_us)}-{second(it.to_us)}" for it in times],

@@ -187,7 +187,7 @@ REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status
         ("short-databases", "`member/snap` away on n1 and n2.*nodes together", "Start n1 and n2"),
         ("stale-survivor", "gives an error or revision 0.*WAL can still have.*status DB.*restore DB", "restore FILE"),
         ("stale-survivor", "alone for 10 s once more. If there is still no revision", "two steps|nodes together"),
-        ("hanging-starts", "n2 and n3 began to start.*n3 tries to restart.*directories are empty", "are down"),
+        ("hanging-starts", "n2 and n3 began to start.*n3 tries to start.*directories are empty", "are down"),
         ("hanging-starts", "first: Check whether n2 and n3 hang", "or earlier. Too few|Start n2|Enough nodes ran"),
         ("rolled-back", "database can lack the last confirmed writes", "one at a time"),
         (
@@ -201,7 +201,7 @@ REBUILD = "copy each node's data.*start it alone.*one at a time.*snapshot status
         ("forced-behind", "When n1 started, its commit index was higher than n3", "perhaps n3 doesn't have"),
         ("forced-behind", "merge.txt.*old WAL of every node.*writes OLD_DIR.*hashkv", "before the restore. If"),
         ("rolled-back", "merge.txt.*writes in the old WALs", "version that you have restored"),
-        ("forced-after-crash", "Leader n2 probably crashed", "n3 replaced it"),
+        ("forced-after-crash", "n2 crashed or was killed", "n3 replaced it|n3 was the leader"),
         ("both-forced", "remove this flag.*snapshot restore DB", "restore FILE"),
         (
             "no-snapshots",
@@ -279,7 +279,7 @@ CRASH_LOOP = "0 ab voters 10 11 12; 1 a leads 2; 1 b follows a 2; 10 a reads-eof
         (ALONE, "Keep all data directories from before the restore of a and b", "Also found"),
         (ALONE.replace("0 ab restores", "0 a restores; 0 b starts 0"), "before the restore of a[.]", "Also found"),
         ("0 ab restores; 1 a is-foreign-to b; 1 b is-foreign-to a", "before the restore of a and b", "Also found"),
-        ("healthy; 15 c stops; 20 c restores; 21 ab is-foreign-to c", "the oldest one first", "Also found"),
+        ("healthy; 15 c stops; 20 c restores; 21 ab is-foreign-to c", "its oldest directory first", "Also found"),
         (f"{NO_DATABASE}; 30 bc fails wal: file not found", "error: `wal: file not found`", "`member/snap` away on"),
         (f"{DOWN}; 20 b fails error listing data dir: x", "b also failed to start.*Also repair b", "rebuild"),
         (DOWN, "If you can't get a majority of the voters running", "also failed"),

@@ -111,10 +111,10 @@ def test_a_link_that_works_again_needs_no_test(more: str, first: str, tmp_path: 
 @pytest.mark.parametrize(
     ("folder", "right", "wrong"),
     [
-        ("short-databases", "04:26:47  n2 tries to restart.", "or later  n2 stops."),
+        ("short-databases", "04:26:47  n2 tries to start.", "or later  n2 stops."),
         ("short-databases", "first: Copy the data directory of n2", "memory"),
         ("short-databases-repaired", "04:26:36  n2 is still running.", "memory"),
-        ("short-databases-repaired", "04:26:47  n2 tries to restart.", "memory"),
+        ("short-databases-repaired", "04:26:47  n2 tries to start.", "memory"),
     ],
 )
 def test_a_start_that_crashes_shows_that_the_old_process_has_ended_earlier(folder: str, right: str, wrong: str) -> None:

@@ -84,7 +84,7 @@ def test_no_action_only_says_to_skip_the_restore() -> None:
         ("new-databases-never-restored", "1b. If the cluster has a leader and a node's data is gone, remove"),
         ("no-databases", "Move this node's `member/snap` away, unless you have already done so"),
         ("two-damaged-wals", "Do this first: Rebuild the cluster"),
-        ("two-damaged-wals", "n1 tries to restart. So its old process has probably ended. Without n1"),
+        ("two-damaged-wals", "n1 tries to start. So it was probably not running before. Without n1"),
         ("../outages/nowals-35", "Keep all nodes stopped."),
         ("wrong-directory", "stop the nodes that you have started"),
     ],

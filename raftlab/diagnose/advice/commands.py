@@ -45,9 +45,9 @@ _PLACEHOLDERS: Final = {
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
     "OLD_DIR": tr(
         "OLD_DIR is a data directory that a node used before the repair, or its copy. "
-        "Give one directory of each node in the same command. "
-        "If a node has several old directories or copies, each one can have different writes. "
-        "In that case, repeat the command with each of them, the oldest one first."
+        "Give one directory for each node, with spaces between them. "
+        "Does a node have several old directories? They can have different writes. "
+        "So use its oldest directory first, and then repeat the command with each newer one."
     ),
     "OLD_WAL": tr("OLD_WAL is the earlier value of `--wal-dir`."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),

@@ -150,9 +150,11 @@ def _with_rebuild(known: Evidence, main: Finding, others: list[Finding]) -> Find
     # These two kinds restore a snapshot of a running node. So their advice can't help if the nodes are lost.
     offers = (it for it in (main, *others) if it.kind not in ("corrupt-alarm", "new-database"))
     is_offered = any(it.place_of("new-cluster") is not None for it in offers)
-    has_other_cause = not (is_about_majority or ending.down or ending.apart)  # A rebuild repairs no slow network.
+    has_other_cause = not (is_about_majority or ending.down or ending.sides)  # A rebuild repairs no slow network.
     have_untouched_data = {it.node for it in known.outcomes if it.fails_before_reading_data and not it.later_error}
     needs_only_starts = ending.too_many_down and have_untouched_data.issuperset(ending.down)
+    if ending.sides and is_shared:
+        return main  # The advice about the other cluster must stay visible, and that cluster can be the repair.
     if not is_lost or has_disks or has_other_cause or needs_only_starts or is_offered:
         return main
     values = {"two_versions": known.can_have_two_versions(), "was_restored": known.was_restored()}

@@ -18,6 +18,8 @@ def with_third_voter(known: Evidence, main: Finding) -> Finding:
     """If the ending warns that only 2 voters remain, advise to add a voter, unless the finding already does."""
     if not (known.describes_the_end(main) and known.shows_majority() and known.two_remain()) or main.adds_a_node:
         return main
+    if known.ending.sides:
+        return main  # The user must first choose one of the clusters.
     advice = known.system.advice.get("not-promoted" if known.lacks_promotion() else "two-voters", ())
     new = [filled(it, {"learner": known.learner()}) for it in advice]
     new = [it for it in new if it not in main.do_first]

@@ -37,10 +37,6 @@ _EARLY_ACTIONS: Final = 2
 def with_starts_for_a_majority(known: Evidence, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
     """If the cluster has no majority at the end, advise to start the voters that only need a start."""
     main, *rest = findings
-    if known.history.restored_alone() and known.ending.searching and not known.ending.cannot_commit:
-        # The restored node can commit, but the old cluster waits for its stopped nodes.
-        old = sorted(known.history.outside_of(known.ending.leader).intersection(known.down_without_trouble(findings)))
-        return (main.with_action(0, _start_of(old)), *rest) if old and main.kind != "majority-lost" else findings
     if not known.ending.cannot_commit or known.history.shutdown:
         return findings
     quick = _quick_repair(known, findings)

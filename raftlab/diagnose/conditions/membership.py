@@ -193,7 +193,10 @@ def no_file_shows_the_removal(case: Case) -> bool:
     """Check that no node lists the voters without this node, and that no file shows `--force-new-cluster`."""
     history = case.history
     lists = (history.voters(it, case.end_us + REPORT_DELAY) for it in history.files)
-    is_listed = all(case.node in voters for voters in lists if voters)
+    # A script can add the node again within a second. So the lists at the time of the removal count, too.
+    during = history.all("voters", ANY_NODE, case.start_us - REPORT_DELAY, case.end_us + MOMENT)
+    news = (it.members for it in during if not history.first("started", it.node, it.at_us - START_TIME, it.at_us))
+    is_listed = all(case.node in voters for voters in (*lists, *news) if voters)
     return is_listed and not history.first("forced-new-cluster", end_us=case.end_us)
 
 

@@ -170,8 +170,8 @@ def find_leader_of_the_others(case: Case) -> bool:
     leader = win.node if win else _leader_before_the_search(case, last)
     if leader is None or leader == case.node or not _keeps_leading(case, leader, win, last):
         return False
-    if any(it.node == leader for it in history.restored_alone(last.at_us)):
-        return False  # This node leads another cluster.
+    if win and history.clusters.differ(win, last):
+        return False
     # If a node's log file is missing, that node can have received the requests.
     needed = {leader} if case.has("lost_majority") else {leader, *case.voters}
     case.election.leader, case.general.log_is_missing = leader, not needed.issubset(history.files)
@@ -226,9 +226,11 @@ def _keeps_leading(case: Case, leader: str, win: Sign | None, last_try: Sign) ->
 
 
 def _was_paused_or_down(case: Case, leader: str, last_try: Sign) -> bool:
-    """Return whether the leader logs nothing until the node's last election, and then a sign of a pause or a start."""
+    """Return whether the leader restarts, or is silent until the node's last election and then shows a pause."""
     line = case.history.first("line", leader, case.start_us)
     names: Final = ("heartbeat-late", "flags", "restarted", "higher-term")
+    if case.history.first("started", leader, case.start_us, max(last_try.at_us, line.at_us if line else 0) + SLACK):
+        return True  # In Kubernetes, the leader's file can begin with this start.
     return line is not None and line.at_us > last_try.at_us and line.name in names
 
 

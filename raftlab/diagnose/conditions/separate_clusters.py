@@ -8,7 +8,7 @@ from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.counts import is_most_of_cluster
-from raftlab.diagnose.ending.splits import old_side_leader, rival_of
+from raftlab.diagnose.ending.splits import old_leader_beside, old_side_leader
 from raftlab.diagnose.history import ANY_NODE
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, START_TIME
@@ -19,8 +19,9 @@ def find_lone_leaders(case: Case) -> bool:
     history = case.history
     most = history.lone_leaders()
     # If one restored node still runs, the stopped ones matter too: each of them can have its own keys.
-    if running := history.restored_alone():
-        earlier = (history.restored_alone(it.at_us - 1) for it in history.all("down"))
+    if running := [it for it in history.restored_alone() if it in most]:
+        times_us = (it.at_us - 1 for it in history.all("down"))
+        earlier = ([it for it in history.restored_alone(at) if it in history.lone_leaders(at)] for at in times_us)
         most = max([most, *(it for it in earlier if running[0] in it)], key=len)
     leads = sorted(most, key=lambda it: it.position)
     if len(leads) < 2 or leads[0] not in case.signs:
@@ -196,7 +197,7 @@ def add_leaders_after_the_forced_start(case: Case) -> None:
         old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
         case.clusters.was_alone = bool(old) and all(never_answered(history, it) for it in old)
     if case.clusters.only_one and not _stops_at_once(case):
-        case.mark("rival", rival_of(history, case.node, case.start_us))
+        case.mark("rival", old_leader_beside(history, case.node, case.start_us))
     leads, stop = old_side_leader(history, case.node), history.period("down", case.node, history.end_us)
     if leads and stop and not stop.is_back and not history.first("down", leads.node, leads.at_us):
         case.mark("old_side", leads)

@@ -199,9 +199,7 @@ def add_the_remaining_nodes(case: Case) -> None:
     config = history.last("voters", case.node, end_us=case.start_us)
     case.election.needed, case.stops.learners = majority(len(case.voters)), list(config.learners) if config else []
     case.mark("removed", _recent_removal(case))
-    own = (it for it in history.all("own-cluster", end_us=case.start_us) if it.end_us >= case.end_us)
-    apart = (it for it in own if {*it.voters}.isdisjoint(case.nodes))
-    case.mark("rival", next(iter(history.restored_alone(case.start_us) or apart), None))
+    case.mark("rival", history.rival_of(case.node or case.nodes[0], case.start_us))
     searches = history.all("search", ANY_NODE, case.start_us, case.end_us)
     if case.first.unseen:  # The node can have ended long before, so an earlier search counts too.
         earlier = filter(None, (history.period("search", it, case.start_us) for it in case.voters))

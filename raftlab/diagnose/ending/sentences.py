@@ -6,8 +6,21 @@ from typing import Final
 
 from raftlab.language import tr
 
-SPLIT: Final = tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader.")
-APART: Final = tr("{?!is_split}{?!shutdown}{apart} still seems to lead a separate cluster.")
+SPLIT: Final = (
+    tr("{?shutdown}The files end with a shutdown. Before the shutdown, the nodes are in {count} separate clusters."),
+    tr("At the end of these files, the nodes are in {count} separate clusters, each with its own data."),
+)
+SIDE: Final = (
+    tr("{?has_too_few}The cluster of {nodes} can't accept writes: {down} <down:is|are> down."),
+    tr("{?has_too_few}The cluster of {nodes} can't accept writes: too few of its voters remain."),
+    tr("{?has_alarm}An alarm seems to be on in the cluster of {nodes}, so this cluster refuses each `put`."),
+    tr("{?is_alone}{leader} seems to lead a cluster in which it is the only voter."),
+    tr("{?silent}In the cluster of {nodes}, the last known leader is {leader}."),
+    tr("{leader} seems to lead the cluster of {nodes}."),
+    tr("{?is_lost}The cluster of {nodes} seems to have no leader."),
+    tr("raftlab can't tell whether the cluster of {nodes} has a leader."),
+)
+"""One of these sentences follows `SPLIT` for each cluster. `Side` explains their placeholders."""
 DOUBTFUL: Final = tr(
     "The last known leader is {doubtful_leader}. "
     "Some node IDs were mixed up, so raftlab can't tell whether {doubtful_leader} still has a majority at the end."
@@ -24,10 +37,6 @@ SENTENCES: Final = (
     tr(
         "{?too_many_down}{?all_blocked}At the end of these files, nobody can write: "
         "{down} <down:seems|seem> to wait for a file lock."
-    ),
-    tr(
-        "{?too_many_down}{?apart}At the end of these files, the old cluster can't accept writes: "
-        "{voters_down} <voters_down:is|are> down."
     ),
     tr("{?too_many_down}At the end of these files, nobody can write: {down} <down:is|are> down."),
     tr("{?too_many_down}{?starting}{?!shutdown}At the end of these files, nobody can write."),
@@ -58,7 +67,6 @@ SENTENCES: Final = (
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
-    SPLIT,
     DOUBTFUL,
     UNSURE,
     tr("{?no_leader}raftlab can't tell whether region {region} has a leader at the end."),
@@ -72,7 +80,6 @@ STARTING: Final = tr(
 )
 LAST_LEADER: Final = (
     tr("{?enough}{?changes}Before the shutdown, the last known leader is {leader}."),
-    tr("{?enough}{?apart}The last known leader of the old cluster is {leader}."),
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
     tr("{?enough}The last known leader is {leader}."),
 )

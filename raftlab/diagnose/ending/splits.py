@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import ELECTION_TIMEOUT, JUST_BEFORE
+from raftlab.diagnose.windows import ELECTION_TIMEOUT
 
 
 def no_longer_leads(history: ClusterHistory, win: Sign) -> bool:
@@ -44,7 +44,7 @@ def shared_term(history: ClusterHistory) -> SharedTerm | None:
     return None
 
 
-def rival_of(history: ClusterHistory, node: str, forced_us: int) -> Sign | None:
+def old_leader_beside(history: ClusterHistory, node: str, forced_us: int) -> Sign | None:
     """Return the old leader's last log line, if it still leads a while after `node` has forced a new cluster."""
     won = history.last("new-leader", end_us=forced_us)
     if not won or won.node == node or no_longer_leads(history, won):
@@ -67,37 +67,7 @@ def has_left(history: ClusterHistory, node: str) -> bool:
     forced = history.last("forced-new-cluster", node)
     if not forced or history.first("wiped", node, forced.at_us):
         return False
-    return bool(old_side_leader(history, node) or rival_of(history, node, forced.at_us))
-
-
-def has_rival(history: ClusterHistory, leader: str) -> bool:
-    """Return whether the files also show another cluster that still has a leader."""
-    forced = history.last("forced-new-cluster", leader)
-    if forced and rival_of(history, leader, forced.at_us):
-        return True
-    voters = history.voters(leader)
-    if not voters:
-        return False
-    leads = (history.last("leads", node) for node in history.files if node not in (leader, *voters))
-    foreign = (it for it in leads if it and _is_foreign(history, it, leader))
-    return any(not no_longer_leads(history, it) for it in foreign)
-
-
-def _is_foreign(history: ClusterHistory, win: Sign, leader: str) -> bool:
-    """Return whether the winner is in another cluster than `leader`.
-
-    A different cluster ID shows this. If `leader` was restored alone, a line of the winner near the end is enough.
-    """
-    start, late_us = history.last("started", leader), history.end_us - JUST_BEFORE
-    is_alone = start and start.restored and history.voters(leader) == [leader] and not history.shutdown
-    goes_on = start and is_alone and history.first("line", win.node, max(start.at_us + ELECTION_TIMEOUT, late_us))
-    return bool(goes_on or history.last("other-cluster", win.node, win.at_us))
-
-
-def stopped_by_removal(history: ClusterHistory) -> list[str]:
-    """Return the nodes that stopped because another node told them that they were removed, and that stay down."""
-    expelled = (it for node in history.files if (it := history.last("removed-still-running", node)))
-    return [it.node for it in expelled if not history.first("started", history.newest_name(it.node), it.at_us)]
+    return bool(old_side_leader(history, node) or old_leader_beside(history, node, forced.at_us))
 
 
 def down_when_forced_out(history: ClusterHistory) -> list[str]:

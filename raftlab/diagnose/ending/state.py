@@ -7,14 +7,21 @@ from typing import Any, Final
 from msgspec import Struct
 from msgspec.structs import asdict
 
+from raftlab.diagnose.clusters import SeenCluster
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.ending.splits import has_rival, no_longer_leads
+from raftlab.diagnose.ending.sides import (
+    Side,
+    can_trust_its_file,
+    has_lost_its_leader,
+    has_lost_its_role,
+    last_win,
+    sides_at_the_end,
+)
 from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
-from raftlab.diagnose.inference.own_clusters import leaders_apart
 from raftlab.diagnose.outcome import comeback, reconnections
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import ELECTION_TIME, REPORT_DELAY, SECOND, SLACK
+from raftlab.diagnose.windows import ELECTION_TIME, SECOND, SLACK
 
 _AT_THE_END: Final = 3 * SECOND
 """An error that nodes repeat all the time still goes on if they log it this shortly before the end of the files."""
@@ -23,15 +30,15 @@ _ELECTION_IS_LATE: Final = 5 * SECOND
 
 
 class Ending(Struct, frozen=True, kw_only=True):
-    """The state of the cluster at the end of the files.
+    """The state of the cluster at the end of the files. If several clusters run, this is the oldest one.
 
     Attributes:
-        leader: This node still leads. It is "" with `no_leader`, and also with `is_split`.
+        leader: This node still leads. It is "" with `no_leader`.
         no_leader: The files show no node that still leads.
         doubtful_leader: This node seems to lead, but two processes can have logged its lines.
         unreplaced: This leader is down, and no node starts an election.
-        is_split: There seem to be separate clusters, each with its own leader.
-        apart: These nodes have left the cluster, and still lead their own clusters.
+        cluster: This is the cluster of the last leader, if the files are from etcd.
+        sides: If several clusters seem to run, this list has each of them. Otherwise it is empty.
         shutdown: The files end with a shutdown.
         size: This is the number of voters.
         down: These nodes are down.
@@ -52,8 +59,8 @@ class Ending(Struct, frozen=True, kw_only=True):
     no_leader: bool
     doubtful_leader: str
     unreplaced: str
-    is_split: bool
-    apart: list[str]
+    cluster: SeenCluster | None
+    sides: list[Side]
     shutdown: bool
     size: int
     down: list[str]
@@ -68,6 +75,11 @@ class Ending(Struct, frozen=True, kw_only=True):
     too_many_down: bool
     all_restored: bool
     support: Support
+
+    @property
+    def is_split(self) -> bool:
+        """Return whether several clusters seem to have a leader."""
+        return sum(bool(it.leader) for it in self.sides) > 1
 
     @property
     def enough(self) -> bool:
@@ -88,13 +100,15 @@ class Ending(Struct, frozen=True, kw_only=True):
 
 def state_at_the_end(history: ClusterHistory) -> Ending:
     """Return the state of the cluster at the end of the files."""
-    win = _last_win(history)
+    win = last_win(history)
     voters = set(history.voters(win.node if win else ""))
     nodes = sorted({history.newest_name(it) for it in history.files} - history.gone())
     mix_up = _mix_up(history, nodes)
     unsure = _unsure_nodes(history, nodes)
     down = [it for it in _down_nodes(history, nodes, mix_up) if it not in unsure]
-    leader, doubtful_leader = (win if win and win.node not in unsure and _still_leads(history, win) else None), ""
+    sides = sides_at_the_end(history)
+    leads = win and (sides[0].leader if sides else _still_leads(history, win))
+    leader, doubtful_leader = (win if win and leads and win.node not in unsure else None), ""
     if leader and mix_up.hides_majority_of(leader.node):
         doubtful_leader, leader = leader.node, None
 
@@ -108,17 +122,16 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
     able_to_confirm = voters.difference(down, searching)
 
     # If the leader's own log file can't tell, searching nodes are the only news about it.
-    name = leader.node if leader and (_can_trust_its_file(history, leader.node) or not searching) else ""
-    is_split = len(history.lone_leaders()) > 1 or (leader is not None and has_rival(history, leader.node))
+    name = leader.node if leader and (can_trust_its_file(history, leader.node) or not searching) else ""
     restored = {it.node for it in history.all("started") if it.restored and _keeps_its_data(history, it)}
-    all_lost = nodes if not (down or is_split) and _all_have_lost_their_leader(history, nodes) else []
+    all_lost = nodes if not (down or sides) and _all_have_lost_their_leader(history, nodes) else []
     return Ending(
-        leader="" if is_split else name,
+        leader=name,
         no_leader=not name,
         doubtful_leader=doubtful_leader,
         unreplaced=unreplaced_leader(history),
-        is_split=is_split,
-        apart=leaders_apart(history),
+        cluster=history.clusters.of(win.node, win.at_us) if win else None,
+        sides=sides,
         shutdown=bool(history.shutdown),
         size=len(voters),
         down=down,
@@ -132,44 +145,14 @@ def state_at_the_end(history: ClusterHistory) -> Ending:
         cannot_commit=bool(voters) and not is_majority(able_to_confirm, voters),
         too_many_down=bool(voters) and not is_majority(running, voters),
         all_restored=bool(voters) and voters <= restored,
-        support=support_of(history, leader, voters, able_to_confirm) if leader and not is_split else Support(),
+        support=support_of(history, leader, voters, able_to_confirm) if leader else Support(),
     )
-
-
-def _can_trust_its_file(history: ClusterHistory, node: str) -> bool:
-    """Return whether the node has a log file, and doesn't refuse connections long after the end of this file."""
-    if node not in history.files:
-        return False
-    errors = history.about("unreachable", node, history.last_us[node] + REPORT_DELAY)
-    return not (errors and "refused" in errors[-1].logged.error)
 
 
 def _keeps_its_data(history: ClusterHistory, start: Sign) -> bool:
     """Return whether the node has a snapshot at each later start, and finds no damaged file."""
     has_snapshots = all(it.applied for it in history.all("started", start.node, start.at_us))
     return has_snapshots and not history.first("damaged-files", start.node, start.at_us)
-
-
-def _last_win(history: ClusterHistory) -> Sign | None:
-    """Return the last win. If the winner has left its own cluster since then, return the win of its new leader."""
-    win = history.last("new-leader")
-    if win and no_longer_leads(history, win) and (alone := history.restored_alone()):
-        return history.last("new-leader", alone[0].node)  # The old cluster has stopped, but the restored one runs.
-    if win and (old := _leader_beside(history, win)):
-        return old
-    follows = win and history.last("follows", win.node, win.at_us)
-    if not (win and follows and history.first("other-cluster", ANY_NODE, win.at_us, follows.at_us)):
-        return win
-    return next((it for it in history.all("new-leader", follows.peer) if it.term == follows.term), win)
-
-
-def _leader_beside(history: ClusterHistory, win: Sign) -> Sign | None:
-    """Return the win of another cluster's leader, if the winner began alone, and only that leader still leads."""
-    step_down = history.first("lost-majority", win.node, win.at_us)
-    if not step_down or history.voters(win.node, win.at_us) != [win.node]:
-        return None
-    old = next((it for it in reversed(history.all("new-leader")) if it.node not in history.voters(win.node)), None)
-    return old if old and history.first("line", old.node, step_down.at_us) and _still_leads(history, old) else None
 
 
 class _MixUp(Struct, frozen=True):
@@ -240,15 +223,7 @@ def _reach_too_few(searches: list[Sign], voters: set[str], running: set[str], un
 
 def _still_leads(history: ClusterHistory, win: Sign) -> bool:
     """Return whether no later line shows that the winner of an election has stopped leading."""
-    return not any(check(history, win) for check in (_has_lost_its_role, _is_from_before_a_restore, _has_left_its_term))
-
-
-def _has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
-    """Return whether the leader later stops or steps down. With whole seconds, a later line can have the same time."""
-    if no_longer_leads(history, leader):
-        return True
-    reasons = (history.last(it, leader.node) for it in ("lost-majority", "higher-term"))
-    return any(it and it.position > leader.position for it in reasons)
+    return not any(check(history, win) for check in (has_lost_its_role, _is_from_before_a_restore, _has_left_its_term))
 
 
 def _is_from_before_a_restore(history: ClusterHistory, leader: Sign) -> bool:
@@ -265,20 +240,13 @@ def _has_left_its_term(history: ClusterHistory, leader: Sign) -> bool:
 
 def _all_have_lost_their_leader(history: ClusterHistory, nodes: list[str]) -> bool:
     """Return whether there are several etcd nodes, and each of them has lost its leader."""
-    return history.is_etcd and len(nodes) > 1 and all(_has_lost_its_leader(history, it) for it in nodes)
-
-
-def _has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
-    """Return whether the node's last news about a leader is that it has lost this leader."""
-    news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election", "follower"))
-    last = max(filter(None, news), key=lambda it: it.position, default=None)
-    return last is not None and (_has_lost_its_role(history, last) if last.name == "leads" else last.name != "follows")
+    return history.is_etcd and len(nodes) > 1 and all(has_lost_its_leader(history, it) for it in nodes)
 
 
 def _has_just_lost_its_leader(history: ClusterHistory, node: str, leader: Sign | None) -> bool:
     """Return whether an etcd node has no leader, and its log file goes on until the end, and beyond the last win."""
     since_us = max(history.end_us - ELECTION_TIME, leader.at_us + SLACK if leader else 0)
-    return history.is_etcd and bool(history.first("line", node, since_us)) and _has_lost_its_leader(history, node)
+    return history.is_etcd and bool(history.first("line", node, since_us)) and has_lost_its_leader(history, node)
 
 
 def _failed_searches(history: ClusterHistory, nodes: list[str]) -> list[Sign]:

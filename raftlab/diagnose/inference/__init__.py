@@ -16,7 +16,7 @@ from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.inference.elections import new_leaders, searches
 from raftlab.diagnose.inference.node_names import with_lasting_names
 from raftlab.diagnose.inference.own_clusters import is_beside_the_old_cluster, is_in_own_cluster, own_clusters
-from raftlab.diagnose.inference.planned_ends import final_shutdown, without_effects_of_removals
+from raftlab.diagnose.inference.planned_ends import final_shutdown, misses_a_cluster, without_effects_of_removals
 from raftlab.diagnose.inference.stops import downs, peer_is_down
 from raftlab.diagnose.inference.wipes import wipes, wipes_with_new_id
 from raftlab.diagnose.signs import Sign
@@ -27,7 +27,13 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
     """Return a history with these signs and the inferred ones. This can change the nodes' names in `signs`."""
     signs = with_lasting_names(timeline, _in_order(without_effects_of_removals(signs) + wipes(signs)))
     signs = _in_order(signs + wipes_with_new_id(signs))
-    history = ClusterHistory(timeline, signs, final_shutdown(signs), simulated=simulated)
+    history = _with_inferred_signs(ClusterHistory(timeline, signs, final_shutdown(signs), simulated=simulated))
+    if misses_a_cluster(history):
+        return _with_inferred_signs(ClusterHistory(timeline, signs, None, simulated=simulated))
+    return history
+
+
+def _with_inferred_signs(history: ClusterHistory) -> ClusterHistory:
     own = defaultdict(list)
     for sign in history.before_the_shutdown():
         own[sign.node].append(sign)
@@ -35,7 +41,7 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
     history.hide("voters", lambda it: is_in_own_cluster(history, it))
     history.add(new_leaders(history))
     # A simulated node can crash before it has done anything else.
-    early = sorted({it.node for it in history.all("ended")}.difference(history.files)) if simulated else []
+    early = sorted({it.node for it in history.all("ended")}.difference(history.files)) if history.simulated else []
     history.add([it for node in (*history.files, *early) for it in downs(history, node, own[node])])
     history.add([it for node in history.files for it in searches(own[node])])
     for name in ("lost-majority", "no-space", "search", "unreachable"):  # The finding about the own cluster names them.

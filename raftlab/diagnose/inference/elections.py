@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from raftlab.diagnose.history import UNNAMED, ClusterHistory
+from raftlab.diagnose.history import ANY_NODE, UNNAMED, ClusterHistory
 from raftlab.diagnose.inference.own_clusters import is_in_own_cluster
 from raftlab.diagnose.signs import Sign
 
@@ -20,12 +20,8 @@ def new_leaders(history: ClusterHistory) -> list[Sign]:
         has_own_line = (sign.peer, sign.term) in elected
         if sign.name == "follows" and (has_own_line or (before and _is_known(history, sign, before))):
             continue
-        # A node that was restored alone is in another cluster. So it replaces no leader, and no leader replaces it.
-        apart = {it.node for it in history.restored_alone(sign.at_us)}
-        old = next((it.node for it in reversed(found) if not (it.node in apart and it.peer == "")), "")
-        old = old if found else _leader_before(history, sign)
-        replaced = "" if sign.peer in apart or _has_left_out(history, old, sign) else old
-        found.append(replace(sign, name="new-leader", node=sign.peer, peer=replaced))
+        old = _replaced_leader(history, found, sign) if found else _leader_before(history, sign)
+        found.append(replace(sign, name="new-leader", node=sign.peer, peer=old))
     return found
 
 
@@ -41,10 +37,11 @@ def _is_known(history: ClusterHistory, follows: Sign, last_win: Sign) -> bool:
     return not (vote and (vote.peer, vote.term) == (follows.peer, follows.term))
 
 
-def _has_left_out(history: ClusterHistory, old: str, new: Sign) -> bool:
-    """Return whether `old` forced a cluster without the new leader. A leader of another cluster replaces nobody."""
-    forced = history.first("forced-new-cluster", old, end_us=new.at_us)
-    return bool(old and forced) and new.peer not in (old, *history.voters(old, new.at_us))
+def _replaced_leader(history: ClusterHistory, wins: list[Sign], new: Sign) -> str:
+    """Return the previous leader of the same cluster, or "" if `--force-new-cluster` can have removed this leader."""
+    old = next((it for it in reversed(wins) if not history.clusters.differ(it, new)), None)
+    is_cut_short = old and old is not wins[-1] and history.first("forced-new-cluster", ANY_NODE, old.at_us, new.at_us)
+    return old.node if old and not is_cut_short else ""
 
 
 def _leader_before(history: ClusterHistory, first: Sign) -> str:

@@ -42,16 +42,6 @@ def is_beside_the_old_cluster(history: ClusterHistory, sign: Sign) -> bool:
     return is_in_own_cluster(history, sign) and not all(map(history.final_stop, history.outside_of(sign.node)))
 
 
-def leaders_apart(history: ClusterHistory) -> list[str]:
-    """Return the nodes that still seem to lead an own cluster at the end of the files."""
-    found = []
-    for period in history.all("own-cluster"):
-        win = next(it for it in reversed(history.all("leads", start_us=period.at_us)) if it.node in period.voters)
-        has_ended = any(history.first(it, win.node, win.at_us) for it in ("down", "lost-majority", "search"))
-        found += [win.node] if _includes(period, win) and not has_ended else []
-    return sorted(found)
-
-
 def _is_wiped_after(history: ClusterHistory, join: Sign) -> bool:
     """Return whether the node later starts without data. Then it can be in any cluster."""
     return any(it.has_no_data for it in history.all("started", join.node, join.at_us + SLACK))

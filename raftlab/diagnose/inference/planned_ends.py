@@ -7,6 +7,7 @@ from operator import attrgetter
 from typing import Final
 
 from raftlab.core.model import is_etcd_id
+from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, SECOND
 
@@ -67,9 +68,12 @@ def final_shutdown(signs: list[Sign]) -> Sign | None:
             break
         together.append(earlier)
     others = last_us.keys() - {it.node for it in together}
-    if not together or any(last_us[node] >= together[-1].at_us for node in others):
-        return None
-    # A node of another cluster doesn't notice the stops. So its silence doesn't show that it has ended.
-    voters = {it.node: it.members for it in signs if it.name == "voters"}
-    restored = (node for node in others if node in last and last[node].restored)
-    return None if any(voters.get(node) == {node} for node in restored) else together[-1]
+    return together[-1] if together and all(last_us[node] < together[-1].at_us for node in others) else None
+
+
+def misses_a_cluster(history: ClusterHistory) -> bool:
+    """Return whether another cluster can still run after the shutdown. Its nodes don't notice these stops."""
+    signals = [it for it in history.signs if it.name == "signal" and it.at_us >= history.end_us]
+    stopped = {history.clusters.of(it.node) for it in signals}
+    running = (it for it in history.clusters.all if history.running_in(it))
+    return bool(history.shutdown) and None not in stopped and not stopped.issuperset(running)

@@ -106,7 +106,7 @@ signs:
   http-proxy: ['^(?!fatal: )…(?P<error>proxyconnect tcp: [^()"]*[^()" ])']
   dns: ['lookup (?=_etcd-server(-ssl)?(?P<srv>[\w.-]+)|){host}( on \S+)?: (dial (udp|tcp) (?P<dns_server>\S+:53): connect: (network is unreachable|no route))?', '(failed resolving|could not resolve) host {host}', 'failed to resolve']
   discovery: ['discovery (server|service|token)(…error: {error…})?']
-  version-too-old: ['current version: {version} is lower than determined cluster version: {needed_version}']
+  version-too-old: ['current version: {version} is lower than determined cluster version: {needed_version}', 'current-server-version: {version}, determined-cluster-version: {needed_version}']
   version-skew: ['invalid downgrade|cannot be downgraded|is not compatible; too|version incompatib|disallowed custom content|illegal v2store|incompatible with current running']
   unknown-peer-removal: ['unexpected removal of unknown']
   fatal: ['^fatal: (discovery failed \(error: )?{error…}']
@@ -394,7 +394,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. Did a node lose its data and then become the leader? In that case, the last writes in the other WALs can come from this leader. To recognize them, also run the command for this node alone."
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a node lost its data and then became the leader, the other WALs can end with this leader's writes. The writes from before the loss come earlier. To see only this leader's writes, give the command only its directory."
           reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, run the command once for each directory. Keep `--last`, because `--after` can skip writes here. Save the commands in `writes.sh`. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
@@ -1163,10 +1163,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
     - text: "{?cannot_commit}{?!is_second_voter}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
-      reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
+      reason: "If {node} was added with this address, also use the address in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
-      reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`."
-    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. You find the steps below, in the finding about the lost majority."
+      reason: "If {node} was added with this address, also use the address in `--initial-advertise-peer-urls` and `--listen-peer-urls`."
+    - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. For this, go to the steps under “Also found” now."
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls
       text: "{?enough}List the nodes with the command below. Copy all names and peer URLs to {node}'s `--initial-cluster`. Put only {node}'s own URL into `--initial-advertise-peer-urls`."

@@ -1012,7 +1012,7 @@ all-ended:
     - "The first node stopped at {time} or earlier."
   steps:
     first: &seen-to-end "{observer} loses its connection to {node}."
-    new_start: "{node} tries to restart. So its old process has probably ended."
+    new_start: "{node} tries to start. So it was probably not running before."
     back: "{node} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
     alive: "{?unseen}{alive} is still running."
@@ -1046,12 +1046,12 @@ majority-lost:
     - "From about {time} on, nobody can write."
   steps:
     slow_stop: "{node} got a signal at {signal.time}, but stops only now. Without {down_first}, too few nodes are running."
-    first: ["{?first.is_new_start}{node} tries to restart. So its old process has probably ended. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
-    stop: ["{?stop.is_new_start}{stop} tries to restart. So its old process has probably ended.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
+    first: ["{?first.is_new_start}{node} tries to start. So it was probably not running before. Without {down_first}, too few nodes are running.", "{?first.unseen}{node} stopped at this time or earlier. Without {down_first}, too few nodes are running.", "{?first.is_signal}{node} gets a signal, and starts to shut down. Without {down_first}, too few nodes are running.", "{?first.is_crash}{first.observer} loses contact with {node}, which has probably crashed. Without {down_first}, too few nodes are running.", "{?first.is_crash}{node} crashes. Without {down_first}, too few nodes are running.", "{node} stops. Without {down_first}, too few nodes are running."]
+    stop: ["{?stop.is_new_start}{stop} tries to start. So it was probably not running before.", "{?stop.unseen}{stop} stopped at this time or earlier.", *begins, &lost "{?stop.seen}{?stop.is_crash}{stop.observer} loses contact with {stop}, which has probably crashed.", &crashes "{?stop.seen}{?stop.is_crash}{stop} crashes.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: ["{?runs_again}{alone} is running again, but finds no majority.", "{alone} finds no majority."]
     back: ["{unblocked} is no longer blocked, and loads its data.", &seems-to-run "{?back.is_no_start}{back} seems to be running.", "{back} restarts."]
-    last_node: &last-stop ["{?last_node.is_new_start}{last_node} tries to restart. So its old process has probably ended.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
+    last_node: &last-stop ["{?last_node.is_new_start}{last_node} tries to start. So it was probably not running before.", "{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} gets a signal, and starts to shut down.", "{?last_node.is_crash}{last_node.observer} loses contact with {last_node}, which has probably crashed.", "{?last_node.is_crash}{last_node} crashes.", "{last_node} stops."]
 needed-voter-removed:
   only_restart: back
   traits: [stops-writes, removal, explained]
@@ -1772,7 +1772,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   headline:
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
-  effect: *refuse
+  effect: "New connections with this certificate fail. Connections that are already open can still work."
   steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "Up to this time, the files show this problem at least {times}."}
 connection-rejected:
   merges_into: connections-rejected

@@ -89,9 +89,7 @@ class DataFacts:
     @property
     def can_be_split(self) -> bool:
         """Separate clusters can run at the end of the files. A healthy leader can be silent for a long time."""
-        history, ending = self._history, self._known.ending
-        others = (history.outside_of(it.node) for it in history.restored_alone() if not ending.shutdown)
-        return ending.is_split or any(it.difference(ending.down, history.gone()) for it in others)
+        return bool(self._known.ending.sides) and not self._history.shutdown
 
     @property
     def two_versions(self) -> bool:

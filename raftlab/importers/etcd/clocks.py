@@ -11,7 +11,7 @@ from raftlab.importers.etcd.pairing import arrived_key, group_by_key, sent_key
 from raftlab.importers.etcd.wire.joining import wire_key
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Container, Iterator, Sequence
 
     from raftlab.importers.etcd.pairing import ByKey
     from raftlab.importers.fact import Fact, Stream
@@ -21,11 +21,11 @@ _CONNECTION: Final = re.compile(r"peer became (?:in)?active|failed to read \w+ o
 _BROKEN: Final = re.compile("unexpected EOF|connection reset")
 
 
-def correct_times(streams: Sequence[Stream]) -> Corrections:
-    """Correct the times of all facts, and return the corrections."""
+def correct_times(streams: Sequence[Stream], apart: Container[tuple[int, int]] = ()) -> Corrections:
+    """Correct the times of all facts, and return the corrections. `apart` has the files of different clusters."""
     logs = [Log(it.node, it.facts) for it in streams if it.clock == it.node]
     has_several_clocks = len({stream.clock for stream in streams}) > 1
-    corrections = undo_jumps(logs, list(_links(streams)) if has_several_clocks else [])
+    corrections = undo_jumps(logs, list(_links(streams, apart)) if has_several_clocks else [])
     for log in logs:  # A jump back that `undo_jumps` couldn't measure is still there. But time must never go back.
         shift_us = 0
         for before, line in pairwise(log.lines):
@@ -56,7 +56,7 @@ def _time_crashes(own: Stream, streams: Sequence[Stream]) -> None:
             own.end_us = max(own.end_us, at_us)
 
 
-def _links(streams: Sequence[Stream]) -> Iterator[Link]:
+def _links(streams: Sequence[Stream], apart: Container[tuple[int, int]]) -> Iterator[Link]:
     """Yield the causes and effects that we can match without looking at their times."""
     stream_of = {fact: stream for stream in streams for fact in stream.facts}
     facts = list(stream_of)
@@ -64,7 +64,7 @@ def _links(streams: Sequence[Stream]) -> Iterator[Link]:
     pairs = *_logged(sendings, arrivals), *_elected(facts), *_captured(stream_of, sendings, arrivals), *_polled(facts)
     for cause, effect in pairs:
         there, here = stream_of[cause], stream_of[effect]
-        if there.clock is not None and here.clock is not None:
+        if there.clock is not None and here.clock is not None and (cause.source, effect.source) not in apart:
             yield Link(there.clock, here.clock, cause, effect, max(there.resolution_us, here.resolution_us))
 
 

@@ -1,7 +1,7 @@
 """Find the names of the nodes in all files. A node's key in the trace is its name, or else its id."""
 
 import re
-from itertools import count
+from itertools import count, permutations
 from typing import Final
 
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
@@ -10,6 +10,8 @@ from raftlab.importers.fact import Stream
 
 DEFAULT_ID: Final = "8e9e05c52164694d"
 """An etcd node has this id if it was started or restored with the default peer URL and token."""
+ANOTHER: Final = "another"
+"""A file counts as part of this cluster if it shows that nodes of two clusters talk to each other."""
 
 _UNMATCHED: Final = re.compile(r"no match found for existing member \((\w+),")
 _LISTED: Final = re.compile(r"ID:(\w+) RaftAttributes:\{[^{}]*\} Attributes:\{Name:(\S*) ")
@@ -40,6 +42,16 @@ class Names:
         """Record that a file belongs to the cluster with this id."""
         if cluster and cluster != "0" and file not in self.clusters.setdefault(cluster, []):
             self.clusters[cluster].append(file)
+
+    def files_apart(self, files: list[str]) -> set[tuple[int, int]]:
+        """Return the numbers of each two files that name cluster ids, but have no id in common.
+
+        A node that starts without data can get its old id, and win the same term again in a new cluster.
+        So the lines of such files can seem to be cause and effect.
+        """
+        ids = [{it for it, inside in self.clusters.items() if file in inside} - {ANOTHER} for file in files]
+        known = [(number, it) for number, it in enumerate(ids) if it]
+        return {(one, other) for (one, own), (other, others) in permutations(known, 2) if own.isdisjoint(others)}
 
     def mention_cluster(self, file: str, cluster: str) -> None:
         """Record a cluster id that counts only if the file shows no start."""

@@ -28,7 +28,7 @@ from raftlab.importers.etcd.messages import FROM_LEADER, PRE_VOTES, VOTES
 from raftlab.importers.fact import Fact
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Callable, Collection, Iterable, Sequence
 
 _CLOCK_ERROR_US: Final = 50_000
 """A sending can seem to come this much later than its arrival, because the nodes' clocks differ a little."""
@@ -86,6 +86,14 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
             _link_ignored(fact, asked.get((VoteDecision(*fact.args).candidate, fact.node), ()))
     _order_repairs(streams)
     return leaders
+
+
+def unpair(streams: Sequence[Sequence[Fact]], apart: Collection[tuple[int, int]]) -> None:
+    """Remove the links between the facts of different clusters. `apart` has the numbers of their files."""
+    for fact in (it for stream in streams for it in stream if it.needs) if apart else ():
+        fact.needs = tuple(it for it in fact.needs if (it.source, fact.source) not in apart)
+        if (sending := fact.sending) and (sending.source, fact.source) in apart:
+            sending.arrival = fact.sending = None
 
 
 def _order_repairs(streams: Sequence[Sequence[Fact]]) -> None:

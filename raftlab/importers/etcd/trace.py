@@ -8,7 +8,7 @@ from raftlab.importers.etcd import processes, replication, roles, votes
 from raftlab.importers.etcd.clocks import correct_times
 from raftlab.importers.etcd.cluster import NO_STATE, REPEATS, Builder
 from raftlab.importers.etcd.line_values import OBSERVED
-from raftlab.importers.etcd.pairing import pair
+from raftlab.importers.etcd.pairing import pair, unpair
 from raftlab.importers.etcd.status import events as etcd_status
 from raftlab.importers.etcd.wal import events as etcd_wal
 from raftlab.importers.etcd.wal import placing
@@ -84,12 +84,14 @@ _MINUTE_US: Final = 60_000_000
 def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
     """Return one trace from the facts of all files. Raise TraceError if no file has anything about Raft."""
     joining.settle_names(streams, names)
-    corrections = correct_times(streams)
+    apart = names.files_apart([it.file for it in reports])
+    corrections = correct_times(streams, apart)
     ordered = [boot_first(stream.facts) for stream in streams if stream.clock is not None]
     wals = placing.wals_of(streams, reports)
     logged = placing.logged(ordered)
     timed = placing.place(ordered, wals)
     leaders = pair(ordered)
+    unpair(ordered, apart)
     joining.join(ordered)
     builder = Builder(names, leaders, reports)
     builder.first_leaders = roles.first_leaders(ordered)

@@ -13,6 +13,7 @@ from raftlab.core.etcd_flags import SHARED
 from raftlab.importers.clock_jumps import JUMP_US
 from raftlab.importers.etcd.log.dates import Yearless, times_us
 from raftlab.importers.etcd.log.envelopes import Key
+from raftlab.importers.etcd.names import ANOTHER
 from raftlab.importers.etcd.rotation import NO_OWNER
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.stamps import micros
@@ -75,7 +76,7 @@ class FileFacts:
             self.dated_us.append((line, at_us))
         if form == "note" and "cluster ID mismatch" in args[0]:
             # This warning means that nodes of two clusters talk to each other. So accept the files of both clusters.
-            self.names.set_cluster(self.report.file, "another")
+            self.names.set_cluster(self.report.file, ANOTHER)
             self.meets_other_cluster = True
         fact = Fact(self.number, line, at_us, stamp, node, form, args, cluster_token=cluster_token)
         exact_stamps = dict(self.exact_stamps) if is_coarse else None

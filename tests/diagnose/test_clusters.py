@@ -1,0 +1,55 @@
+"""Files that show several clusters. `random_outages.py` made the folders in "random-outages" on a real etcd."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from raftlab.diagnose.answer import history_of
+from raftlab.session.opening import open_traces
+from tests.diagnose.random_outages import mistakes
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+
+RANDOM = OUTAGES.parent / "random-outages"
+
+
+@pytest.mark.parametrize("folder", sorted(RANDOM.iterdir()), ids=lambda it: it.name)
+def test_the_answer_agrees_with_what_the_nodes_said_at_the_end(folder: Path) -> None:
+    assert mistakes(folder) == []
+
+
+@pytest.mark.parametrize(
+    ("folder", "clusters"),
+    [
+        ("random-outages/quick-replacement", [["n1", "n2", "n3"]]),
+        ("random-outages/alarm-then-restore", [[], ["n1", "n2", "n3"]]),
+        ("random-outages/restored-then-restart", [["n1", "n2"], ["n3"]]),
+        ("random-outages/forced-beside-restored", [["n3"], ["n2"], ["n1"]]),
+        ("during-repairs/own-cluster-of-three", [["n1", "n2"], ["n3", "n4", "n5"]]),
+        ("during-repairs/alone-then-old-data", [["n1", "n2", "n3"], ["n3+"]]),
+        ("restarts/forced-node-down", [["n1", "n3"], ["n2"]]),
+    ],
+)
+def test_each_node_ends_in_the_cluster_of_its_data(folder: str, clusters: list[list[str]]) -> None:
+    history = history_of(open_traces(list(map(str, (OUTAGES.parent / folder).glob("*.gz")))).timeline)
+
+    assert [history.clusters.nodes_in(it) for it in history.clusters.all] == clusters
+
+
+@pytest.mark.parametrize(
+    ("folder", "right", "wrong"),
+    [
+        ("alarm-then-restore", "can still have the alarm", "An alarm seems to be on"),
+        ("leader-alone-others-full", "An alarm seems to be on in the cluster of n1 and n3", "can still have"),
+        ("alone-others-stop", "n1 had formed a separate cluster", "nobody could write"),
+        ("only-new-cluster-stops", "can't tell whether n1 and n2 still run", "end with a shutdown"),
+        ("forced-beside-restored", "n2 seems to lead a cluster", "seems to have no leader"),
+    ],
+)
+def test_a_sentence_about_one_cluster_does_not_speak_for_the_other(folder: str, right: str, wrong: str) -> None:
+    text = as_text(diagnosed(*sorted((RANDOM / folder).glob("*.gz"))), 900)
+
+    assert right in text
+    assert wrong not in text
