@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from msgspec.structs import replace
 
 from raftlab.cli.progress import command
 from raftlab.core.errors import CommandError, LessonError
@@ -298,3 +299,15 @@ def test_a_finished_exam_says_how_good_the_result_is(right: int, answered: int, 
     tries = {step.id: FirstTry("1", number < right) for number, step in enumerate(lesson.exam[:answered])}
 
     assert result_sheet(lesson, LessonRecord(first_tries=tries)).reason.startswith(start)
+
+
+@pytest.mark.parametrize(
+    ("right", "words"),
+    [(16, "That is very good."), (15, "That is good."), (12, "That is good."), (11, "A good result")],
+)
+def test_exactly_80_percent_are_very_good_and_exactly_60_percent_are_good(right: int, words: str) -> None:
+    lesson = opened("final-exam")[0]
+    lesson = replace(lesson, steps=tuple(lesson.exam[:20]))
+    record = LessonRecord(first_tries={it.id: FirstTry("a", place < right) for place, it in enumerate(lesson.exam)})
+
+    assert result_sheet(lesson, record).reason.startswith(words)

@@ -7,6 +7,7 @@ import pytest
 from raftlab.core.commands import Crash, Heal, Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED
+from raftlab.session.lesson.controls import LessonControls
 from raftlab.session.lesson.play import LessonPlay
 from raftlab.tutor import Progress
 from raftlab.tutor.progress import StepRecord
@@ -637,3 +638,24 @@ def test_how_a_lesson_stands_after_each_action_of_the_learner(begin: str) -> Non
     actions = [line.partition(":")[0] for line in PLAYS[begin].strip().splitlines()]
 
     assert [f"{action}: {does(it, action)}" for action in actions] == PLAYS[begin].strip().splitlines()
+
+
+def test_a_task_skips_a_hint_only_until_the_verdict() -> None:
+    it = play(
+        at="stop-it", structure=STRUCTURE.replace("    hints: 1\n", "    hints: 1\n    skip-hints: [len(up) < 3]\n")
+    )
+    assert it.hints_left == 0  # The previous step has crashed a node.
+
+    it.do(Crash(it.session.state().leader().name))
+
+    assert it.verdict is not None
+    assert it.hint() == "crash one more"
+
+
+def test_a_hint_after_the_right_answer_costs_no_point() -> None:
+    it = play(at="quorum")
+    it.answer("2")
+
+    assert it.hint() == "more than half"
+    assert it.credit == 3
+    assert LessonControls(it, lambda: None).hints == []
