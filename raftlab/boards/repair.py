@@ -72,9 +72,8 @@ class Repair(Board, frozen=True):
             *([(Box(tr("× = deleted"), "muted"),)] if has_lost else []),
         )
         if self.sent == 0:
-            sentence = tr("You lead. Your heartbeat has asked about entry {index}.", index=index)
-            if index > 1:
-                reason = tr("If you send entry {index} next, you check entry {before}.", index=index, before=index - 1)
+            sentence = tr("You lead. Your heartbeat has checked entry {index}.", index=index)
+            reason = tr("The follower has refused your heartbeat.") if self.refused else ""
         elif self.sent == 1:
             sentence = tr("You send entry 1. It needs no check.")
         else:

@@ -507,7 +507,7 @@ def test_a_lost_election_also_shows_the_votes_for_the_candidate() -> None:
         ("log-replication", 12, "1 n", ["t retry"]),
         ("cost", 12, "", ["┃ at 30 ms"]),
         ("log-replication", 6, "2 enter", ["The right move is to check entry 3."]),
-        ("log-replication", 12, "", ["If you send entry 7 next, you check entry 6."]),
+        ("log-replication", 12, "", ["The follower has refused your heartbeat."]),
         ("joint-consensus", 11, "", [CROWN]),
         ("reads", 4, "2 enter n", ["Bob gets x="]),
     ],
