@@ -8,6 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core.commands import (
+    AnyCommand,
     ChangeMembers,
     Crash,
     Heal,
@@ -1003,3 +1004,17 @@ def test_a_near_miss_gets_its_own_explanation(lesson: str, step: str, commands: 
 
     assert show.play.verdict is not None
     assert (show.play.verdict.right, show.play.verdict.name) == (False, mistake)
+
+
+@pytest.mark.parametrize("commands", [(Crash("n1"), Restart("n1"), Heal()), (Crash("n1"), Heal(), Restart("n1"))])
+def test_a_useless_restart_of_the_disturbing_node_runs_on_to_its_verdict(commands: tuple[AnyCommand, ...]) -> None:
+    show = LessonShow(LessonPlay(*open_lesson("a-real-outage"), Progress(), "exam-operator"))
+
+    for command in commands:
+        show.do(command)
+        sentences = told(show)
+
+    assert show.play.verdict is not None
+    assert show.play.verdict.name == "stepped-down"
+    # The caption names no term, because n1 can start another election while its answer is on the way.
+    assert "n1 answers n3 with a higher term, so n3 steps down." in sentences

@@ -130,8 +130,8 @@ def _draft(beat: StepDown, *, is_answer: bool) -> Draft:
         )
     if beat.is_about("down.seen"):
         return _without_cause(name)
-    if is_answer:
-        text = tr("{sender} answers {name} with the higher term {term}, so {name} steps down.")
+    if is_answer:  # We name no term, because the sender's term can rise while its answer is on the way.
+        text = tr("{sender} answers {name} with a higher term, so {name} steps down.")
     elif beat.sender:
         text = tr("{name} sees term {term} in {sender}'s message and steps down.")
     else:
