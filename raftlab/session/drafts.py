@@ -82,8 +82,8 @@ class Membership:
             del self.places[name]  # This node existed only in the plan, so forget it.
 
     def move(self, name: str) -> None:
-        """Move a node one column to the right. But move a current learner left: it usually becomes a voter."""
-        self.put(name, (self.places[name] + (-1 if name in self._now.learners else 1)) % len(self.COLUMNS))
+        """Move a node one column to the right. After the last column comes the first one."""
+        self.put(name, (self.places[name] + 1) % len(self.COLUMNS))
 
     def add(self) -> bool:
         """Add a new voter. Return False if the change would not be possible with this voter."""

@@ -17,6 +17,7 @@ from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Piece
+from raftlab.view.looks import Look, look_of
 
 _WIDTH: Final = 20
 
@@ -135,8 +136,15 @@ class MembersScreen(Columns[ChangeMembers, Membership]):
         self._first_places = dict(draft.places)
 
     def label(self, name: str) -> str:
-        """Return only the name of a moved node, because its current role would contradict its new column."""
-        return super().label(name) if self.places[name] == self._first_places.get(name) else f"→ {name}"
+        """Return a node's label without a role that could contradict its column.
+
+        A node calls itself a follower or a learner by its own list, but the columns show the leader's list.
+        """
+        if self.places[name] != self._first_places.get(name):
+            return f"→ {name}"
+        cluster = self.draft.cluster
+        is_plain = look_of(cluster, cluster.nodes[name]) in (Look.FOLLOWER, Look.LEARNER)
+        return f"  {name}" if is_plain else super().label(name)
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         return self._with_joint or action not in ("way", "stay")

@@ -14,6 +14,7 @@ from raftlab.scene.story import tell
 from raftlab.session import Lane, Session
 from raftlab.session.actions import present
 from raftlab.session.drafts import Membership
+from raftlab.session.lesson.play import LessonPlay
 from raftlab.session.menus import node_options
 from raftlab.session.player import Player
 from raftlab.trace import Timeline
@@ -22,6 +23,7 @@ from raftlab.tui.debug import DebugScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.tui.watch import WatchScreen
+from raftlab.tutor import Progress, open_lesson
 from raftlab.view.looks import Look, look_of, word_for
 from raftlab.view.node_words import log_words, machine_text, node_facts
 from raftlab.view.overview import Overview
@@ -202,4 +204,23 @@ def test_a_moved_node_does_not_show_its_old_role_in_the_new_column() -> None:
 
     screen.draft.move("n4")
 
-    assert (screen.label("n2"), screen.label("n4")) == ("● n2 follower", "→ n4")
+    assert (screen.label("n2"), screen.label("n4")) == ("  n2", "→ n4")
+
+
+def membership_at(step: str) -> Membership:
+    return Membership(LessonPlay(*open_lesson("single-server-changes"), Progress(), step).session.state())
+
+
+def test_only_the_column_says_whether_a_node_is_a_learner() -> None:
+    screen = MembersScreen(membership_at("own-term-first"), with_joint=False)  # n5's own list has n5 as a voter.
+
+    assert (screen.label("n2"), screen.label("n5")) == ("♛ n2 leader", "  n5")
+
+
+def test_a_voter_and_a_learner_both_move_to_the_right() -> None:
+    draft = membership_at("two-majorities")
+
+    draft.move("n3")
+    draft.move("n4")
+
+    assert [draft.COLUMNS[draft.places[it]] for it in ("n3", "n4")] == ["learner", "not in the cluster"]
