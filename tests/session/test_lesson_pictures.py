@@ -1834,3 +1834,23 @@ def test_no_caption_begins_with_the_bare_name_a() -> None:
 
     assert [it for it in texts if it.startswith("a ")] == []
     assert any(it.startswith("Node a ") for it in texts)
+
+
+def test_a_removed_node_has_another_label_than_a_learner() -> None:
+    show = at("single-server-changes", 7)
+    show.do(ChangeMembers(("n1", "n2"), ("n4",)))
+
+    labels = {it.name: it.group for it in show.players[0].scene().after.rows}  # The change isn't committed yet.
+
+    assert (labels["n3"], labels["n4"]) == ("not in the cluster", "not a voter")
+
+
+def test_the_lease_is_beside_the_leader_and_not_among_the_entries() -> None:
+    lines = CellDrawing(98, 28, DARK).draw(at("reads", 9).players[0].scene()).lines()
+
+    (line,) = (it for it in lines if "lease: 290 ms left" in it)
+    assert line.index("lease") < line.index("n1")
+
+
+def test_the_lesson_about_a_slow_clock_changes_no_rule() -> None:
+    assert at("reads", 9).play.label == ""

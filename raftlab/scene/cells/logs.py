@@ -133,20 +133,22 @@ def _label_place(painting: Painting, row: Row, label: str) -> Literal["log", "sn
 
 
 def _paint_label(painting: Painting, row: Row, label: str, palette: Palette) -> None:
-    """Write a label after a row's last entry, in up to 3 lines. If it doesn't fit, look for another place."""
+    """Write a label at the left of a leader, or after a row's last entry in up to 3 lines, or below its snapshot."""
     places, y, place = painting.places, painting.y[row.name], _label_place(painting, row, label)
     ink = palette.bad if label == row.fault else palette.ink
-    if place == "log":
+    left = places.leader_x - 2 - cells(label)
+    is_left_free = left >= 0 and painting.client is None and painting.canvas.is_free(0, y, places.leader_x)
+    fits_left = bool(row.remark) and row.role != "follower" and is_left_free
+    # After a log, a remark can look like an entry. But a candidate's label and a state machine need the left side.
+    if fits_left and (place == "node" or (row.role in ("leader", "old") and not row.memory)):
+        painting.canvas.text(left, y, label, palette.ink)
+    elif place == "log":
         x = places.log_x + painting.picture.before_label(row, painting.columns) * places.entry_width
         lines = _lines_after_log(painting, row, label)
         for down, line in enumerate(lines, -1 if len(lines) == 3 else 0):
             painting.canvas.text(x, y + down, line, ink)
     elif place == "snapshot":
         painting.canvas.text(places.log_x, y + 1 + places.edge, label, ink)
-    elif row.remark and row.role != "follower" and painting.client is None:
-        left = places.leader_x - 2 - cells(label)
-        if left >= 0 and painting.canvas.is_free(0, y, places.leader_x):
-            painting.canvas.text(left, y, label, palette.ink)
 
 
 def _lines_after_log(painting: Painting, row: Row, label: str) -> list[str]:

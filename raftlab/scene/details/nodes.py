@@ -62,7 +62,8 @@ def with_voter_roles(act: Act, beat: Beat, timeline: Timeline) -> Act:
 
     def label(row: Row, config: Config | None) -> str:
         if row.is_learner:
-            return tr("not a voter")
+            is_outside = config is not None and row.name not in (*voters_of(config), *config.learners)
+            return tr("not in the cluster") if is_outside else tr("not a voter")
         if config is None or not config.outgoing:
             return ""
         return _JOINT_LABELS.get((row.name in config.outgoing, row.name in config.voters), "")
