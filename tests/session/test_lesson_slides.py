@@ -515,7 +515,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
         ("a-real-outage", "the-line", "Goal:", "received a MsgAppResp message with higher term"),
         ("a-real-outage", "unknown", "Goal:", "slow fdatasync"),
         ("exactly-once", "exam-bob", "With this condition", "`x` would stay 6"),
-        ("vote-rule", "before-term-3", "Part 2 of 4", "In part 1, n2 already had"),
+        ("vote-rule", "exam-early-election", "One question is left", "Only its leader n1 has"),
         ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
         ("etcd-from-zero", "why-alone", "At first", "`shop-2`"),
         ("etcd-from-zero", "member-add", "Why could n1", "only after the commit"),

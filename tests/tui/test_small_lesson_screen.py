@@ -435,7 +435,7 @@ async def test_an_accepted_ballot_is_inside_its_box() -> None:
 
 
 async def test_only_one_key_offers_to_start_an_animation() -> None:
-    async with showing(lambda: screen_at("vote-rule", 9), SMALL) as (app, _):
+    async with showing(lambda: screen_at("vote-rule", 8), SMALL) as (app, _):
         assert "enter watch" in words_in(app, "KeyLine")
         assert "space" not in words_in(app, "KeyLine")
 

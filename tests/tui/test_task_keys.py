@@ -257,9 +257,9 @@ async def test_a_small_screen_shows_the_point_of_a_step(name: str, number: int, 
 
 @pytest.mark.parametrize("key", ["enter", "space"])
 async def test_each_picture_of_the_proof_waits_for_a_key(key: str) -> None:
-    screen = screen_at("vote-rule", 9)
+    screen = screen_at("vote-rule", 8)
     async with showing(lambda: screen) as (_, pilot):
-        for page in range(1, 5):
+        for page in range(1, 3):
             await pilot.press(key)
             screen.show.tick(60_000)
 

@@ -59,7 +59,7 @@ def test_the_proof_has_indexes_above_its_entries_and_terms_inside_them():
     text = at("vote-rule", "exam-later-terms").view.text
 
     assert "entry 3" in text
-    assert "term 3\nz=7" in text
+    assert "term 4\nz=7" in text
 
 
 def test_a_page_that_waits_for_the_reader_has_no_button_play():
