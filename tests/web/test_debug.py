@@ -737,6 +737,13 @@ def test_the_legend_lists_an_old_leader_only_if_its_bar_is_wide_enough_to_see(le
     assert ("old leader" in view.text) == is_listed
 
 
+def test_the_time_scale_marks_the_time_without_a_leader_during_the_shutdown():
+    reader = dropped(*LOGS)
+
+    assert texts(reader, "is-shutdown") == ["no known leader during the shutdown"] * 2  # the area and its legend
+    assert texts(reader, "is-gap") == ["no leader"] * 2
+
+
 def test_the_legend_has_the_colour_of_a_lost_election():
     timeline = open_traces([str(LOGS[0])]).timeline
     lost = Period("lost", "n1", timeline.end_us, timeline.end_us, 412)
@@ -1388,10 +1395,10 @@ def test_a_short_id_does_not_look_like_a_number():
     assert sorted(short.values()) == ["#458", "#5b6", "#658"]
 
 
-def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():
+def test_a_note_explains_the_message_in_a_log_line():
     reader = dropped(*LOGS)
     reader.use("n2 leads term 8.")
-    assert "means RequestVote" not in reader.view.text
+    assert "asks for a vote with" not in reader.view.text
 
     reader.use("All events")
     reader.use("Find a text or a time", "enter", "sent MsgVote request")
@@ -1399,7 +1406,7 @@ def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():
         reader.host.page.tick(1)
     reader.use("Why?")
 
-    assert "MsgVote means RequestVote" in reader.view.text
+    assert "A candidate asks for a vote with MsgVote." in reader.view.text
 
 
 def test_the_banner_says_that_the_trouble_is_over_before_a_shutdown():

@@ -9,7 +9,7 @@ from raftlab.diagnose.history import ClusterHistory
 from raftlab.diagnose.periods.cuts import cut_link_periods, cut_off_periods
 from raftlab.diagnose.periods.elections import lost_elections, lost_elections_of_others
 from raftlab.diagnose.periods.file_ends import last_lines, lifetimes
-from raftlab.diagnose.periods.leaders import Leadership, has_known_start
+from raftlab.diagnose.periods.leaders import Leadership, has_known_start, shutdown_gaps
 from raftlab.diagnose.periods.period import Period, PeriodKind
 from raftlab.diagnose.periods.positions import down_ranges, hidden_losses, shown_at
 from raftlab.diagnose.periods.stops import inferred_pauses, silent_periods, stop_periods, without_untimed_crashes
@@ -24,6 +24,7 @@ __all__ = [
     "lifetimes",
     "periods",
     "shown_at",
+    "shutdown_gaps",
     "without_untimed_crashes",
 ]
 

@@ -231,6 +231,17 @@ def _before_the_file(history: ClusterHistory, findings: Sequence[Finding], leads
             yield Period("unsure", lead.node, from_us, lead.from_us, lead.term)
 
 
+def shutdown_gaps(history: ClusterHistory, periods: Sequence[Period], end_us: int) -> Iterator[Period]:
+    """Yield the times without a known leader between the start of the final shutdown and `end_us`."""
+    from_us = history.end_us
+    for lead in sorted((it for it in periods if it.kind in ("leads", "unsure")), key=lambda it: it.from_us):
+        if from_us < lead.from_us:
+            yield Period("shutdown", "", from_us, lead.from_us)
+        from_us = max(from_us, lead.to_us)
+    if from_us < end_us:
+        yield Period("shutdown", "", from_us, end_us)
+
+
 def has_known_start(history: ClusterHistory, periods: Sequence[Period], gap: Period) -> bool:
     """Return whether the files show the moment at which the leader before this gap stops or steps down."""
     ended = [it for it in periods if it.kind == "leads" and it.to_us == gap.from_us and it.node in history.files]

@@ -13,6 +13,7 @@ PeriodKind = Literal[
     "old",  # The node still leads, although a higher term has a leader.
     "unsure",  # The files show nothing about a leader, so its role begins or ends at an unknown time in this period.
     "gap",  # The cluster has no leader. Such a period has no node.
+    "shutdown",  # No leader is known during the final shutdown. This is no outage. Such a period has no node.
     "lost",  # The files show no win for an election. Such a period has no length.
     "cut",  # The node is cut off from the majority.
     "paused",

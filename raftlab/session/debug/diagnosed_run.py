@@ -21,6 +21,7 @@ from raftlab.diagnose.periods import (
     lifetimes,
     periods,
     shown_at,
+    shutdown_gaps,
     without_untimed_crashes,
 )
 from raftlab.session.clock import short_time
@@ -118,6 +119,7 @@ class DiagnosedRun:
         firsts = (it for it in unknown if not history.first("line", it.node, end_us=it.from_us))
         found = [*self.periods, *(Period("first-line", it.node, it.to_us, it.to_us) for it in firsts)]
         found += [] if history.simulated else last_lines(history, self.timeline, found + unknown)
+        found += shutdown_gaps(history, self.periods, self.timeline.end_us)
         if any(it.kind == "forced-new-cluster" for it in self.diagnosis.findings):
             found = [it for it in found if it.kind != "removed"]  # Only the new cluster has removed these nodes.
         return without_untimed_crashes(found) + unknown

@@ -35,7 +35,13 @@ _LEVELS: Final = {
     "error": tr("{node} logs an error."),
     "fatal": tr("{node} stops with an error."),
 }
-_MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "MsgApp": "AppendEntries"}
+_MESSAGE_NOTES: Final = {
+    "MsgVote": tr("A candidate asks for a vote with `MsgVote`. The answer is `MsgVoteResp`."),
+    "MsgPreVote": tr(
+        "With `MsgPreVote`, a node asks whether it could win an election. The answer is `MsgPreVoteResp`."
+    ),
+    "MsgApp": tr("A leader sends entries with `MsgApp`. The answer is `MsgAppResp`."),
+}
 _OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab shows (?P<chosen>.+?)\): (?P<text>.*)")
 _LOST_PEER: Final = re.compile(r"peer became inactive.*?peer-id: ([^\s,)]+).*")
 
@@ -101,14 +107,11 @@ def id_note(words: str, cluster: Cluster) -> Child:
 
 
 def message_note(line: str) -> Child:
-    """Return a note that explains a recording's empty `log`, or gives Raft's name for a message in a log line."""
+    """Return a note that explains a recording's empty `log`, or a message in a log line."""
     if '"boot": ' in line and '"log": []' in line and '"last": 0' not in line:
         return tag("p.muted", marked(tr("`log` lists only the changed entries. `last` says where the log ends.")))
-    found = re.search(rf"(?<!stream )\b({'|'.join(_MESSAGE_NAMES)})(?:Resp)?\b", line)
-    if not found:
-        return None
-    text = tr("In log files, `{word}` means {name}, and `{word}Resp` means the answer.")
-    return tag("p.muted", marked(text.format(word=found[1], name=_MESSAGE_NAMES[found[1]])))
+    found = re.search(rf"(?<!stream )\b({'|'.join(_MESSAGE_NOTES)})(?:Resp)?\b", line)
+    return tag("p.muted", marked(_MESSAGE_NOTES[found[1]])) if found else None
 
 
 def shown_group(timeline: Timeline) -> str:

@@ -53,6 +53,7 @@ _KINDS: Final = {
     "restart": tr("restarted"),
     "crashed": tr("crashed"),
     "gap": tr("no leader"),
+    "shutdown": tr("no known leader during the shutdown"),
     "lost": tr("tried to become the leader"),
     "removed": tr("removed"),
 }
@@ -133,7 +134,7 @@ class TimeScale:
         return round(self._left + part * (self._right - self._left))
 
     def _is_visible(self, period: Period) -> bool:
-        if period.kind == "old":  # This period only makes the end of a leader's bar pale, so it needs some width.
+        if period.kind in ("old", "shutdown"):  # These periods are pale, so they need some width.
             return self._x(period.to_us) - self._x(period.from_us) >= _SMALLEST_MARK
         return self._window.start_us <= period.to_us and period.from_us <= self._window.end_us
 
@@ -263,7 +264,7 @@ class TimeScale:
         begins = period.from_us >= self._window.start_us
         shapes: Child = line
         match kind:
-            case "gap":
+            case "gap" | "shutdown":
                 shapes = tag("rect", x=x, y=_TOP, width=width, height=self._bottom - _TOP, rx=5)
             case "leads":
                 shapes = bar, tag("text", self._leader_words(period, x, width), x=x + 8, y=y)
