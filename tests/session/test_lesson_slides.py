@@ -1221,7 +1221,7 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("elections", "two-candidates", "say no to n5", "no: already"),
         ("elections", "two-candidates", "hears the winner", "When n5 hears"),
         ("figure-8", "term-four", "n1 becomes the leader", "n1 doesn't wait for n4's vote"),
-        ("figure-8", "save", "protect", "Wait for its commit."),
+        ("figure-8", "save", "protect", "Send `y=4`."),
         ("figure-8", "empty-entry", "no-op", "calls the empty entry"),
         ("figure-8", "empty-entry", "n1 sends an empty entry", "a dash"),
         ("joint-consensus", "two-candidates", "both win term 3?", "n1 and n4 both start"),
@@ -1376,8 +1376,8 @@ def test_each_row_of_the_two_endings_is_one_ending() -> None:
     rows = slides_of("figure-8", "summary")[0].sheet.rows
 
     assert [" ".join(it.text for it in row if it.text) for row in rows] == [
-        "If a majority has only term 2: x=2 then n5 can win.",
-        "If a majority has term 2: x=2 term 4: y=4 then n5 can't win.",
+        "If 3 of 5 logs end with term 2: x=2 then n5 can win.",
+        "If 3 of 5 logs end with term 2: x=2 term 4: y=4 then n5 can't win.",
     ]
 
 
@@ -1449,7 +1449,7 @@ def test_the_next_part_follows_a_solved_try_if_the_task_has_no_explanation() -> 
     [
         ("joint-consensus", "leader-crash", "In this cluster, a new leader first writes an empty entry"),
         ("joint-consensus", "remove-leader", "Then n1 steps down"),
-        ("figure-8", "save", "Goal: First commit `x=2`. Then crash n1, restart n5"),
+        ("figure-8", "save", "Goal: Wait until n1 commits `y=4`. Then crash n1, restart n5"),
         ("elections", "two-candidates", "n3's vote hasn't reached n1 yet."),
     ],
 )
