@@ -77,7 +77,7 @@ def older_is_safe(term: int) -> str:
 
 def off_screen(hidden: int) -> str:
     """Say that the first `hidden` entries don't fit into the picture."""
-    return tr_count("Entry {count} is off screen.", "Entries 1 to {count} are off screen.", hidden)
+    return tr_count("Entry {count} isn't shown.", "{count} earlier entries aren't shown.", hidden)
 
 
 def is_person(client: str) -> bool:

@@ -428,7 +428,7 @@ def test_the_end_of_the_bet_names_the_entries_that_have_left_the_picture() -> No
         press(it, *keys)
         it.player.go(99)
 
-    assert scene_of(it).reason == "The cluster has lost no committed entry. Entry 1 is off screen."
+    assert scene_of(it).reason == "The cluster has lost no committed entry. Entry 1 isn't shown."
 
 
 def after_a_lost_entry() -> Scene:
@@ -802,7 +802,7 @@ def test_a_label_names_the_entries_that_have_left_the_picture() -> None:
         labels += [shape.text for shape in LectureDrawing(DARK).frame(it.view()).still if shape.key == "columns"]
         press(it, "w")
 
-    assert (labels[0], labels[-1]) == ("entry", "Entry 1 is off screen.")
+    assert (labels[0], labels[-1]) == ("entry", "Entry 1 isn't shown.")
 
 
 def acted(scene: int, step: int, keys: str) -> Presenter:

@@ -240,7 +240,7 @@ def test_the_arrow_leaves_when_the_note_about_hidden_entries_needs_its_place():
     for _ in range(50):
         reader.send({"tick": 1000})
         has_arrow = any(it.attributes.get("class") == "arrow" for it in reader.view.walk())
-        seen.add((has_arrow, "off screen" in str(reader.now)))
+        seen.add((has_arrow, "n't shown" in str(reader.now)))
 
     assert {(True, False), (False, True)} <= seen
     assert (True, True) not in seen

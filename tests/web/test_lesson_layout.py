@@ -36,7 +36,7 @@ def test_a_repaired_partition_does_not_change_the_order_of_the_rows():
 @pytest.mark.parametrize(
     ("name", "step", "key", "words"),
     [
-        ("snapshots", "covers-part", "columns", "off screen"),
+        ("snapshots", "covers-part", "columns", "n't shown"),
         ("reads", "exam-handover", "n1 remark", "no lease"),
         ("partition-recovery", "vanish", "n1 deleted", "deleted"),
     ],

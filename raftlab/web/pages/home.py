@@ -31,8 +31,8 @@ _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
 _MOST_WITHOUT_CLICK: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
 _WORDS: Final = tr(
-    "An **entry** is one change to the data, such as `x=1`. A node's row of entries is its **log**. "
-    "A **committed** entry is safe for ever, and its boxes are filled."
+    "A crown marks the **leader**. An **entry** is one change to the data, such as `x=1`. "
+    "A node's row of entries is its **log**. A **committed** entry is safe for ever, and its boxes are filled."
 )
 _prepared: list[Player] = []
 
