@@ -1,6 +1,6 @@
 title: "Figure 8: with a safe ending"
 topic: the log
-teaches: The leader commits an entry of its own term. This also commits the older entry, and no later leader can replace it.
+teaches: A commit of a new entry also commits the older entries. Then no later leader can replace these entries.
 nodes: [s1, s2, s3, s4, s5]
 seed: 8
 until: 2s
