@@ -767,3 +767,45 @@ def test_on_a_phone_the_buttons_of_a_finished_lesson_need_only_one_row(visit):
     page = visit("#/learn/odd-node-sizing", 390, 844, reduced_motion="reduce", storage=storage)
 
     assert page.locator("#last").bounding_box()["y"] == page.locator("#enter").bounding_box()["y"]
+
+
+@pytest.mark.parametrize(("step", "answer"), [("two-candidates", "nobody can"), ("exam-lonely-node", "never stops")])
+def test_a_low_phone_shows_the_picture_the_question_and_the_explanation_together(visit, step, answer):
+    page = at_step(visit, "elections", step)
+    page.set_viewport_size({"width": 390, "height": 664})
+    page.wait_for_selector(".keyless")
+    page.get_by_text(answer).click()
+    page.click("#enter")
+    page.wait_for_selector(".verdict.wrong")
+
+    bottom = page.locator("#enter").bounding_box()["y"]
+    assert all(is_between(page, it, 0, bottom) for it in (".room .picture", "#goal", ".option.right", ".verdict"))
+
+
+def test_a_phone_shows_the_title_of_each_lesson(visit):
+    titles = visit("#/learn", 390, 664).locator(".course li span")
+
+    assert min(titles.evaluate_all("all => all.map((it) => it.clientWidth)")) > 20
+
+
+def test_the_home_page_has_its_menu_on_a_low_phone(visit):
+    page = visit("", 390, 664, reduced_motion="reduce")
+
+    assert all(page.is_visible(f"a[href='#/{it}']") for it in ("break", "debug"))
+
+
+def test_the_tip_of_a_node_stays_in_the_row_of_this_node(visit):
+    node = at_step(visit, "figure-8", "erase").locator("#node-n4")
+
+    node.hover()
+
+    top, bottom = node.evaluate("it => ['top', 'bottom'].map((side) => getComputedStyle(it, '::after')[side])")
+    assert min(float(it.removesuffix("px")) for it in (top, bottom)) >= 0
+
+
+def test_the_legend_shows_an_old_leader_in_the_colour_of_its_bar(visit):
+    page = visit("#/debug/example", reduced_motion="reduce")
+
+    sign = page.locator("span.is-old").evaluate("it => getComputedStyle(it, '::before').backgroundColor")
+
+    assert sign == page.locator("g.is-leads rect").first.evaluate("it => getComputedStyle(it).fill")

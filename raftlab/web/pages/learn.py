@@ -78,7 +78,7 @@ class Course(Page):
         done = sum(progress.lesson(it.name).done for it in group.lessons)
         count = tr("{done} of {count} done", done=done, count=len(group.lessons))
         return tag(
-            "section.current" if current in group.lessons else "section",
+            "section",
             tag("div", tag("h2", group.title), tag("p.muted", count)),
             tag("ol", (_entry(it, progress, is_current=it is current) for it in group.lessons)),
             style=term_style(term, self._browser),
