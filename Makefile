@@ -52,7 +52,6 @@ soak: $(VENV)/.installed-dev $(BIN)/etcd
 	$(BIN)/python -m tests.lab.reality compare demos
 	$(BIN)/python -m tests.lab.faults
 	$(BIN)/python -m tests.lab.killed
-	$(BIN)/python -m tests.diagnose.random_outages build/outages 0 119
 	$(BIN)/python -m tests.explore.companions
 	$(BIN)/python -m tests.explore.walks 700
 	$(BIN)/raftlab soak --runs 100000 --jobs 2

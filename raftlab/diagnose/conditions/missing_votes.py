@@ -170,8 +170,8 @@ def find_leader_of_the_others(case: Case) -> bool:
     leader = win.node if win else _leader_before_the_search(case, last)
     if leader is None or leader == case.node or not _keeps_leading(case, leader, win, last):
         return False
-    if win and history.clusters.differ(win, last):
-        return False
+    if win and (history.clusters.differ(win, last) or history.has_led_alone(leader, last.at_us)):
+        return False  # This node leads another cluster.
     # If a node's log file is missing, that node can have received the requests.
     needed = {leader} if case.has("lost_majority") else {leader, *case.voters}
     case.election.leader, case.general.log_is_missing = leader, not needed.issubset(history.files)
