@@ -259,11 +259,17 @@ def mistakes(folder: Path) -> list[str]:
     """Return what is wrong in the two diagnoses of an outage."""
     truth = msgspec.json.decode((folder / "truth.json").read_bytes(), type=Truth)
     with tempfile.TemporaryDirectory() as last:
-        for file in folder.glob("*.gz"):
-            lines = gzip.decompress(file.read_bytes())
-            Path(last, file.stem).write_bytes(lines[max(it.start() for it in START.finditer(lines)) :])
         whole = _false_claims(sorted(folder.glob("*.gz")), truth)
-        return [*whole, *(f"{it} (last processes)" for it in _false_claims(sorted(Path(last).iterdir()), truth))]
+        cut = _false_claims(write_last_processes(folder, Path(last)), truth)
+        return [*whole, *(f"{it} (last processes)" for it in cut)]
+
+
+def write_last_processes(folder: Path, target: Path) -> list[Path]:
+    """Copy only the lines of each node's last process to `target`, and return the new files."""
+    for file in folder.glob("*.gz"):
+        lines = gzip.decompress(file.read_bytes())
+        (target / file.stem).write_bytes(lines[max(it.start() for it in START.finditer(lines)) :])
+    return sorted(target.iterdir())
 
 
 def _false_claims(files: list[Path], truth: Truth) -> Iterator[str]:

@@ -9,7 +9,7 @@ import pytest
 from raftlab.diagnose import as_text
 from raftlab.diagnose.answer import history_of
 from raftlab.session.opening import open_traces
-from tests.diagnose.random_outages import mistakes
+from tests.diagnose.random_outages import mistakes, write_last_processes
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 
 RANDOM = OUTAGES.parent / "random-outages"
@@ -50,6 +50,23 @@ def test_each_node_ends_in_the_cluster_of_its_data(folder: str, clusters: list[l
 )
 def test_a_sentence_about_one_cluster_does_not_speak_for_the_other(folder: str, right: str, wrong: str) -> None:
     text = as_text(diagnosed(*sorted((RANDOM / folder).glob("*.gz"))), 900)
+
+    assert right in text
+    assert wrong not in text
+
+
+@pytest.mark.parametrize(
+    ("folder", "right", "wrong"),
+    [
+        ("pods-stop-in-turn", "n3 loses contact with n2, which has probably stopped", "didn't answer"),
+        ("rolling-restart", "found no trouble", "could not reach"),
+        ("removal-then-two-stops", "n1 was removed", "n1 loses contact"),
+    ],
+)
+def test_the_other_nodes_show_a_planned_stop_before_a_pods_file(
+    folder: str, right: str, wrong: str, tmp_path: Path
+) -> None:
+    text = as_text(diagnosed(*write_last_processes(RANDOM / folder, tmp_path)), 900)
 
     assert right in text
     assert wrong not in text

@@ -19,6 +19,7 @@ _RAFT_WORK: Final = ("election", "voted", "refused-lease", "follows", "leads")
 _SIGNS_OF_A_RUNNING_NODE: Final = ("election", "follows", "leads", "connected", "unreachable", "restarted")
 _CLOSES_CONNECTION: Final = re.compile("failed to read .* on stream .*context canceled")
 """Matches the line in which etcd itself closes a connection to another node."""
+_NETWORK_FAILS: Final = re.compile("timeout|timed out|unreachable|no route|no such host|tls: |x509: ")
 _LONGEST_SHUTDOWN: Final = 10 * SECOND
 """If a file begins less than this before its process ends, the line about a signal can be missing."""
 _QUICK_SHUTDOWN: Final = SECOND // 2
@@ -116,11 +117,32 @@ def _end_at(history: ClusterHistory, sign: Sign, started_us: int) -> Sign | None
     if is_fatal or history.simulated:
         return _down(history, node, sign, "fatal" if is_fatal else "sudden")
     if sign.name != "ended":
-        return None
+        lost = _loss_before_the_file(history, sign)
+        return _down(history, node, lost, "unknown") if lost else None
     has_start = history.first("started", node, end_us=sign.at_us - 1)
     would_show_signal = has_start or first.at_us < sign.at_us - _LONGEST_SHUTDOWN
     proof = _first_refusal(history, node, started_us, sign.at_us) or sign
     return _down(history, node, proof, "sudden" if would_show_signal else "unknown", unseen=True)
+
+
+def _loss_before_the_file(history: ClusterHistory, start: Sign) -> Sign | None:
+    """Return the event in which another node loses its last connection to the process before this first start.
+
+    In Kubernetes, a log file begins with the last start. After a signal, the connections close without an error.
+    """
+    contacts = history.about("connected", start.node, end_us=start.at_us - MOMENT)
+    is_restart = history.is_etcd and not (start.has_no_data or start.restored or history.first("wrong-id"))
+    ends = history.about("disconnected", start.node, contacts[-1].at_us + SECOND, start.at_us) if contacts else []
+    return next((it for it in ends if is_restart and _shows_the_peers_end(history, it)), None)
+
+
+def _shows_the_peers_end(history: ClusterHistory, loss: Sign) -> bool:
+    """Return whether the other end has closed this connection. The network and the node's own end can close it, too."""
+    if _CLOSES_CONNECTION.search(loss.logged.text) or _NETWORK_FAILS.search(loss.logged.text):
+        return False
+    return not any(
+        history.first(it, loss.node, loss.at_us - REPORT_DELAY, loss.at_us + SLACK) for it in ("signal", "removed")
+    )
 
 
 def _down_after_signal(history: ClusterHistory, signal: Sign) -> Sign | None:
