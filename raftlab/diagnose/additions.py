@@ -55,6 +55,8 @@ def with_changes(known: Evidence, finding: Finding, case: Case) -> Finding:
     steps = [_change_step(known, it, finding) for it in shown[:MOST_STEPS]]
     # If the case has found the wrong address or directory, its own advice says how to undo this change.
     has_own_advice = case.addresses.new_address or case.lost_data.directory_flag or case.has("other_refusal")
+    # If the old certificate was refused too, it wouldn't help to undo the change.
+    has_own_advice = has_own_advice or (case.has("earlier") and case.kind in kinds_with("bad-certificate"))
     if not (has_own_advice or known.outcomes[case].works_again):
         later = later_repeats(known.history, changes, finding.nodes, finding.to_us)
         finding = with_change_check(known, finding, changes + later, main_us, case.logged.error)

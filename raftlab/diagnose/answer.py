@@ -154,10 +154,9 @@ def _with_findings(known: Evidence, findings: tuple[Finding, ...]) -> Diagnosis:
         main = replace(main, headline=sentences(verdict, main.headline))
     findings = main, *(without_repeats(it, main) for it in others)
     state, writes = last_state(known, findings)
-    is_split = bool(known.ending.sides)
-    endangers_data = is_split or known.lacks_old_data() or known.lacks_old_majority(findings)
+    endangers_data = bool(known.ending.sides) or known.lacks_old_data() or known.lacks_old_majority(findings)
     can_test = writes == WRITES_UNKNOWN and not endangers_data and can_test_writes(known)
-    ending = sentences(state, "" if is_split else other_trouble(known, findings))
+    ending = sentences(state, "" if known.ending.sides else other_trouble(known, findings))
     writes_come_first = known.has_alarm() or known.lacks_old_data() or writes == SEEMS_OVER
     ending = sentences(writes, ending) if writes_come_first else sentences(ending, writes)
     seems_over = is_over(known) and not (endangers_data or may_be_planned(findings))

@@ -196,7 +196,9 @@ class Case:
         ends_at_once = self.has("exits") and self.marks["exits"].at_us == self.first.at_us
         if self.first.node == self.last.node and ends_at_once and self.last.logged.fatal:
             between = self.last.node, self.first.at_us + 1, self.last.at_us
-            self.mark("retry", self.history.last("started", *between) or self.history.last("flags", *between))
+            start, flags = self.history.last("started", *between), self.history.last("flags", *between)
+            is_later = start and flags and flags.at_us > start.at_us  # That start has failed before Raft ran.
+            self.mark("retry", flags if is_later else start or flags)
 
     def _mark_restart(self) -> None:
         """If the node restarted just before the trouble, mark its "stop", its "start" and its "attempt" to start."""

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
-from raftlab.diagnose.windows import EVER, SLACK
+from raftlab.diagnose.windows import EVER, MOMENT, SLACK
 
 if TYPE_CHECKING:
     from raftlab.diagnose.history import ClusterHistory
@@ -51,7 +51,7 @@ class Clusters:
     """Knows the cluster of each etcd node at each time. For other systems, this class knows no cluster.
 
     Attributes:
-        all: The files show a leader for each of these clusters. The oldest cluster comes first, or else the largest.
+        all: The files show a leader for each of these clusters. They are sorted by age, and then by size.
     """
 
     def __init__(self, history: ClusterHistory) -> None:
@@ -63,9 +63,11 @@ class Clusters:
             self._join(self._at(sign.node, sign.at_us), self._at(sign.peer, sign.at_us))
         for role in roles:
             self._at(role.node, role.at_us).roles.append(role)
-        for one, other in combinations(self._with_leaders(), 2):
+        # The files can lack the lines that link two parts of one cluster. So only a proof keeps them apart.
+        unproven = [it for it in self._with_leaders() if not (self._is_new(it) or self.begins_alone(it))]
+        for one, other in combinations(unproven, 2):
             one, other = self._clusters[one.stays[0]], self._clusters[other.stays[0]]  # They can be joined by now.
-            if not self._are_apart(one, other):
+            if not self._refuse_each_other(one, other):
                 self._join(one, other)
         for cluster in self._with_leaders():
             cluster.roles.sort(key=attrgetter("position"))
@@ -110,35 +112,43 @@ class Clusters:
             one.roles += other.roles
             self._clusters |= dict.fromkeys(other.stays, one)
 
-    def _are_apart(self, one: SeenCluster, other: SeenCluster) -> bool:
-        """Return whether these are really two clusters. The files can just lack the lines that link them."""
-        if any(self._is_new(it) or self.begins_alone(it) for it in (one, other)):
-            return True
+    def _refuse_each_other(self, one: SeenCluster, other: SeenCluster) -> bool:
+        """Return whether a node of one cluster logs that a node of the other cluster has another cluster ID."""
         refusals = self._history.all("other-cluster")
         return any({self._at(it.node, it.at_us), self._at(it.peer, it.at_us)} == {one, other} for it in refusals)
 
 
 def _stays_of(history: ClusterHistory, node: str) -> list[tuple[int, _Stay]]:
-    """Return the node's stays, each with the time at which it begins. If old data returns, its stay comes again."""
+    """Return the node's stays, each with the time at which it begins."""
     stay = _Stay(node)
-    stays, by_id = [(-EVER, stay)], dict[str, _Stay]()
+    stays = [(-EVER, stay)]
     for start in history.all("started", node) if node else ():
         if start.has_no_data or start.restored:
             stay = _Stay(node, start)
-        elif stay.id not in ("", start.id):
-            stay = by_id.get(start.id) or _Stay(node)
+        elif stay.id not in ("", start.id) or _follows_after_being_alone(history, start):
+            stay = _Stay(node)
         stays.append((start.at_us, stay))
-        if win := _win_apart(history, start):
+        if win := _first_win_alone(history, start):
             stays.append((win.at_us, stay := _Stay(node, start)))
-        stay.id, by_id[start.id] = start.id, stay
+        stay.id = start.id
     return stays
 
 
-def _win_apart(history: ClusterHistory, start: Sign) -> Sign | None:
-    """Return the node's first win after a start with old data, if the node has left the other nodes by then.
+def _follows_after_being_alone(history: ClusterHistory, start: Sign) -> bool:
+    """Return whether a cluster's only node restarts as a follower. Then it has other data, even with its old ID."""
+    node, role = start.node, history.last_with_leader(start.node, start.at_us)
+    last_list = history.last("voters", node, end_us=start.at_us - MOMENT)
+    follows = history.first("follows", node, start.at_us)
+    if not (role and role.name == "leads" and last_list and last_list.members == {node} and follows):
+        return False
+    return not any(history.first(it, node, start.at_us + 1, follows.at_us) for it in ("leads", "started"))
 
-    After a start with `--force-new-cluster`, a node can still follow the old leader for a moment. And if a log file
-    begins with this start, the node can have left earlier.
+
+def _first_win_alone(history: ClusterHistory, start: Sign) -> Sign | None:
+    """Return the win with which a node begins its own cluster, although this start uses its old data.
+
+    With `--force-new-cluster`, the new stay begins only at this win: the node can first follow the old leader.
+    If the node's file begins with this start, the file doesn't show how the node has become the only voter.
     """
     node, following = start.node, history.first("started", start.node, start.at_us + 1)
     win = history.first("leads", node, start.at_us, following.at_us if following else EVER)

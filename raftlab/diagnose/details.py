@@ -76,6 +76,7 @@ class SeparateClusters(Struct):
     new_cluster: str = ""  # The node's cluster ID after it has started alone.
     is_second_cause: bool = False  # The node has started alone only after the IDs differed for another reason.
     was_alone: bool = False  # The forced start has removed only added voters that never answered.
+    old_needs_node: bool = False  # Without the node of the forced start, the old voters are no majority.
     only_one: bool = False  # Only one node was started with `--force-new-cluster`.
     forced_out: list[str] = []  # The nodes that stop because of the forced start.
     all_gone: bool = False  # All other voters stop right after the forced start.

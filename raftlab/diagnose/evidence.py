@@ -306,13 +306,20 @@ class Evidence:
     def has_alarm(self, cluster: SeenCluster | None = None) -> bool:
         """Return whether an alarm of etcd stops all writes at the end. The default is the cluster of `ending`."""
         cluster, clusters = cluster or self.ending.cluster, self.history.clusters
-        signs = (sign for it in self._alarms() for sign in it.signs)
-        return any(not cluster or clusters.of(it.node, it.at_us) in (cluster, None) for it in signs)
+        # A node's cluster can be unknown. With only one cluster at the end, we assume that the node is in it.
+        fitting = (cluster,) if self.ending.sides else (cluster, None)
+        for case in self._alarms():
+            own = [it for it in case.signs if not cluster or clusters.of(it.node, it.at_us) in fitting]
+            if own and (len(own) == len(case.signs) or not self.history.end_of_alarm(own[-1])):
+                return True
+        return False
 
     def can_have_kept_alarm(self, cluster: SeenCluster | None) -> bool:
         """Return whether the cluster shows no alarm, but has begun with old data while an alarm was on."""
         start = cluster.first_start if cluster and not self.has_alarm(cluster) else None
-        return bool(start and not start.has_no_data and any(it.start_us < start.at_us for it in self._alarms()))
+        if not (cluster and start) or start.has_no_data or self.history.end_of_alarm(cluster.roles[0]):
+            return False
+        return any(it.start_us < start.at_us for it in self._alarms())
 
     def _alarms(self) -> list[Case]:
         """Return the last case of each kind of alarm, unless the files show that this alarm has ended."""

@@ -201,6 +201,11 @@ class ClusterHistory:
         firsts = {self._timeline.event(it.position).node: it for it in reversed(self.all("started"))}
         return {name for name, it in firsts.items() if name and it.restored}
 
+    def end_of_alarm(self, sign: Sign) -> Sign | None:
+        """Return the next event in which somebody removes an alarm in the cluster of this sign, or None."""
+        ends = self.all("alarm-removed", start_us=sign.at_us)
+        return next((it for it in ends if not self.clusters.differ(sign, it)), None)
+
     def end_of_pause(self, pause: Sign) -> Sign | None:
         """Return the event in which a paused node continues or crashes, or None."""
         ends = (it for name in ("resumed", "ended") for it in self.all(name, pause.node, pause.at_us))
@@ -338,7 +343,7 @@ class ClusterHistory:
     def running_in(self, cluster: SeenCluster) -> list[str]:
         """Return the nodes that are in this cluster at the end, unless the files show that they have stopped."""
         start, nodes = cluster.first_start, self.clusters.nodes_in(cluster)
-        # If a node has begun a cluster alone, only the old cluster can have removed it without its knowledge.
+        # The old cluster can remove a node that has begun its own cluster. That doesn't stop the node.
         gone = self.gone() - ({start.node} if start and self.clusters.begins_alone(cluster) else set())
         gone.update(self.stopped_by_removal())
         return [it for it in nodes if self.newest_name(it) == it and it not in gone and not self.final_stop(it)]
@@ -364,7 +369,7 @@ class ClusterHistory:
         return [win for start, win in self.new_clusters(at_us) if start.restored]
 
     def rival_of(self, node: str, at_us: int) -> Sign | None:
-        """Return the last win in one of the `new_clusters` that has left this node's cluster, or None."""
+        """Return the last win in one of the `new_clusters` that is newer than this node's cluster, or None."""
         own = self.clusters.of(node, at_us)
         return next((win for start, win in self.new_clusters(at_us) if own and start.at_us > own.start_us), None)
 

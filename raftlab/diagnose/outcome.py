@@ -180,6 +180,8 @@ def _repair(case: Case) -> CaseOutcome | None:
             return CaseOutcome(State.WORKS_AGAIN, sign, (sign.node,))
         sign = _reunion(history, case.node, case.last.at_us)
         return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
+    if case.kind == "restore-mistake" and (sign := _join_of_the_restored(case)):
+        return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,))
     is_alone_again = case.kind == "new-voter-missing" and history.voters(case.node) == [case.node]
     if is_alone_again and (leads := history.first("leads", case.node, case.start_us)):
         return CaseOutcome(State.WORKS_AGAIN, leads, (case.node,))
@@ -195,6 +197,15 @@ def _repair(case: Case) -> CaseOutcome | None:
     if not signs or len(signs) < len(nodes):
         return None
     return CaseOutcome(State.WORKS_AGAIN, max(signs, key=lambda it: it.at_us), nodes)
+
+
+def _join_of_the_restored(case: Case) -> Sign | None:
+    """Return the event in which another node joins the restored node after the errors, if no other cluster runs."""
+    history = case.history
+    cluster = history.clusters.of(case.node, case.marks["start"].at_us)
+    if not cluster or [it for it in history.clusters.all if history.running_in(it)] != [cluster]:
+        return None
+    return next((it for it in cluster.roles if it.at_us > case.end_us and it.node != it.peer), None)
 
 
 def _last_trouble_us(case: Case) -> int:

@@ -277,7 +277,7 @@ def _false_claims(files: list[Path], truth: Truth) -> Iterator[str]:
     try:
         opened = open_traces(list(map(str, files)))
     except SeveralClustersError:
-        return
+        return  # The cluster IDs in the files prove this answer, and it says nothing about the end.
     found = diagnose(opened.timeline, "trace", opened.broken)
     for kinds, actions in CAUSES.items():
         if not re.search(actions, " ".join(truth.actions)):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import gzip
+import re
 from pathlib import Path
 
 import pytest
@@ -70,3 +72,37 @@ def test_the_other_nodes_show_a_planned_stop_before_a_pods_file(
 
     assert right in text
     assert wrong not in text
+
+
+def test_a_timeout_before_a_pods_file_is_no_proof_of_a_stop(tmp_path: Path) -> None:
+    for file in (files := write_last_processes(RANDOM / "pods-stop-in-turn", tmp_path)):
+        file.write_text(re.sub(r"\(peer \w+ failed to find local node \w+\)", "(i/o timeout)", file.read_text()))
+
+    assert "probably stopped" not in as_text(diagnosed(*files), 900)
+
+
+def test_the_alarm_of_a_node_without_a_known_cluster_is_not_in_every_cluster(tmp_path: Path) -> None:
+    n1, *others = sorted((RANDOM / "leader-alone-others-full").glob("*.gz"))
+    (tmp_path / "n1.log").write_bytes(b"".join(gzip.decompress(n1.read_bytes()).splitlines(keepends=True)[99:]))
+
+    found = diagnosed(tmp_path / "n1.log", *others)
+
+    assert "n2 seems to lead a cluster" in found.ending
+    assert not found.cannot_write
+
+
+def test_a_cluster_includes_its_voters_without_a_file() -> None:
+    found = diagnosed(*sorted((RANDOM / "restored-then-restart").glob("n[23].log.gz")))
+
+    assert "n2 seems to lead the cluster of n1 and n2." in found.ending
+
+
+def test_a_vote_puts_two_nodes_into_one_cluster(tmp_path: Path) -> None:
+    for file in (RANDOM / "alarm-then-restore").glob("*.gz"):
+        lines = gzip.decompress(file.read_bytes()).splitlines(keepends=True)
+        (tmp_path / file.stem).write_bytes(
+            b"".join(it for it in lines if not re.search(b"elected leader|became follower", it))
+        )
+    history = history_of(open_traces([str(tmp_path)]).timeline)
+
+    assert len(history.clusters.nodes_in(history.clusters.all[-1])) > 1

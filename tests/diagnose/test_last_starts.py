@@ -28,7 +28,7 @@ END_AS_TWO_CLUSTERS = (
     "added-voter-starts-late", "alone-with-removed-alarm", "each-restored-then-one-joins", "restored-at-a-new-address",
     "alone-after-the-others-died", "joiner-leads-the-old-cluster", "own-cluster-of-three", "own-cluster-of-three-fails",
     "restored-again-alone", "one-down-in-each-cluster", "restored-killed-old-stopped", "restored-then-power-loss",
-    "rotated-beside-own-cluster",
+    "rotated-beside-own-cluster", "last-node-wiped",
 )  # fmt: skip
 """Only the earlier lines show that the nodes of these outages belong together."""
 

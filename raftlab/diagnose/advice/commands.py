@@ -46,8 +46,7 @@ _PLACEHOLDERS: Final = {
     "OLD_DIR": tr(
         "OLD_DIR is a data directory that a node used before the repair, or its copy. "
         "Give one directory for each node, with spaces between them. "
-        "Does a node have several old directories? They can have different writes. "
-        "So use its oldest directory first, and then repeat the command with each newer one."
+        "If a node has several old directories, begin with the oldest one. Then repeat this step with each newer one."
     ),
     "OLD_WAL": tr("OLD_WAL is the earlier value of `--wal-dir`."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),

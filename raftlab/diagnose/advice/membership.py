@@ -95,8 +95,8 @@ def with_forced_start_warning(known: Evidence, finding: Finding) -> Finding:
         return finding
     warning = tr(
         "The files show an earlier start with `--force-new-cluster`. "
-        "If this cluster was created with that flag, an added node can lack confirmed keys. "
-        "In that case, don't add a node. Instead, save a snapshot, if possible of the node that had the flag. "
+        "Did that start create the cluster that you keep? Then an added node can lack confirmed keys. "
+        "In that case, skip the command below. Instead, save a snapshot, if possible of the node that had the flag. "
         "Then stop all nodes, and restore each node from this snapshot."
     )
     actions = (

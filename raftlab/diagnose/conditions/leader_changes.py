@@ -122,6 +122,10 @@ def find_unplanned_change(case: Case) -> bool:
         down = history.last("down", case.node, won.at_us, new.at_us)
     if down and down.how != "unknown":
         return False
+    # A leader that gets a signal first transfers its leadership. Its pod's next file doesn't show this.
+    later = history.first("down", case.node, new.at_us, new.at_us + SLACK)
+    if later and later.how == "unknown" and not later.unseen:
+        return False
     case.mark("election", election_before(history, new))
     case.general.log_is_missing = case.node not in history.files
     if case.mark("lost_majority", history.first("lost-majority", case.node, won.at_us if won else -EVER, new.at_us)):

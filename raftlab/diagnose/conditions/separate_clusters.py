@@ -9,7 +9,7 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import never_answered
 from raftlab.diagnose.counts import is_most_of_cluster
 from raftlab.diagnose.ending.splits import old_leader_beside, old_side_leader
-from raftlab.diagnose.history import ANY_NODE
+from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.signs import Sign
 from raftlab.diagnose.windows import EVER, REPORT_DELAY, START_TIME
 
@@ -19,9 +19,8 @@ def find_lone_leaders(case: Case) -> bool:
     history = case.history
     most = history.lone_leaders()
     # If one restored node still runs, the stopped ones matter too: each of them can have its own keys.
-    if running := [it for it in history.restored_alone() if it in most]:
-        times_us = (it.at_us - 1 for it in history.all("down"))
-        earlier = ([it for it in history.restored_alone(at) if it in history.lone_leaders(at)] for at in times_us)
+    if running := _restored_and_still_alone(history, EVER):
+        earlier = (_restored_and_still_alone(history, it.at_us - 1) for it in history.all("down"))
         most = max([most, *(it for it in earlier if running[0] in it)], key=len)
     leads = sorted(most, key=lambda it: it.position)
     if len(leads) < 2 or leads[0] not in case.signs:
@@ -31,6 +30,11 @@ def find_lone_leaders(case: Case) -> bool:
     starts = (history.last("started", it.node, end_us=it.at_us) for it in leads)
     case.lost_data.restored = all(it and it.restored for it in starts)
     return True
+
+
+def _restored_and_still_alone(history: ClusterHistory, at_us: int) -> list[Sign]:
+    """Return the win of each node that was restored alone, unless somebody has added a voter to its cluster."""
+    return [it for it in history.restored_alone(at_us) if history.voters(it.node, at_us) == [it.node]]
 
 
 def add_trouble_of_the_own_cluster(case: Case) -> None:
@@ -188,6 +192,8 @@ def add_leaders_after_the_forced_start(case: Case) -> None:
     """Add who leads after the start with `--force-new-cluster`: the node alone, or a node of the old cluster."""
     history = case.history
     case.clusters.only_one = len({it.node for it in history.all("forced-new-cluster")}) == 1
+    voters = history.voters(case.node, case.start_us - 1)
+    case.clusters.old_needs_node = len(voters) > 1 and not is_majority({*voters} - {case.node}, voters)
     forced = history.last("forced-new-cluster", case.node) or case.last
     starts = history.all("started", case.node, forced.at_us)  # etcd logs the forced start itself after the flag.
     case.clusters.no_later_start = len(starts) < 2 and all(it.at_us < forced.at_us + START_TIME for it in starts)

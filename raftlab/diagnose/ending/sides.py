@@ -8,28 +8,30 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.diagnose.clusters import SeenCluster
-from raftlab.diagnose.ending.splits import no_longer_leads
+from raftlab.diagnose.ending.roles import can_trust_its_file, has_lost_its_leader
 from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.signs import Sign
-from raftlab.diagnose.windows import REPORT_DELAY, SLACK
+from raftlab.diagnose.windows import SLACK
 
 
 class Side(Struct, frozen=True, kw_only=True):
     """The state of one of several clusters that seem to run at the end of the files.
 
     Attributes:
-        nodes: These nodes have log files, and are in this cluster. Some of them can be down.
+        nodes: These nodes are in this cluster. Some of them can be down, or have no log file.
         down: These voters are down.
+        moved: These voters are now in other clusters.
         leader: This node still leads.
         is_alone: The leader is the only voter.
         is_lost: No node leads, or a node that runs finds no leader.
-        has_too_few: Without `down` and the nodes that are now in other clusters, the voters are no majority.
+        has_too_few: Without `down` and `moved`, the voters are no majority.
         silent: The files don't show whether these nodes still run.
     """
 
     cluster: SeenCluster
     nodes: list[str]
     down: list[str]
+    moved: list[str]
     leader: str
     is_alone: bool
     is_lost: bool
@@ -50,36 +52,42 @@ def last_win(history: ClusterHistory) -> Sign | None:
 
 
 def _last_clusters(history: ClusterHistory) -> list[SeenCluster]:
-    """Return the clusters that matter at the end, the oldest one first. These are the clusters that can still work.
-
-    If one node has begun a new cluster without data, the old cluster matters even if it is down: it has the keys.
-    """
+    """Return the clusters that matter at the end, the oldest one first. Usually these are the ones that still run."""
     found = [it for it in history.clusters.all if history.running_in(it) and not _is_abandoned(history, it)]
-    start = found[0].first_start if found else None
-    # If other nodes have joined the new cluster, and it is no "own-cluster", somebody rebuilds the old cluster.
-    is_mistake = start and (history.first("own-cluster") or history.clusters.nodes_in(found[0]) == [start.node])
-    if start and start.has_no_data and is_mistake and history.clusters.begins_alone(found[0]):
-        older = [it for it in history.clusters.all if it.start_us < start.at_us and history.clusters.nodes_in(it)]
-        return older[-1:] + found
-    return found
+    if not (found and _is_empty_by_mistake(history, found[0])):
+        return found
+    # The old cluster is down, but only it has the user's keys. So it matters too.
+    older = [it for it in history.clusters.all if it.start_us < found[0].start_us and _has_voters(history, it)]
+    return older[-1:] + found
+
+
+def _is_empty_by_mistake(history: ClusterHistory, cluster: SeenCluster) -> bool:
+    """Return whether one node has begun this cluster without data, and this seems to be no rebuild."""
+    start = cluster.first_start
+    if not (start and start.has_no_data and history.clusters.begins_alone(cluster)):
+        return False
+    is_own = history.first("own-cluster", start.node, start.at_us, start.at_us)
+    return bool(is_own) or history.clusters.nodes_in(cluster) == [start.node]
 
 
 def _side(history: ClusterHistory, cluster: SeenCluster) -> Side:
     """Return the state of one of several clusters."""
     win, running, inside = _last_win(history, cluster), history.running_in(cluster), history.clusters.nodes_in(cluster)
-    stays = win.node in inside and history.newest_name(win.node) == win.node
-    voters = history.voters(win.node if stays else next(iter(running or inside)))
-    nodes = [it for it in inside if it in running or it in voters]
-    left = {it for it in history.files if history.clusters.of(it) not in (cluster, None)}
-    down, leads = [it for it in nodes if it not in running], stays and _leads_its_side(history, win)
+    is_inside = win.node in inside and history.newest_name(win.node) == win.node
+    voters = history.voters(win.node if is_inside else next(iter(running or inside)))
+    moved = [it for it in voters if history.clusters.of(it) not in (cluster, None)]
+    nodes = sorted({*running, *voters}.difference(moved))
+    down = [it for it in nodes if it in inside and it not in running]
+    leads = is_inside and _leads_its_side(history, win)
     return Side(
         cluster=cluster,
         nodes=nodes,
         down=down,
+        moved=moved,
         leader=win.node if leads else "",
         is_alone=voters == [win.node],
         is_lost=not leads and any(has_lost_its_leader(history, it) for it in running),
-        has_too_few=bool(voters) and not is_majority(set(voters).difference(down, left), voters),
+        has_too_few=bool(voters) and not is_majority(set(voters).difference(down, moved), voters),
         silent=[it for it in running if _is_silent(history, cluster) or not can_trust_its_file(history, it)],
     )
 
@@ -89,6 +97,11 @@ def _last_win(history: ClusterHistory, cluster: SeenCluster) -> Sign:
     wins = (it for it in reversed(history.all("new-leader")) if history.clusters.of(it.node, it.at_us) is cluster)
     # The wins in a node's own cluster have no "new-leader" event.
     return next(wins, None) or replace(last := cluster.roles[-1], node=last.peer)
+
+
+def _has_voters(history: ClusterHistory, cluster: SeenCluster) -> bool:
+    """Return whether a node that nobody has removed is still in this cluster. This node can be down."""
+    return bool(set(history.clusters.nodes_in(cluster)) - history.gone())
 
 
 def _is_abandoned(history: ClusterHistory, cluster: SeenCluster) -> bool:
@@ -106,26 +119,3 @@ def _leads_its_side(history: ClusterHistory, win: Sign) -> bool:
     """Return whether the winner's own lines show no end of its role. A removal by another cluster doesn't end it."""
     ends: Final = ("down", "search", "follower", "lost-majority", "higher-term", "removed-still-running")
     return not any(history.first(it, win.node, win.at_us + 1) for it in ends)
-
-
-def can_trust_its_file(history: ClusterHistory, node: str) -> bool:
-    """Return whether the node has a log file, and doesn't refuse connections long after the end of this file."""
-    if node not in history.files:
-        return False
-    errors = history.about("unreachable", node, history.last_us[node] + REPORT_DELAY)
-    return not (errors and "refused" in errors[-1].logged.error)
-
-
-def has_lost_its_leader(history: ClusterHistory, node: str) -> bool:
-    """Return whether the node's last news about a leader is that it has lost this leader."""
-    news = (history.last(it, node) for it in ("follows", "leads", "lost-leader", "leaderless", "election", "follower"))
-    last = max(filter(None, news), key=lambda it: it.position, default=None)
-    return last is not None and (has_lost_its_role(history, last) if last.name == "leads" else last.name != "follows")
-
-
-def has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
-    """Return whether the leader later stops or steps down. With whole seconds, a later line can have the same time."""
-    if no_longer_leads(history, leader):
-        return True
-    reasons = (history.last(it, leader.node) for it in ("lost-majority", "higher-term"))
-    return any(it and it.position > leader.position for it in reasons)

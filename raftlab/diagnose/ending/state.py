@@ -9,14 +9,8 @@ from msgspec.structs import asdict
 
 from raftlab.diagnose.clusters import SeenCluster
 from raftlab.diagnose.counts import OFTEN
-from raftlab.diagnose.ending.sides import (
-    Side,
-    can_trust_its_file,
-    has_lost_its_leader,
-    has_lost_its_role,
-    last_win,
-    sides_at_the_end,
-)
+from raftlab.diagnose.ending.roles import can_trust_its_file, has_lost_its_leader, has_lost_its_role
+from raftlab.diagnose.ending.sides import Side, last_win, sides_at_the_end
 from raftlab.diagnose.ending.support import Support, support_of, unreached_voters
 from raftlab.diagnose.history import ANY_NODE, ClusterHistory, is_majority
 from raftlab.diagnose.outcome import comeback, reconnections
@@ -30,7 +24,10 @@ _ELECTION_IS_LATE: Final = 5 * SECOND
 
 
 class Ending(Struct, frozen=True, kw_only=True):
-    """The state of the cluster at the end of the files. If several clusters run, this is the oldest one.
+    """The state of the cluster at the end of the files.
+
+    If there are several `sides`, the fields about the leader and the voters describe the first one. The lists of nodes,
+    such as `down`, cover all files.
 
     Attributes:
         leader: This node still leads. It is "" with `no_leader`.

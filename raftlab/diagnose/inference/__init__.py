@@ -28,7 +28,7 @@ def infer_history(timeline: Timeline, signs: list[Sign], *, simulated: bool) -> 
     signs = with_lasting_names(timeline, _in_order(without_effects_of_removals(signs) + wipes(signs)))
     signs = _in_order(signs + wipes_with_new_id(signs))
     history = _with_inferred_signs(ClusterHistory(timeline, signs, final_shutdown(signs), simulated=simulated))
-    if misses_a_cluster(history):
+    if misses_a_cluster(history):  # Only a history knows the clusters. This one lacks all signs after its shutdown.
         return _with_inferred_signs(ClusterHistory(timeline, signs, None, simulated=simulated))
     return history
 

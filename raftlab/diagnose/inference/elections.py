@@ -40,8 +40,10 @@ def _is_known(history: ClusterHistory, follows: Sign, last_win: Sign) -> bool:
 def _replaced_leader(history: ClusterHistory, wins: list[Sign], new: Sign) -> str:
     """Return the previous leader of the same cluster, or "" if `--force-new-cluster` can have removed this leader."""
     old = next((it for it in reversed(wins) if not history.clusters.differ(it, new)), None)
-    is_cut_short = old and old is not wins[-1] and history.first("forced-new-cluster", ANY_NODE, old.at_us, new.at_us)
-    return old.node if old and not is_cut_short else ""
+    if not old or old is wins[-1]:
+        return old.node if old else ""
+    # Another cluster has had a leader in between. If a forced start made that cluster, it has stopped the old leader.
+    return "" if history.first("forced-new-cluster", ANY_NODE, old.at_us, new.at_us) else old.node
 
 
 def _leader_before(history: ClusterHistory, first: Sign) -> str:

@@ -53,6 +53,7 @@ def _includes(period: Sign, sign: Sign) -> bool:
 
 def _end_of_own_cluster(history: ClusterHistory, start: Sign) -> int:
     """Return the time just before the node starts with other data, or else the end of the files."""
+    known, known_us = {start.node}, start.at_us  # The node has listed these nodes before this time.
     for later in history.all("started", start_us=start.at_us):
         if original_name(later.node) != original_name(start.node):
             continue
@@ -60,9 +61,8 @@ def _end_of_own_cluster(history: ClusterHistory, start: Sign) -> int:
         until_us = following.at_us - 1 if following else EVER
         leads = history.first("leads", later.node, later.at_us, until_us)  # After this, somebody can add nodes.
         lists = history.all("voters", later.node, later.at_us, leads.at_us if leads else until_us)
-        known = {start.node}.union(
-            *(it.members for it in history.all("voters", start.node, start.at_us, later.at_us - SLACK))
-        )
+        known.update(*(it.members for it in history.all("voters", start.node, known_us, later.at_us - SLACK)))
+        known_us = max(known_us, later.at_us - SLACK)
         if later.node != start.node or not all(it.members <= known for it in lists):
             return later.at_us - 1
     return history.end_us

@@ -76,4 +76,4 @@ def misses_a_cluster(history: ClusterHistory) -> bool:
     signals = [it for it in history.signs if it.name == "signal" and it.at_us >= history.end_us]
     stopped = {history.clusters.of(it.node) for it in signals}
     running = (it for it in history.clusters.all if history.running_in(it))
-    return bool(history.shutdown) and None not in stopped and not stopped.issuperset(running)
+    return bool(history.shutdown) and not stopped.issuperset(running)

@@ -131,9 +131,10 @@ def _loss_before_the_file(history: ClusterHistory, start: Sign) -> Sign | None:
     In Kubernetes, a log file begins with the last start. After a signal, the connections close without an error.
     """
     contacts = history.about("connected", start.node, end_us=start.at_us - MOMENT)
-    is_restart = history.is_etcd and not (start.has_no_data or start.restored or history.first("wrong-id"))
-    ends = history.about("disconnected", start.node, contacts[-1].at_us + SECOND, start.at_us) if contacts else []
-    return next((it for it in ends if is_restart and _shows_the_peers_end(history, it)), None)
+    if not (contacts and history.is_etcd) or start.has_no_data or start.restored or history.first("wrong-id"):
+        return None
+    ends = history.about("disconnected", start.node, contacts[-1].at_us + SECOND, start.at_us)
+    return next((it for it in ends if _shows_the_peers_end(history, it)), None)
 
 
 def _shows_the_peers_end(history: ClusterHistory, loss: Sign) -> bool:

@@ -394,8 +394,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           <<: *newer-writes
           text: "{?two_versions}{?!joins}If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order."
           command: raftlab etcd writes OLD_DIR --last 100000
-          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them. If a node lost its data and then became the leader, the other WALs can end with this leader's writes. The writes from before the loss come earlier. To see only this leader's writes, give the command only its directory."
-          reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, run the command once for each directory. Keep `--last`, because `--after` can skip writes here. Save the commands in `writes.sh`. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
+          risk: "Risk: a write can overwrite or delete a value that you need. Perhaps etcd has refused some writes, or never confirmed them."
+          reason: Each WAL can have confirmed writes that no database has. If raftlab says that the WALs differ, run the command once for each directory. Save the commands in `writes.sh`. Lines that begin with `#` don't run, but they can be confirmed writes. So check these lines, and remove the `#` before each command that you need. Delete each write that the cluster already has, and each write whose key has a newer value. Then run `ETCDCTL_ENDPOINTS=HOST:2379 bash -ex writes.sh`.
         - <<: *last-writes
           text: "If you have restored or added nodes, list the last writes in the old WALs. Find the first write that the cluster lacks. From there, repeat the writes that you need. Keep their order. Be careful with the WAL of {joins}. This node has followed the new leader, which lacked the old data."
       - text: "If you have kept the restored cluster of {later_restore}, add each node that this cluster lacks."
@@ -905,13 +905,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?!all_gone}{?!empty}Remove `--force-new-cluster` from {node}'s flags."
       reason: *forces-again
     - &choose-cluster
-      text: "{?only_one}{?!old_side}{?!empty}{?!ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
+      text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?!ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       wipes: true
       reason: "The old cluster doesn't have the changes that {node} has made since {time}. And perhaps {node} doesn't have the old cluster's newest changes."
       risk: "Risk: you give up one cluster. You lose the changes that only this cluster has, even confirmed ones, unless you copy them."
     - <<: *choose-cluster
-      text: "{?only_one}{?!old_side}{?!empty}{?ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
+      text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}{?ahead}Choose which cluster you keep: the old cluster or {node}'s cluster. If the flag was a mistake, you usually keep the old cluster."
       reason: "The old cluster doesn't have the changes that {node} has made since {time}. And {node} lacks committed entries of the old cluster. When {ahead} started, its commit index was higher than {node}'s."
+    - <<: *choose-cluster
+      text: "{?only_one}{?!old_side}{?!empty}{?old_needs_node}Choose {node}'s cluster, and give up the old one. Without {node}, the old cluster can't get a majority."
     - &save-other-keys
       text: "{?only_one}{?!old_side}{?!empty}Save the keys of the cluster that you give up. If it doesn't answer, don't start its nodes. Read a copy of its newest data directory instead."
       wipes: true
@@ -927,7 +929,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           --initial-advertise-peer-urls PEER_URL
       risk: "Risk: nobody can write until a majority of the restored nodes runs."
       reason: HOST:PORT is the client address of the chosen cluster. Copy FILE to each node before the restore. Don't add the nodes to the cluster instead. After `--force-new-cluster`, an added node can lack confirmed keys and still look healthy.
-    - text: "{?only_one}{?!old_side}{?!empty}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
+    - text: "{?only_one}{?!old_side}{?!empty}{?!old_needs_node}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Start the other nodes with their old data. They can start, because only {node}'s data says that they were removed. When the old cluster has a leader, remove {node} from it. Then add {node} again. Send both commands to a node of the old cluster."
       risk: "Risk: nobody can write until the old cluster has a leader. If {node} starts again with its current data, the other nodes stop."
       is_fallback: true
       wipes: true
@@ -1163,9 +1165,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: *empty-vote
       reason: "etcd logs this error only if it finds no WAL. If the data is lost, wait for a majority. Then remove {node}, and add it again."
     - text: "{?cannot_commit}{?!is_second_voter}Correct the address in {node}'s `--initial-cluster`: this flag must list {stored_url}. Then start {node}."
-      reason: "If {node} was added with this address, also use the address in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
+      reason: "Also put {stored_url} into {node}'s `--initial-advertise-peer-urls` and `--listen-peer-urls`, unless this address belongs to another node. Does {stored_url} have a typing mistake, so that no node can use it? You need a majority to correct it. So first start each other voter that is down, and then run `etcdctl member update`. Rebuild the cluster only if you can't get a majority."
     - text: "{?cannot_commit}{?is_second_voter}Check whether {stored_url} is the right address. If it is, put it into {node}'s `--initial-cluster`. Then start {node}."
-      reason: "If {node} was added with this address, also use the address in `--initial-advertise-peer-urls` and `--listen-peer-urls`."
+      reason: "Also put {stored_url} into {node}'s `--initial-advertise-peer-urls` and `--listen-peer-urls`, unless this address belongs to another node."
     - text: "{?cannot_commit}{?is_second_voter}If {stored_url} has a typing mistake, so that no node can use it, rebuild the cluster without {node}. For this, go to the steps under “Also found” now."
       reason: "You can't correct the address with `etcdctl member update`. This command needs a majority, and with 2 voters, a majority needs both."
     - &copy-urls

@@ -87,7 +87,7 @@ advice:
     - text: "Check that {nodes} are running. Look for restarts in their log files."
     - text: If these nodes have restarted, find out what ended the processes. Otherwise test the network between the nodes.
       command: *killed
-      reason: &leader-memory Perhaps the memory ran out. A leader often needs more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
+      reason: &leader-memory Perhaps the memory ran out. A leader often needs more memory than a follower. In Kubernetes, also read `kubectl logs --previous` and `kubectl describe pod`.
   leaders-killed:
     - text: "On the machines of {nodes}, find out what ended the processes."
       command: *killed
@@ -95,7 +95,7 @@ advice:
     - text: "If the memory ran out, find the client that reads `{large_read.key}`. Make it ask for less data at a time."
   killed:
     - &start {text: "{?!back}{?belongs}If {node} is still down, start it with its old data. You don't need to restart other nodes for this.", purpose: start, starts: [node]}
-    - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
+    - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl logs --previous` and `kubectl describe pod`."}
     - text: "{?long_timeout}If your network doesn't need such a long election timeout, lower `--election-timeout` on each node."
       reason: etcd's default is 1000 ms. Restart one node at a time, and only while all other nodes are healthy.
   stopped:

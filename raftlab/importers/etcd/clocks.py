@@ -22,7 +22,10 @@ _BROKEN: Final = re.compile("unexpected EOF|connection reset")
 
 
 def correct_times(streams: Sequence[Stream], apart: Container[tuple[int, int]] = ()) -> Corrections:
-    """Correct the times of all facts, and return the corrections. `apart` has the files of different clusters."""
+    """Correct the times of all facts, and return the corrections.
+
+    Each pair in `apart` has the numbers of two files from different clusters. We don't compare their times.
+    """
     logs = [Log(it.node, it.facts) for it in streams if it.clock == it.node]
     has_several_clocks = len({stream.clock for stream in streams}) > 1
     corrections = undo_jumps(logs, list(_links(streams, apart)) if has_several_clocks else [])

@@ -82,6 +82,8 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
         if stream.clock == "" and stream.facts:
             log = unrotated(_path(stream, reports))
             found = owners.get(log, set())
+            if any(it.node and it.facts and it.facts[0].source == stream.facts[0].source for it in streams):
+                found = {_own_name(stream)}  # The other nodes in the same file are other programs.
             if not found and _is_worth_keeping(stream, knows_a_node=bool(owners)):
                 found = owners[log] = {_own_name(stream)}
             if len(found) != 1:

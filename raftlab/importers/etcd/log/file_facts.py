@@ -94,14 +94,18 @@ class FileFacts:
         for each in lines:
             by_node.setdefault(each.fact.node, []).append(each)
         self.names.renewed.update(_renewed_ids(lines))
+        failed = []
         if "" in by_node and len(by_node) > 1:
             several = len(by_node) > 2
-            unowned = len(by_node.pop(""))
+            failed = _failed_programs(by_node[""], {_program(it.key) for it in lines if it.fact.node})
+            unowned = len(by_node.pop("")) - sum(map(len, failed))
             among_several = stored("a line from an unknown node, in a file with several nodes")
-            self.report.skip(among_several if several else NO_OWNER, unowned)
+            if unowned:
+                self.report.skip(among_several if several else NO_OWNER, unowned)
         # If the file has only one node, writers without lines about Raft can also give us exact times.
         silent = set(self.exact_stamps) - {each.key for each in lines} if len(by_node) == 1 else set()
         streams = [self._stream(node, own, silent) for node, own in by_node.items()]
+        streams += (self._stream("", own, set()) for own in failed)
         if self.meets_other_cluster:
             self._share_directories(streams)
         if len(streams) == 1:  # A line without a fact also shows that the process still runs.
@@ -171,6 +175,15 @@ class FileFacts:
                 facts.append(fact)
         _start_first(facts)
         return Stream(facts, clock=node, node=node, resolution_us=resolution_us, end_us=latest_us)
+
+
+def _failed_programs(unowned: list[FactLine], others: set[Key]) -> list[list[FactLine]]:
+    """Return the lines of each program that fails before it logs its id, such as one pod in `kubectl logs --prefix`."""
+    by_program: dict[Key, list[FactLine]] = {}
+    for each in (it for it in unowned if _program(it.key) not in others):
+        by_program.setdefault(_program(each.key), []).append(each)
+    forms = {"process_started", "fatal"}
+    return [own for own in by_program.values() if forms <= {it.fact.form for it in own}]
 
 
 def _renewed_ids(lines: list[FactLine]) -> Iterator[str]:
