@@ -6,8 +6,9 @@ from typing import Final
 
 from raftlab.core.commands import AnyCommand, ChangeMembers, Partition, SetLink
 from raftlab.core.model import Cluster
-from raftlab.language import tr
+from raftlab.language import listed, tr
 from raftlab.session.actions import members_now, next_name, present, refusal
+from raftlab.view.clauses import followed_by
 from raftlab.view.command_words import describe_command
 
 _WAYS: Final = (None, "joint", "single")
@@ -69,7 +70,9 @@ class Membership:
         """Return what the change does, or why it isn't possible."""
         if not self.is_new:
             return tr("You have not changed anything yet.")
-        return refusal(self.cluster, self.wish) or describe_command(self.wish)
+        removed = [name for name in (*self._now.voters, *self._now.learners) if self.places.get(name) == _OUTSIDE]
+        removal = tr("This removes {nodes} from the cluster", nodes=listed(removed)) if removed else ""
+        return refusal(self.cluster, self.wish) or followed_by(describe_command(self.wish), removal)
 
     def commands(self) -> tuple[AnyCommand, ...]:
         """Return the command for this change in a tuple. The tuple is empty if there is no valid change to make."""
@@ -82,8 +85,8 @@ class Membership:
             del self.places[name]  # This node existed only in the plan, so forget it.
 
     def move(self, name: str) -> None:
-        """Move a node one column to the right. After the last column comes the first one."""
-        self.put(name, (self.places[name] + 1) % len(self.COLUMNS))
+        """Move a node one column to the right. But move a current learner left: it usually becomes a voter."""
+        self.put(name, (self.places[name] + (-1 if name in self._now.learners else 1)) % len(self.COLUMNS))
 
     def add(self) -> bool:
         """Add a new voter. Return False if the change would not be possible with this voter."""

@@ -217,10 +217,30 @@ def test_only_the_column_says_whether_a_node_is_a_learner() -> None:
     assert (screen.label("n2"), screen.label("n5")) == ("♛ n2 leader", "  n5")
 
 
-def test_a_voter_and_a_learner_both_move_to_the_right() -> None:
+def test_the_first_move_makes_a_voter_a_learner_and_a_learner_a_voter() -> None:
     draft = membership_at("two-majorities")
 
     draft.move("n3")
     draft.move("n4")
 
-    assert [draft.COLUMNS[draft.places[it]] for it in ("n3", "n4")] == ["learner", "not in the cluster"]
+    assert [draft.COLUMNS[draft.places[it]] for it in ("n3", "n4")] == ["learner", "voter"]
+
+
+@pytest.mark.parametrize(
+    ("moves", "words"),
+    [
+        ("n4 n5", "change the membership (voters n1, n2, n3, n4, n5)"),
+        ("n3", "change the membership (voters n1, n2; learners n3, n4, n5)"),
+        (
+            "n3 n3 n5 n5",
+            "change the membership (voters n1, n2; learners n4). This removes n3 and n5 from the cluster",
+        ),
+    ],
+)
+def test_the_preview_names_the_nodes_that_a_change_removes(moves: str, words: str) -> None:
+    draft = membership_at("two-majorities")
+
+    for name in moves.split():
+        draft.move(name)
+
+    assert draft.words() == words

@@ -162,7 +162,7 @@ async def test_a_server_joins_as_a_learner_and_gets_a_vote_later() -> None:
         assert given(app) == [ChangeMembers(("n1", "n2", "n3", "n4", "n5"), ("n6",))]
 
         await pilot.press("end")
-        await pilot.press("m", "5", "6", "6", "enter")
+        await pilot.press("m", "5", "6", "enter")
         await pilot.pause()
         assert given(app)[1] == ChangeMembers(("n1", "n2", "n3", "n4", "n5", "n6"))
 
