@@ -109,8 +109,9 @@ class Chooser(Modal[str]):
     def _width(self) -> int:
         """Return the width of the box. The width doesn't change while the user types."""
         wanted = max(self._longest_label + self._longest_note + 9, cell_len(self._empty) + 4)
-        # A narrow box leaves the logs visible. With a hint, it would get too high.
-        least = max(40, cell_len(self._title) + 2) if self.has_class("at-top") and not self._hint else 48
+        # A narrow box leaves a lesson's logs and tables visible. With a hint, it would get too high.
+        is_in_lesson = self.has_class("at-top") or self.has_class("at-right")
+        least = max(40, cell_len(self._title) + 2) if is_in_lesson and not self._hint else 48
         return max(least, min(wanted, self.app.size.width - 8))
 
     def _foot(self, hint: str) -> list[Line]:

@@ -321,6 +321,17 @@ async def test_in_a_wide_window_a_dialog_stays_beside_the_text() -> None:
         assert not app.screen.query_one(".box").region.overlaps(screen.query_one("#text").region)
 
 
+async def test_in_a_large_window_the_list_of_nodes_leaves_the_commit_indexes_visible() -> None:
+    screen = screen_at("commit", 4)
+    async with showing(lambda: screen, (140, 45)) as (app, pilot):
+        row = next(line for line in words_on(app).splitlines() if "n1: 1  n2: 1  n3: 1" in line)
+        first_column = screen.query_one("#tables").region.x + row.index("n1: 1")
+        await pilot.press("c")
+        await pilot.pause()
+
+        assert app.screen.query_one(".box").region.right <= first_column
+
+
 async def test_in_a_large_window_a_dialog_stays_below_the_logs() -> None:
     async with showing(lambda: screen_at("joint-consensus", 6), (140, 45)) as (app, pilot):
         last_log = max(y for y, line in enumerate(words_on(app).splitlines()) if "┆old+new┆" in line)
