@@ -66,9 +66,9 @@ class Board(Struct, frozen=True):
         """Return the rows from which the students must choose the solution. Return () if the usual rows are enough."""
         return ()
 
-    def shows_modified_raft(self) -> bool:
-        """Return whether the board's nodes break a rule of Raft on purpose."""
-        return False
+    def modified_label(self) -> str:
+        """Return a warning such as "modified Raft" if the board's nodes break a rule on purpose, or an empty text."""
+        return ""
 
     def facts(self) -> Mapping[str, object]:
         """Return the variables that the goal of a task can use. Each state of a board has the same variable names."""

@@ -42,8 +42,8 @@ class WordTable(Board, frozen=True):
             is_modified |= "modified" in fields and fields["modified"].boolean()
         return cls(tuple(pages) or (Sheet(),), is_modified=is_modified)
 
-    def shows_modified_raft(self) -> bool:
-        return self.is_modified
+    def modified_label(self) -> str:
+        return tr("modified Raft") if self.is_modified else ""
 
     def sheet(self) -> Sheet:
         return self.pages[self.page - 1]

@@ -1211,6 +1211,11 @@ def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str
     assert before == show.play.label == label
 
 
+@pytest.mark.parametrize(("step", "label"), [(6, "modified Paxos"), (7, "")])
+def test_paxos_with_a_broken_rule_has_a_label(step: int, label: str) -> None:
+    assert at("raft-and-paxos", step).play.label == label
+
+
 def test_a_board_shows_the_answer_only_after_the_right_answer() -> None:
     show = at("quorum-math", 6)
     for answer, label in (("6", "? nodes:"), ("7", "7 nodes:")):

@@ -57,6 +57,9 @@ class PaxosBoard(Board, frozen=True):
     def sheet(self) -> Sheet:
         return replace(self.beat or pictures.still(self.paxos), rows=pictures.notes(self.paxos))
 
+    def modified_label(self) -> str:
+        return tr("modified Paxos") if self.paxos.own_value else ""
+
     def facts(self) -> dict[str, object]:
         return {"chosen": self.paxos.chosen, "ballot": self.paxos.ballot, "refused": self.refused}
 

@@ -136,8 +136,8 @@ class LessonPlay:
     @property
     def label(self) -> str:
         """Return a warning such as "modified Raft". Return "" if the step's nodes follow all rules."""
-        if self.boards and self.boards[0].shows_modified_raft():
-            return tr("modified Raft")
+        if self.boards and (label := self.boards[0].modified_label()):
+            return label
         passed = {played.step.id for played in self._played if played.passed}
         secret = {name for step in self.lesson.exam if step.id not in passed for name in step.show}
         labels = [
