@@ -518,7 +518,7 @@ def test_the_many_keys_of_a_task_dont_hide_its_goal() -> None:
         ("vote-rule", "exam-early-election", "One question is left", "Only its leader n1 has"),
         ("vote-rule", "exam-count-votes", "Nodes c and g", "longer"),
         ("etcd-from-zero", "why-alone", "At first", "`shop-2`"),
-        ("etcd-from-zero", "member-add", "Why could n1", "only after the commit"),
+        ("etcd-from-zero", "member-add", "Why could n1", "with the old list of voters"),
     ],
 )
 def test_a_slide_is_clear_without_the_slide_before_it(lesson: str, step: str, sentence: str, words: str) -> None:
