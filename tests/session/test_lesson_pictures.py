@@ -1160,7 +1160,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
     show.solve()
     show.finish()
 
-    assert [row[3].text for row in show.tables()] == [f"saved entries: {count} of 1" for count in (1, 0)]
+    assert [row[3].text for row in show.tables()] == [f"saved entries: {count} of 1" for count in (1, 1, 0)]
 
 
 def test_the_hard_question_about_figure_8_shows_the_deletions_that_its_answer_explains() -> None:
@@ -1209,6 +1209,11 @@ def test_a_table_about_a_wrong_rule_has_a_label(name: str, step: int, label: str
     show.solve()
 
     assert before == show.play.label == label
+
+
+@pytest.mark.parametrize(("step", "label"), [(6, "modified Paxos"), (7, "")])
+def test_paxos_with_a_broken_rule_has_a_label(step: int, label: str) -> None:
+    assert at("raft-and-paxos", step).play.label == label
 
 
 def test_a_board_shows_the_answer_only_after_the_right_answer() -> None:
