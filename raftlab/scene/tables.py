@@ -29,6 +29,7 @@ if TYPE_CHECKING:
 
 _DOWN: Final = tr_as("node", "down")
 _NONE: Final = tr_as("value", "none")
+_NO_LEASE: Final = Box(tr("no lease"), "muted")
 _STOPPED: Final = {CRASHED: _DOWN, PAUSED: tr("paused")}
 _COLUMNS: Final = {"remembers": (tr("term on disk"), tr("vote on disk"), tr("log on disk"))}
 """In these tables, each column has a heading. The heading in `KINDS` belongs to the first column."""
@@ -66,7 +67,8 @@ class Table(Struct, frozen=True):
             names.append(tr_as("lease", "limit"))
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and (not heading or self.kind == "commits"):  # Commit indexes have no bars.
-            numbers = Box("  ".join(f"{name.text.partition(' ')[0]}: {it.text}" for name, it in rows), "strong")
+            parts = (it.text if it is _NO_LEASE else f"{name.text.partition(' ')[0]}: {it.text}" for name, it in rows)
+            numbers = Box("  ".join(parts), "strong")
             rows = [(numbers,) if heading else (Box(_IN_ONE_ROW[self.kind]), numbers)]
         titles = (title.format(nodes=listed(self.names)), *_COLUMNS.get(self.kind, ()))
         return ((), tuple(Box(it, "muted") for it in titles), *rows) if heading else tuple(rows)
@@ -199,10 +201,11 @@ def _clocks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     sent = bisect_left(range(position), sent_us, key=clock_us)
     limit_us = lease_length_us(cluster)
     ages_us = {name: clock_us(position, name) - clock_us(sent, name) for name in cluster.nodes}
-    full_us = max(limit_us, *(ages_us.get(name, 0) for name in table.names))
+    # The scale has room beyond the limit. Otherwise the limit's bar would shrink as soon as a clock passes it.
+    full_us = max(limit_us * 3 // 2, *(ages_us.get(name, 0) for name in table.names))
     yield from _times(table, cluster, lambda node: ages_us[node.name], full_us)
     if cluster.nodes[table.names[0]].lease_broken:
-        yield (Box(tr("no lease"), "muted"),)
+        yield (_NO_LEASE,)
     else:
         yield (Box(f"{round(limit_us / 1000)} ms", "bar", part=limit_us / full_us),)
 

@@ -1690,6 +1690,21 @@ def test_the_clocks_of_a_lease_have_a_bar_for_their_limit() -> None:
     assert slow.part < limit.part < fast.part
 
 
+def test_the_bar_for_the_limit_of_a_lease_keeps_its_length() -> None:
+    show = at("reads", 9)
+    limit = show.tables(headings=True)[4]
+
+    list(results(show))
+
+    assert show.tables(headings=True)[4] == limit
+
+
+def test_a_small_table_names_no_limit_without_a_lease() -> None:
+    list(results(show := at("reads", 10)))
+
+    assert show.tables()[0][1].text.endswith(" ms  no lease")
+
+
 def test_a_lease_has_no_limit_after_a_handover_begins() -> None:
     list(results(show := at("reads", 10)))
 
