@@ -458,9 +458,12 @@ class Picture(Struct, frozen=True):
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1
 
     def before_label(self, row: Row, columns: Sequence[int]) -> int:
-        """Return how many columns come before a row's label. A remark about all nodes follows the longest log."""
-        is_about_all = row.remark and all(it.remark == row.remark for it in self.rows)
-        return max(it.filled(columns) for it in (self.rows if is_about_all else [row]))
+        """Return how many columns come before a row's label.
+
+        A remark about all nodes or about an old leader follows the longest log, so that it doesn't look like an entry.
+        """
+        is_last = row.remark and (row.role == "old" or all(it.remark == row.remark for it in self.rows))
+        return max(it.filled(columns) for it in (self.rows if is_last else [row]))
 
     def sides(self) -> dict[str, int]:
         """Return the number of partition lines above each node."""

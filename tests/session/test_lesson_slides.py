@@ -21,7 +21,7 @@ from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import WIDE
 from raftlab.scene.reach import sides
 from raftlab.scene.scene import Scene
-from raftlab.scene.shapes import Box, Path, Text
+from raftlab.scene.shapes import Box, Path, Shape, Text
 from raftlab.scene.show import Show
 from raftlab.scene.story import tell
 from raftlab.session.lesson.slide_texts import paragraphs, plain, sentences_of
@@ -856,6 +856,36 @@ def test_no_later_election_comes_before_the_verdict(lesson: str, step: str, keys
     assert it.view().scene.sentence == sentence
 
 
+@pytest.mark.parametrize(
+    ("keys", "sentence"), [("1 e", "n2, n4 and n5 do not vote for n1."), ("3 e", "4 nodes do not vote for n3.")]
+)
+def test_a_lost_election_ends_the_try_before_the_right_node_asks_for_votes(keys: str, sentence: str) -> None:
+    it = after_keys("vote-rule", "worst-winner", keys)
+
+    assert it.offers.verdict()
+    assert it.view().scene.sentence == sentence
+
+
+def shapes_at(lesson: str, step: str, sentence: str) -> dict[str, Shape]:
+    show = step_of(lesson, step).player.show
+    beat = next(at for at, it in enumerate(show.beats) if sentence in it.sentence)
+    frame = LectureDrawing(DARK).frame(LectureScreen(show.scene(beat, show.duration_ms(beat))))
+    return {it.key: it for it in (*frame.still, *frame.moving)}
+
+
+def test_a_request_that_arrives_has_no_cross_from_the_broken_way_back() -> None:
+    shapes = shapes_at("reads", "no-votes", "n3 asks the others")
+
+    assert "rival n3 n1" in shapes
+    assert [key for key in shapes if "broken" in key or key == "head n1 n3"] == []
+
+
+def test_the_lease_of_an_old_leader_is_not_in_the_column_of_an_entry() -> None:
+    shapes = shapes_at("reads", "exam-drift", "n2 commits")
+
+    assert shapes["n1 remark"].x > shapes["lit 0"].x + shapes["lit 0"].width
+
+
 def test_a_failure_has_its_reason_in_large_letters_and_no_status_of_the_cluster() -> None:
     view = to_verdict(after_keys("commit", "crash-it-now", "w")).view()
 
@@ -1231,6 +1261,8 @@ def test_no_bar_of_reached_nodes_distracts_from_the_explanation_of_a_task(step: 
         ("joint-consensus", "two-candidates", "both win term 3?", "The new list is n3, n4, n5"),
         ("joint-consensus", "two-candidates", "With the real rule", "only n3 voted for n1"),
         ("joint-consensus", "empty-node", "n3 is down", "n4 hasn't joined"),
+        ("reads", "provoke", "A client asks", "a local read"),
+        ("reads", "exam-restart", "n3 asks the others", "it can't hear n1"),
         ("figure-8", "save", "protect", "`y=4`"),
         ("figure-8", "on-four-of-five", "The answer is", "The answer is C: “No:"),
         ("figure-8", "votes-came-first", "n5 could erase it", "Why didn't the vote rule"),

@@ -117,11 +117,15 @@ def _about_terms(layout: Layout) -> list[Shape]:
 def _links(layout: Layout) -> list[Shape]:
     """Draw the links that the picture lists as broken or as working."""
     picture, theme = layout.picture, layout.theme
-    broken = {f"broken {a} {b}": link_points(layout, a, b) for a, b in picture.broken}  # not translated
+    # If only the way back is broken, a vote request arrives. A cross on its arrow would say that it is lost.
+    asked = {(name, bar.node) for bar in picture.bars for name in bar.asked}
+    hidden = {way for it in picture.one_way if it in asked and picture.broken for way in (it, it[::-1])}
+    links = (it for it in picture.broken if it not in hidden)
+    broken = {f"broken {a} {b}": link_points(layout, a, b) for a, b in links}  # not translated
     working = picture.working or (() if picture.arrows() or picture.refused else picture.intact)
     return [
         *(it for key, points in broken.items() for it in _broken_link(layout, key, points)),
-        *(draw_link_head(layout, *it) for it in picture.one_way),
+        *(draw_link_head(layout, *it) for it in picture.one_way if it not in hidden),
         *(Path(f"link {a} {b}", 1, link_points(layout, a, b), theme.muted, 4) for a, b in working),
     ]
 

@@ -52,9 +52,12 @@ class Reads:
         if not event.reads:
             return
         walk, key, name = self.walk, event.text, event.node or tr("the cluster")
+        text = tr("A client asks {node} for the value of `{key}`.", node=name, key=key)
+        if event.reads == "serializable":
+            text = tr("A client asks {node} for a local read of `{key}`.", node=name, key=key)
         beat = Read(
             "read.ask", *walk.now, node=name, key=key, client=event.client, words=tr("reads {key}", key=key),
-            label=f"{key}?", draft=Draft(tr("A client asks {node} for the value of `{key}`.", node=name, key=key)),
+            label=f"{key}?", draft=Draft(text),
         )  # fmt: skip
         walk.note(beat)
         newest = max((node.machine for node in walk.cluster.nodes.values()), key=lambda it: it.revision)
@@ -108,7 +111,7 @@ class Reads:
             return
         if isinstance(walk.timeline.event(event.cause), e.ReadStarted):
             draft = Draft(
-                tr("Before a read, {node} sends an empty entry of term {term}.", node=name, term=entry.term),
+                tr("For the first read in term {term}, {node} adds an empty entry.", node=name, term=entry.term),
                 tr("When a majority has this entry, {node} knows which older entries are committed.", node=name),
             )
             walk.note_once(EntryBeat("read.noop", *walk.now, node=name, index=entry.index, draft=draft))
